@@ -17,7 +17,7 @@ public final class ControlGate extends Setup {
     /**
      * Creates the gate.
      *
-     * @param name of the port in the log
+     * @param name the port's name in the log
      * @param tls whether Artery uses TLS; its engines must then come from {@link #observe}
      * @param timeout longest time from the acceptance of a connection to the end of its handshake
      */

@@ -4,8 +4,8 @@ import java.nio.ByteOrder;
 import org.apache.pekko.util.ByteString;
 
 /**
- * How much of its first frame an Artery connection without TLS has sent. The connection begins with four printable magic bytes, a
- * stream ID of one byte, and the length of the frame in four bytes, little-endian.
+ * The state of the first frame of an Artery connection without TLS. The connection begins with four printable magic
+ * bytes, a stream ID of one byte, and the length of the frame in four bytes, little-endian.
  */
 enum FirstFrame {
     INCOMPLETE,
@@ -16,9 +16,9 @@ enum FirstFrame {
     private static final int HEADER_BYTES = 9;
 
     /**
-     * Classifies what a connection has sent.
+     * Classifies the received bytes.
      *
-     * @param received all its bytes so far; at least one
+     * @param received all bytes so far; at least one
      * @param frameBytesMax longest valid frame; Artery itself would buffer one of any length
      */
     static FirstFrame of(ByteString received, long frameBytesMax) {

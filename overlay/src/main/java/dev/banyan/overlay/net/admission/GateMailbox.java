@@ -15,12 +15,12 @@ import scala.Option;
 import scala.jdk.javaapi.CollectionConverters;
 
 /**
- * The mailbox of Pekko's TCP manager: diverts the request to bind a port that has a {@link PortGate} to a {@link GatedListener}, and adds
- * {@link KeepAlive} to outgoing connections.
+ * The mailbox of Pekko's TCP manager: diverts the request to bind a port that has a {@link PortGate} to a
+ * {@link GatedListener}, and adds {@link KeepAlive} to outgoing connections.
  *
- * <p>Artery accepts any number of connections, allocates some 200 kB for each and never times one out, and it offers no hook to change
- * that. A proxy in front of it would leave its own port open to local users. Its request to the TCP manager is the one place where
- * public Pekko interfaces allow to step in. Named in banyan-pekko.conf, hence public.
+ * <p>Artery accepts any number of connections, allocates some 200 kB for each and never times one out, and it offers no
+ * hook to change that. A proxy in front of it would leave its own port open to local users. Its request to the TCP
+ * manager is the one place where public Pekko interfaces allow interception. Named in banyan-pekko.conf, hence public.
  */
 public final class GateMailbox implements MailboxType, ProducesMessageQueue<UnboundedMailbox.MessageQueue> {
     /** Called by Pekko by reflection. */

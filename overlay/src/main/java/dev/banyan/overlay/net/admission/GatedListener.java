@@ -28,9 +28,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stands between Pekko's TCP listener and the server stream that asked for it. Accepts connections at once, so that the backlog of
- * the kernel never fills, hands them to the server when they have sent data, and closes those that are not authenticated in time or
- * must make room. Each connection has a child, a {@link GatedConnection}; stopping the child closes the socket.
+ * A proxy between Pekko's TCP listener and the server stream that asked for it. Accepts connections at once, so that
+ * the backlog of the kernel never fills, hands them to the server when they have sent data, and closes those that are
+ * not authenticated in time or must make room. Each connection has a child, a {@link GatedConnection}; stopping the
+ * child closes the socket.
  */
 final class GatedListener extends AbstractActorWithTimers {
     private static final Logger LOG = LoggerFactory.getLogger(PortGate.class);

@@ -34,7 +34,7 @@ public final class PendingConnections<C> {
 
     /** @param number counts the arrivals at the port */
     private record Slot(Kind kind, long acceptedNanos, long number, double ageingRate) {
-        Slot heard() {
+        Slot withData() {
             return new Slot(new Kind(kind.host(), false), acceptedNanos, number, ageingRate);
         }
     }
@@ -107,7 +107,7 @@ public final class PendingConnections<C> {
 
     /** Records that a connection has sent data. Ignores one that holds no slot. */
     public void heardFrom(C connection) {
-        slots.computeIfPresent(connection, (key, slot) -> slot.heard());
+        slots.computeIfPresent(connection, (key, slot) -> slot.withData());
     }
 
     /** Frees the slot of a connection that is authenticated or closed. Ignores one that holds no slot. */

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * manager has a {@link GateMailbox}. Thread-safe; one instance serves one binding.
  */
 public final class PortGate extends Inet.AbstractSocketOption {
-    /** What ends the handshake of a connection. */
+    /** The event that ends the handshake of a connection. */
     enum Handshake {
         /** The first complete Artery frame. Without TLS there is nothing to authenticate. */
         ARTERY_FRAME,
@@ -44,8 +44,9 @@ public final class PortGate extends Inet.AbstractSocketOption {
     /**
      * Creates the gate of an HTTP server, which must report {@link #requested} and {@link #authenticated}.
      *
-     * @param name of the port in the log
-     * @param timeout longest time to the next request of an unauthenticated connection, and longest silence of any connection
+     * @param name the port's name in the log
+     * @param timeout longest time to the next request of an unauthenticated connection, and longest silence of any
+     *     connection
      */
     public static PortGate forHttp(String name, Duration timeout) {
         return new PortGate(name, Handshake.HTTP_REQUEST, timeout);

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * may not be dialable. On the event loop of the mail links.
  */
 public final class MailScreen {
-    /** What a frame shows about its sender. */
+    /** The evidence that a frame gives about its sender's release. */
     public enum Sign {
         /** It is not a response. */
         NONE,
@@ -44,7 +44,7 @@ public final class MailScreen {
     /** After this time the link is used, and closed if a late response requires it. */
     private static final Duration HOLD_MAX = Duration.ofSeconds(3);
 
-    /** More frames end the wait as well. */
+    /** The link is also used once this many frames are held. */
     static final int FRAMES_MAX = 64;
 
     private final EventLoop loop;

@@ -25,9 +25,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The handshake stage of an accepted connection. Reads and validates the peer's first frame, the {@link Hello}, and
- * then waits for the {@link LinkAcceptor} to accept or refuse the link. If the peer has connected to request a
- * certificate ({@link EnrolmentPort}), this stage answers that request instead.
+ * The handshake stage of an accepted connection. Validates the {@link Hello}, and then waits for the
+ * {@link LinkAcceptor} to accept or refuse the link. For an enrolment, it answers the request instead.
  */
 final class AcceptStage implements Stage, OfferedLink {
     private static final Logger LOG = LoggerFactory.getLogger(LinkService.class);
@@ -35,23 +34,19 @@ final class AcceptStage implements Stage, OfferedLink {
     private final LinkRuntime runtime;
     private final Connection connection;
     private final Alarm timeout;
-    /**
-     * This node's ID. A node can have a different ID in each group (set of nodes that share a distribution tree), so
-     * the value is provisional until the hello has named the group.
-     */
+    /** This node's ID, which depends on the group, and so is provisional until the hello has named that. */
     private NodeId self;
 
-    private boolean over;
+    private boolean finished;
     private boolean misdirected;
     private @Nullable Hello hello;
 
-    /** Starts the handshake and its timeout. */
     AcceptStage(LinkRuntime runtime, Connection connection) {
         this.runtime = runtime;
         this.connection = connection;
-        this.self = runtime.identity().node();
-        this.timeout = new Alarm(connection.loop(), runtime.nanoClock(), this::timedOut);
-        timeout.at(runtime.now() + runtime.settings().handshakeTimeout().toNanos());
+        this.self = runtime.identity.node();
+        this.timeout = new Alarm(connection.loop(), runtime.nanoClock, this::timedOut);
+        timeout.at(runtime.now() + runtime.settings.handshakeTimeout().toNanos());
         // maxPendingHandshakes limits the connections whose hello has not been validated. If such a
         // connection is refused, it counts towards that limit until its socket closes.
         connection.channel().closeFuture().addListener(closed -> runtime.endHandshake(this));
@@ -65,18 +60,18 @@ final class AcceptStage implements Stage, OfferedLink {
             return;
         }
         try {
-            if (hello == null && !over) {
-                Hello said = HandshakeCodec.decodeHello(frame.payload());
-                self = runtime.selfIn(said.group());
-                check(said);
-                hello = said;
+            if (hello == null && !finished) {
+                Hello received = HandshakeCodec.decodeHello(frame.payload());
+                self = runtime.selfIn(received.group());
+                check(received);
+                hello = received;
                 runtime.endHandshake(this);
             }
         } catch (HandshakeException e) {
             if (e.reason() == LinkReason.NOT_BANYAN) {
                 fault(e.reason(), String.valueOf(e.getMessage()));
             } else {
-                turnAway(e.reason(), String.valueOf(e.getMessage()), List.of());
+                reject(e.reason(), String.valueOf(e.getMessage()), List.of());
             }
             return;
         } finally {
@@ -88,91 +83,79 @@ final class AcceptStage implements Stage, OfferedLink {
     private void enrol(EnrolmentPort port, Frame frame) {
         byte[] request = ByteBufUtil.getBytes(frame.payload());
         frame.release();
-        port.respond(connection.remote(), request).thenAccept(response -> onLoop(() -> respond(response), () -> {}));
+        port.respond(connection.remote(), request)
+                .thenAccept(response -> connection.onLoop(() -> respond(response), () -> {}));
     }
 
     private void respond(byte[] response) {
-        if (!over) {
+        if (!finished) {
             finishHandshake();
             connection.finish(FrameEncoder.whole(connection.channel().alloc(), FrameTypes.WELCOME, response));
         }
     }
 
     private void offer() {
-        if (over) {
+        if (finished) {
             return;
         }
         try {
-            runtime.acceptor().offered(this);
+            runtime.acceptor.offered(this);
         } catch (RuntimeException e) {
             LOG.error("the link acceptor of {} failed to handle {}", self, hello, e);
-            turnAway(LinkReason.INTERNAL_ERROR, "internal error", List.of());
+            reject(LinkReason.INTERNAL_ERROR, "internal error", List.of());
         }
     }
 
-    private void check(Hello said) throws HandshakeException {
-        connection.requireProof(said.from());
+    private void check(Hello received) throws HandshakeException {
+        connection.requireProof(received.from());
         Optional<String> obstacle = WireVersions.OWN
-                .obstacle(self, said.versions(), said.from())
-                .or(() -> runtime.refusedPeers().reasonFor(said.from()));
+                .obstacle(self, received.versions(), received.from())
+                .or(() -> runtime.refusedPeers.reasonFor(received.from()));
         if (obstacle.isPresent()) {
             throw new HandshakeException(LinkReason.VERSION_MISMATCH, obstacle.get());
         }
-        if (!said.cluster().equals(runtime.identity().cluster())) {
+        if (!received.cluster().equals(runtime.identity.cluster())) {
             throw new HandshakeException(
                     LinkReason.OTHER_CLUSTER,
-                    said.from() + " belongs to cluster '" + said.cluster() + "', but " + self + " belongs to '"
-                            + runtime.identity().cluster() + "'; check the cluster name on both nodes");
+                    received.from() + " belongs to cluster '" + received.cluster() + "', but " + self + " belongs to '"
+                            + runtime.identity.cluster() + "'; check the cluster name on both nodes");
         }
-        boolean isForOtherName = !said.isFor(self) && !said.to().name().equals(self.name());
-        misdirected = isForOtherName && runtime.mayBeMisdirected(said);
-        if (said.from().name().equals(self.name()) && !isForOtherName) {
+        boolean isForOtherName = !received.isFor(self) && !received.to().name().equals(self.name());
+        misdirected = isForOtherName && runtime.mayBeMisdirected(received);
+        if (received.from().name().equals(self.name()) && !isForOtherName) {
             throw new HandshakeException(
                     LinkReason.SELF,
-                    said.from() + " connected to " + self
+                    received.from() + " connected to " + self
                             + ": either the node connected to itself or two nodes have the same name");
         }
-        if (!said.isFor(self)) {
+        if (!received.isFor(self)) {
             throw new HandshakeException(
                     LinkReason.WRONG_NODE,
-                    said.from() + " tried to connect to " + said.to() + ", but the node at "
+                    received.from() + " tried to connect to " + received.to() + ", but the node at "
                             + connection.channel().localAddress() + " is " + self);
         }
-        if (runtime.stopping()) {
+        if (runtime.stopping) {
             throw new HandshakeException(LinkReason.STOPPING, self + " is stopping");
         }
     }
 
     @Override
     public Hello hello() {
-        Hello said = hello;
-        if (said == null) {
+        Hello received = hello;
+        if (received == null) {
             throw new IllegalStateException("the link was offered before the hello was received");
         }
-        return said;
+        return received;
     }
 
     @Override
     public void accept(LinkListener listener) {
-        onLoop(() -> accepted(listener), () -> listener.closed(lapsed()));
+        connection.onLoop(() -> accepted(listener), () -> listener.closed(expired()));
     }
 
     @Override
     public void refuse(LinkReason reason, String text, List<Redirect> redirects) {
-        onLoop(() -> turnAway(reason, text, redirects), () -> {});
-    }
-
-    private void onLoop(Runnable task, Runnable rejected) {
-        if (connection.loop().inEventLoop()) {
-            task.run();
-            return;
-        }
-        try {
-            connection.loop().execute(task);
-        } catch (RejectedExecutionException e) {
-            // The node has stopped meanwhile; its event loops take no more work.
-            rejected.run();
-        }
+        connection.onLoop(() -> reject(reason, text, redirects), () -> {});
     }
 
     /**
@@ -181,7 +164,7 @@ final class AcceptStage implements Stage, OfferedLink {
      */
     private void accepted(LinkListener listener) {
         EventLoop target = listener.loop().orElse(connection.loop());
-        if (over || target == connection.loop()) {
+        if (finished || target == connection.loop()) {
             open(listener);
         } else {
             timeout.cancel();
@@ -191,14 +174,14 @@ final class AcceptStage implements Stage, OfferedLink {
 
     @SuppressWarnings("FutureReturnValueIgnored") // a failed write surfaces as the end of the connection
     private void open(LinkListener listener) {
-        if (over) {
-            listener.closed(lapsed());
+        if (finished) {
+            listener.closed(expired());
             return;
         }
         finishHandshake();
         int version = WireVersions.OWN.common(hello().versions());
         HandshakeCodec.Welcome welcome = new HandshakeCodec.Welcome(version, self);
-        connection.rules(FrameRules.open(hello().kind(), runtime.settings()));
+        connection.rules(FrameRules.open(hello().kind(), runtime.settings));
         connection
                 .channel()
                 .writeAndFlush(FrameEncoder.whole(
@@ -210,15 +193,15 @@ final class AcceptStage implements Stage, OfferedLink {
                 listener);
     }
 
-    private LinkEnd lapsed() {
+    private LinkEnd expired() {
         return LinkEnd.of(
                 LinkReason.HANDSHAKE_TIMEOUT,
                 "the handshake with " + hello().from() + " ended before the link was accepted",
                 false);
     }
 
-    private void turnAway(LinkReason reason, String text, List<Redirect> redirects) {
-        if (over) {
+    private void reject(LinkReason reason, String text, List<Redirect> redirects) {
+        if (finished) {
             return;
         }
         finishHandshake();
@@ -240,7 +223,7 @@ final class AcceptStage implements Stage, OfferedLink {
 
     @Override
     public void fault(LinkReason reason, String detail) {
-        if (over) {
+        if (finished) {
             return;
         }
         finishHandshake();
@@ -273,9 +256,9 @@ final class AcceptStage implements Stage, OfferedLink {
     /** Rejects the connection, unless its hello has been validated since {@link #evict} was called. */
     private void evicted() {
         if (hello == null) {
-            turnAway(
+            reject(
                     LinkReason.TOO_MANY_HANDSHAKES,
-                    self + " has reached its limit of " + runtime.settings().maxPendingHandshakes()
+                    self + " has reached its limit of " + runtime.settings.maxPendingHandshakes()
                             + " pending handshakes",
                     List.of());
             connection.closeSocket();
@@ -283,18 +266,18 @@ final class AcceptStage implements Stage, OfferedLink {
     }
 
     private void timedOut() {
-        if (!over && (hello != null || !connection.extendHandshake(timeout))) {
-            turnAway(
+        if (!finished && (hello != null || !connection.extendHandshake(timeout))) {
+            reject(
                     LinkReason.HANDSHAKE_TIMEOUT,
                     (hello == null ? "no handshake" : "the link was neither accepted nor rejected") + " within "
-                            + Durations.text(runtime.settings().handshakeTimeout()),
+                            + Durations.text(runtime.settings.handshakeTimeout()),
                     List.of());
         }
     }
 
     @Override
     public void ended(Loss loss) {
-        if (over) {
+        if (finished) {
             return;
         }
         finishHandshake();
@@ -308,18 +291,18 @@ final class AcceptStage implements Stage, OfferedLink {
 
     @Override
     public void aborted() {
-        if (!over) {
+        if (!finished) {
             finishHandshake();
         }
     }
 
     @Override
     public void stop() {
-        turnAway(LinkReason.STOPPING, self + " is stopping", List.of());
+        reject(LinkReason.STOPPING, self + " is stopping", List.of());
     }
 
     private void finishHandshake() {
-        over = true;
+        finished = true;
         timeout.cancel();
     }
 }

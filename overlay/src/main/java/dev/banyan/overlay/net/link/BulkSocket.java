@@ -6,10 +6,9 @@ import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Tunes the TCP socket of a bulk link, which is a connection that carries the chunks of a file. While the socket has
- * data to deliver, this class samples the kernel's TCP statistics. It uses the samples to size the send queue ({@link
- * SendAhead}), limit the send rate ({@link DelayBackoff}) and select the congestion control algorithm ({@link
- * CongestionChoice}). Confined to the link's event loop, except where noted.
+ * Tunes the TCP socket of a bulk link. While the socket has data to deliver, this class samples the kernel's TCP
+ * statistics, to size the send queue, limit the send rate and select the congestion control algorithm. Confined to the
+ * link's event loop, except where noted.
  */
 final class BulkSocket {
     private static final long SAMPLE_NANOS = 20_000_000;
@@ -38,10 +37,7 @@ final class BulkSocket {
     private long sentBytes;
     private long receiptBytes = -DATA_BYTES_MIN;
 
-    /**
-     * The time of the last sample that found no data waiting for the network. Data that waits for the peer to read does
-     * not count.
-     */
+    /** The time of the last sample that found no data waiting for the network (as opposed to the peer's reader). */
     private long unhinderedNanos;
 
     private boolean sampling;
@@ -94,8 +90,7 @@ final class BulkSocket {
     }
 
     /**
-     * Whether data in the kernel has been waiting for the network, and not for the peer to read, for longer than twice
-     * {@link #SAMPLE_NANOS}. May be called on any thread.
+     * Whether data has waited for the network, not for the peer to read, for twice {@link #SAMPLE_NANOS}. Any thread.
      */
     boolean isPathLimited() {
         return pathLimited;
@@ -115,8 +110,7 @@ final class BulkSocket {
     }
 
     /**
-     * Returns a <em>receipt</em> to send to the peer: a report of how many bytes have arrived here and when, from which
-     * the peer computes its {@link OneWayDelay}. The result is empty if the socket cannot be sampled, or if fewer than
+     * Returns a receipt for the peer's {@link OneWayDelay}; empty if the socket cannot be sampled, or if fewer than
      * {@link #DATA_BYTES_MIN} bytes have arrived since the previous receipt.
      */
     OptionalLong nextReceipt() {

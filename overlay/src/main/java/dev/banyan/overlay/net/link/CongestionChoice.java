@@ -4,18 +4,15 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * Decides when a bulk link (a connection that carries the chunks of a file) switches to the configured TCP congestion
- * control algorithm. Any algorithm other than BBR is selected immediately. BBR is selected only once the path proves to
- * have a long round trip or random packet loss. On other paths, BBR is slower than CUBIC to take over capacity that
- * another link of the same transfer has just freed. Not thread-safe.
+ * Decides when a bulk link switches to the configured TCP congestion control algorithm. Any algorithm other than BBR is
+ * selected immediately. BBR is selected only once the path proves to have a long round trip or random packet loss. On
+ * other paths, BBR is slower than CUBIC to take over capacity that another link of the same transfer has just freed.
+ * Not thread-safe.
  */
 final class CongestionChoice {
     private static final long LONG_RTT_NANOS = 50_000_000;
 
-    /**
-     * The minimum round-trip time of a path that can count as lossy. On a shorter path, TCP recovers from a loss
-     * quickly.
-     */
+    /** The minimum round-trip time of a path that can count as lossy. On a shorter path, TCP recovers quickly. */
     private static final long LOSSY_RTT_NANOS_MIN = 5_000_000;
 
     /**

@@ -35,6 +35,7 @@ import java.nio.channels.ClosedChannelException;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSession;
@@ -42,14 +43,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The Netty handler of one socket. Decodes the received bytes into frames and passes them to the current {@link Stage},
- * which is the handler for the connection's state: handshake, open or closing. After a successful handshake, the
- * connection is a <em>link</em> between two nodes. Confined to the channel's event loop, except where noted.
- *
- * <p>Tests can <em>emulate</em> network latency and partitions. Received frames are then held back before they are
- * passed to the stage.
+ * after any emulated delay. Confined to the channel's event loop, except where noted.
  */
 final class Connection extends ChannelInboundHandlerAdapter {
-    /** The bytes of a file that TLS joins before it encrypts them. */
+    /** The number of bytes of a file that TLS coalesces before it encrypts them. */
     static final int FILE_WRAP_BYTES = 256 << 10;
 
     /** The round trips of a handshake with TLS, plus one as a margin. */
@@ -63,7 +60,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
     private final @Nullable DelayLine delayLine;
     private @Nullable SslHandler tls;
 
-    /** Null unless the peer has connected to request a certificate (enrolment) instead of a link. */
+    /** Null unless the peer has connected for an enrolment. */
     private @Nullable EnrolmentPort enrolment;
 
     /** The peer's name; null unless the network is emulated. */
@@ -72,7 +69,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
     private Stage stage;
     private @Nullable String failure;
     private boolean networkFailure;
-    private boolean over;
+    private boolean slotReleased;
     private boolean tlsFailed;
     private final long createdNanos;
     private boolean handshakeExtended;
@@ -89,8 +86,8 @@ final class Connection extends ChannelInboundHandlerAdapter {
         this.delayLine = runtime.emulated()
                 ? new DelayLine(
                         channel::eventLoop,
-                        runtime.nanoClock(),
-                        runtime.settings().emulationBufferBytes(),
+                        runtime.nanoClock,
+                        runtime.settings.emulationBufferBytes(),
                         channel.config()::setAutoRead,
                         this::isPartitioned)
                 : null;
@@ -98,23 +95,16 @@ final class Connection extends ChannelInboundHandlerAdapter {
         this.stage = new Draining(Outbound.direct(channel, (bytes, sent) -> {}));
     }
 
-    /**
-     * Wraps an accepted socket. The caller must have counted it towards {@code max-connections} with {@link
-     * LinkRuntime#enter}; the connection releases that slot when it closes.
-     */
+    /** Wraps an accepted socket, whose slot from {@link LinkRuntime#enter} the connection releases when it closes. */
     static Connection accepted(LinkRuntime runtime, Channel channel) {
-        SslHandler tls =
-                runtime.tls().map(own -> own.accepting(channel.alloc())).orElse(null);
+        SslHandler tls = runtime.tls.map(own -> own.accepting(channel.alloc())).orElse(null);
         return new Connection(runtime, channel, FrameRules.AWAIT_HELLO, tls);
     }
 
-    /**
-     * Wraps a socket that this node dials. The caller must have counted it towards {@code max-connections} with {@link
-     * LinkRuntime#enter}; the connection releases that slot when it closes.
-     */
+    /** Like {@link #accepted}, for a socket that this node dials. */
     static Connection dialled(LinkRuntime runtime, Channel channel, LinkKind kind, String peerName) {
-        SslHandler tls = runtime.tls().map(own -> own.dialling(channel.alloc())).orElse(null);
-        Connection connection = new Connection(runtime, channel, FrameRules.awaitAnswer(kind, runtime.settings()), tls);
+        SslHandler tls = runtime.tls.map(own -> own.dialling(channel.alloc())).orElse(null);
+        Connection connection = new Connection(runtime, channel, FrameRules.awaitAnswer(kind, runtime.settings), tls);
         connection.delayFrom(peerName);
         return connection;
     }
@@ -123,7 +113,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
     void addTo(ChannelPipeline pipeline) {
         pipeline.addLast(new Reads());
         if (tls != null) {
-            EnrolmentPort port = runtime.enrolment();
+            EnrolmentPort port = runtime.enrolment;
             if (port != null && !tls.engine().getUseClientMode()) {
                 pipeline.addLast(new EnrolmentSniffer(() -> switchTo(port)));
             }
@@ -144,7 +134,6 @@ final class Connection extends ChannelInboundHandlerAdapter {
         decoder.rules(FrameRules.AWAIT_ENROLMENT);
     }
 
-    /** Null unless the peer has connected to request a certificate (enrolment) instead of a link. */
     @Nullable
     EnrolmentPort enrolment() {
         return enrolment;
@@ -158,7 +147,6 @@ final class Connection extends ChannelInboundHandlerAdapter {
         return channel.eventLoop();
     }
 
-    /** The time of the last read from the socket. */
     long lastReadNanos() {
         return lastReadNanos;
     }
@@ -169,7 +157,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
      */
     long lastReadFromPeerNanos() {
         long latest = lastReadNanos;
-        for (Connection other : runtime.connections()) {
+        for (Connection other : runtime.connections) {
             if (other.peer == peer && other.createdNanos - lastReadNanos <= 0 && other.lastReadNanos - latest > 0) {
                 latest = other.lastReadNanos;
             }
@@ -187,7 +175,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
             return false;
         }
         handshakeExtended = true;
-        long mostNanos = 2 * runtime.settings().handshakeTimeout().toNanos();
+        long mostNanos = 2 * runtime.settings.handshakeTimeout().toNanos();
         timeout.at(runtime.now() + Math.min(mostNanos, HANDSHAKE_ROUND_TRIPS * info.rttNanos()));
         return true;
     }
@@ -207,15 +195,12 @@ final class Connection extends ChannelInboundHandlerAdapter {
                 : String.valueOf(channel.remoteAddress());
     }
 
-    /**
-     * Attributes all bytes that this connection receives, including those received so far, to the named peer. Call at
-     * most once.
-     */
+    /** Attributes all received bytes, including those so far, to the named peer. Call at most once. */
     PeerCounters.Counter countFor(String peerName) {
         // A node that joins may dial a peer of which it knows only the address, so the peer's name may not have been
         // known until now.
         emulatedPeer = delayLine == null ? null : peerName;
-        PeerCounters peers = runtime.counters().ofPeers();
+        PeerCounters peers = runtime.counters.ofPeers();
         PeerCounters.Counter counter = peers.opened(peerName);
         counter.countReceived(unattributedBytes);
         peer = counter;
@@ -240,8 +225,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
     }
 
     /**
-     * Prepares the connection for the large frames of a file transfer: selects the buffer pool for files, and makes TLS
-     * write many records into one buffer.
+     * Prepares for large frames: selects the buffer pool for files, and makes TLS write many records into one buffer.
      */
     void carryFiles() {
         channel.config().setAllocator(BufferPools.FILES);
@@ -283,7 +267,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
             return;
         }
         outbound.whenWritten(this::closeOutput);
-        loop().schedule(this::closeSocket, runtime.settings().closeTimeout().toNanos(), TimeUnit.NANOSECONDS);
+        loop().schedule(this::closeSocket, runtime.settings.closeTimeout().toNanos(), TimeUnit.NANOSECONDS);
     }
 
     /** Sends the last frame, if any, and gracefully closes a connection whose handshake has not completed. */
@@ -303,10 +287,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
         closeSocket();
     }
 
-    /**
-     * Delays the received frames by the emulated latency from the named peer. Does nothing unless the network is
-     * emulated.
-     */
+    /** Delays the received frames by the emulated latency from the named peer, if the network is emulated. */
     void delayFrom(String peerName) {
         if (delayLine != null) {
             emulatedPeer = peerName;
@@ -314,15 +295,12 @@ final class Connection extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /**
-     * Whether an emulated partition holds back the data from the peer. False while the connection is closing, because
-     * received data is then discarded anyway.
-     */
+    /** Whether an emulated partition holds back the peer's data. False while closing, when that is discarded anyway. */
     boolean isPartitioned() {
         return emulatedPeer != null && !(stage instanceof Draining) && runtime.isPartitionedFrom(emulatedPeer);
     }
 
-    /** Closes the socket immediately, without sending the BYE frame that announces a graceful close. */
+    /** Closes the socket immediately, without a BYE. */
     @SuppressWarnings("FutureReturnValueIgnored") // nothing is left to do if closing fails
     void closeSocket() {
         ChannelHandlerContext encrypted =
@@ -337,7 +315,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
     /** Resets the connection because the link or the node is aborting. */
     void abort() {
-        if (elsewhere(this::abort)) {
+        if (forwardToLoop(this::abort)) {
             return;
         }
         if (channel.isOpen()) {
@@ -350,23 +328,34 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
     /** Closes gracefully because the node is stopping. */
     void stop() {
-        if (!elsewhere(this::stop)) {
+        if (!forwardToLoop(this::stop)) {
             stage.stop();
         }
     }
 
     /** Notifies the stage that a certificate has been revoked or a CA is no longer trusted. Any thread. */
     void trustChanged() {
-        if (!elsewhere(this::trustChanged)) {
+        if (!forwardToLoop(this::trustChanged)) {
             stage.trustChanged();
         }
     }
 
-    /**
-     * Submits the task to the connection's current event loop and returns true, unless the caller is already on that
-     * loop. The loop can change; see {@link #move}.
-     */
-    private boolean elsewhere(Runnable task) {
+    /** Runs the task on the connection's event loop, or runs {@code rejected} here if the node has stopped. */
+    void onLoop(Runnable task, Runnable rejected) {
+        EventLoop loop = loop();
+        if (loop.inEventLoop()) {
+            task.run();
+            return;
+        }
+        try {
+            loop.execute(task);
+        } catch (RejectedExecutionException e) {
+            rejected.run();
+        }
+    }
+
+    /** Submits the task to the current event loop (see {@link #move}) and returns true, unless the caller is on it. */
+    private boolean forwardToLoop(Runnable task) {
         boolean moved = !loop().inEventLoop();
         if (moved) {
             loop().execute(task);
@@ -374,20 +363,17 @@ final class Connection extends ChannelInboundHandlerAdapter {
         return moved;
     }
 
-    /**
-     * Releases the connection's {@code max-connections} slot after a failed dial, whether or not the channel ever
-     * became active.
-     */
-    void unused() {
-        over();
-        runtime.connections().remove(this);
+    /** Releases the connection's slot after a failed dial, whether or not the channel ever became active. */
+    void dialFailed() {
+        releaseSlot();
+        runtime.connections.remove(this);
     }
 
-    private boolean over() {
-        if (over) {
+    private boolean releaseSlot() {
+        if (slotReleased) {
             return false;
         }
-        over = true;
+        slotReleased = true;
         runtime.leave();
         return true;
     }
@@ -425,12 +411,9 @@ final class Connection extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /**
-     * Counts received bytes before they are decoded. Bytes that arrive before the peer is known are attributed to it
-     * later, by {@link #countFor}.
-     */
+    /** Counts received bytes. Those that arrive before the peer is known are attributed to it by {@link #countFor}. */
     private void count(int bytes) {
-        runtime.counters().countReceived(bytes);
+        runtime.counters.countReceived(bytes);
         if (peer == null) {
             if (unattributedBytes == 0) {
                 stage.firstBytes();
@@ -450,8 +433,8 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
     /**
      * Checks that the peer's certificate proves the claimed node ID. The certificate must contain the node's name and
-     * still be trusted. A peer that claims to be a core node (a member of the cluster) must not present the certificate
-     * of an edge node (a node outside the cluster that joins through core nodes). Does nothing without TLS.
+     * still be trusted. A peer that claims to be a core node must not present the certificate of an edge node. Does
+     * nothing without TLS.
      *
      * @throws HandshakeException if a check fails
      */
@@ -479,8 +462,8 @@ final class Connection extends ChannelInboundHandlerAdapter {
         SslHandler handler = tls;
         Optional<PeerTrust.Refusal> refusal = handler == null
                 ? Optional.empty()
-                : runtime.tls()
-                        .flatMap(own -> own.trust().refusal(handler.engine().getSession()));
+                : runtime.tls.flatMap(
+                        own -> own.trust().refusal(handler.engine().getSession()));
         if (refusal.isPresent()) {
             throw new HandshakeException(
                     refusal.get().revoked() ? LinkReason.REVOKED : LinkReason.TLS_FAILED,
@@ -499,8 +482,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
     }
 
     /**
-     * Reports a TLS failure to the stage only once, because Netty signals a failed handshake both as an event and as an
-     * exception.
+     * Reports a TLS failure only once, because Netty signals a failed handshake both as an event and as an exception.
      */
     private void tlsFailed(Throwable cause) {
         if (tlsFailed) {
@@ -513,7 +495,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
             stage.fault(LinkReason.NOT_TLS, "the peer does not use TLS; " + FrameRules.TLS_ADVICE);
         } else {
             boolean dialled = tls != null && tls.engine().getUseClientMode();
-            Optional<String> foreign = runtime.tls().filter(own -> dialled).flatMap(own -> own.foreignAuthority(cause));
+            Optional<String> foreign = runtime.tls.filter(own -> dialled).flatMap(own -> own.foreignAuthority(cause));
             stage.fault(
                     LinkReason.TLS_FAILED,
                     foreign.orElse(NodeTls.reason(cause)
@@ -539,7 +521,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
     @Override
     public void channelInactive(ChannelHandlerContext context) {
-        if (!over()) {
+        if (!releaseSlot()) {
             return;
         }
         // The end of a tunnelled connection does not prove that the peer closed it: a proxy also closes the tunnel when
@@ -553,10 +535,10 @@ final class Connection extends ChannelInboundHandlerAdapter {
         arrive(
                 0,
                 () -> {
-                    runtime.connections().remove(this);
+                    runtime.connections.remove(this);
                     stage.ended(loss);
                 },
-                () -> runtime.connections().remove(this));
+                () -> runtime.connections.remove(this));
     }
 
     private void arrive(int bytes, Runnable deliver, Runnable discard) {

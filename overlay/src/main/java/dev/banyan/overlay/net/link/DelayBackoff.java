@@ -1,8 +1,8 @@
 package dev.banyan.overlay.net.link;
 
 /**
- * Limits the send rate of a bulk link (a connection that carries the chunks of a file), so that the queueing delay on
- * its path stays near a target, as in LEDBAT (RFC 6817). Performs no I/O; not thread-safe.
+ * Limits the send rate of a bulk link, so that the queueing delay on its path stays near a target, as in LEDBAT (RFC
+ * 6817). Performs no I/O; not thread-safe.
  *
  * <p>There is no limit until the delay exceeds the target. The link then takes the rate at which its data was delivered
  * as its <em>share</em> of the bottleneck. This estimate is sound because, while a queue exists, the delivered rates of

@@ -14,12 +14,8 @@ import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.protocol.WireVersions;
 import java.util.Optional;
 
-/**
- * The handshake stage of a connection that this node has dialled: sends the HELLO frame, and waits for the peer's
- * WELCOME or REFUSED frame.
- */
+/** The handshake stage of a dialled connection: sends the HELLO, and waits for the WELCOME or REFUSED. */
 final class DialStage implements Stage {
-    /** The hello to send for a dial, and the listener to notify of the result. */
     record Call(Hello hello, LinkListener listener) {}
 
     private final LinkRuntime runtime;
@@ -27,7 +23,7 @@ final class DialStage implements Stage {
     private final Hello hello;
     private final LinkListener listener;
     private final Alarm timeout;
-    private boolean over;
+    private boolean finished;
 
     /** Starts the handshake timeout. Nothing is sent until {@link #sayHello} is called. */
     DialStage(LinkRuntime runtime, Connection connection, Call call) {
@@ -35,8 +31,8 @@ final class DialStage implements Stage {
         this.connection = connection;
         this.hello = call.hello();
         this.listener = call.listener();
-        this.timeout = new Alarm(connection.loop(), runtime.nanoClock(), this::timedOut);
-        timeout.at(runtime.now() + runtime.settings().handshakeTimeout().toNanos());
+        this.timeout = new Alarm(connection.loop(), runtime.nanoClock, this::timedOut);
+        timeout.at(runtime.now() + runtime.settings.handshakeTimeout().toNanos());
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // a failed write surfaces as the end of the connection
@@ -91,7 +87,7 @@ final class DialStage implements Stage {
                 && answering.incarnation() > hello.to().incarnation();
         String text = refused.text();
         if (refused.reason() == LinkReason.REVOKED) {
-            runtime.revocationNotice(Optional.of(answering.name() + " refuses this node: " + text));
+            runtime.revocationNotice = Optional.of(answering.name() + " refuses this node: " + text);
         }
         if (refused.reason() == LinkReason.VERSION_MISMATCH) {
             text = WireVersions.OWN
@@ -111,13 +107,12 @@ final class DialStage implements Stage {
 
     @Override
     public void fault(LinkReason reason, String detail) {
-        if (over) {
+        if (finished) {
             return;
         }
         if (hello.isMail() && reason == LinkReason.HANDSHAKE_TIMEOUT) {
-            // The handshakes of mail links (links that carry control messages) often time out under overload, so the
-            // timeout is not logged. The socket is closed at once, because an unresponsive peer would not close its
-            // end.
+            // Handshakes of mail links often time out under overload, so this is not logged. The socket is closed at
+            // once, because an unresponsive peer would not close its end.
             runtime.end(reason);
             connection.finish(null);
             connection.closeSocket();
@@ -134,7 +129,7 @@ final class DialStage implements Stage {
     /**
      * Whether the failure suggests that the dial reached a machine other than the intended one, which can happen behind
      * NAT and needs no warning. Certificate and version errors more likely come from the intended machine, so they do
-     * not qualify. For a dial that only tests reachability ({@link LinkKind.Mail#DIAL_BACK}), every failure qualifies.
+     * not qualify. For a dial-back, every failure qualifies.
      */
     private boolean isSignOfOtherMachine(LinkReason reason) {
         return switch (reason) {
@@ -150,16 +145,16 @@ final class DialStage implements Stage {
     }
 
     private void timedOut() {
-        if (!over && !connection.extendHandshake(timeout)) {
+        if (!finished && !connection.extendHandshake(timeout)) {
             fault(
                     LinkReason.HANDSHAKE_TIMEOUT,
-                    "no response within " + Durations.text(runtime.settings().handshakeTimeout()));
+                    "no response within " + Durations.text(runtime.settings.handshakeTimeout()));
         }
     }
 
     @Override
     public void ended(Loss loss) {
-        if (over) {
+        if (finished) {
             return;
         }
         runtime.end(LinkReason.CONNECTION_LOST);
@@ -171,7 +166,7 @@ final class DialStage implements Stage {
 
     @Override
     public void aborted() {
-        if (!over) {
+        if (!finished) {
             runtime.end(LinkReason.ABORTED);
             fail(LinkEnd.of(LinkReason.ABORTED, "aborted by this node", false));
         }
@@ -179,7 +174,7 @@ final class DialStage implements Stage {
 
     @Override
     public void stop() {
-        if (!over) {
+        if (!finished) {
             runtime.end(LinkReason.CLOSED_HERE);
             connection.finish(null);
             fail(LinkEnd.of(LinkReason.CLOSED_HERE, "this node is stopping", false));
@@ -192,7 +187,7 @@ final class DialStage implements Stage {
     }
 
     private void finishHandshake() {
-        over = true;
+        finished = true;
         timeout.cancel();
     }
 }

@@ -5,10 +5,7 @@ import io.netty.handler.ssl.AbstractSniHandler;
 import io.netty.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Reads the TLS server name (SNI) of an accepted connection, and then removes itself from the pipeline. Runs a callback
- * if the name selects the {@link EnrolmentPort}, the service that issues certificates.
- */
+/** Reads an accepted connection's TLS server name, runs a callback if that selects enrolment, and removes itself. */
 final class EnrolmentSniffer extends AbstractSniHandler<Boolean> {
     private static final int CLIENT_HELLO_BYTES_MAX = 16_384;
 

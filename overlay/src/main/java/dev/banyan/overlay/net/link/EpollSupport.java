@@ -5,10 +5,7 @@ import io.netty.channel.epoll.Epoll;
 import io.netty.channel.epoll.EpollSocketChannel;
 import java.util.Optional;
 
-/**
- * Detects whether Netty's epoll transport is available. Its classes are an optional dependency, so other code must
- * check here before using them.
- */
+/** Detects Netty's epoll transport. Its classes are an optional dependency, so check here before using them. */
 final class EpollSupport {
     /** The reason why the transport cannot be loaded; empty if it is available. */
     static final Optional<String> OBSTACLE = load();

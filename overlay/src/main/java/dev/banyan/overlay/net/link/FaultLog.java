@@ -12,10 +12,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Logs why links (connections to peers) fail. Repeated messages are rate-limited per peer and reason, so that a hostile
- * or broken peer cannot fill the disk. A transient fault, which overload or a restart can cause, is logged as a warning
- * only if it keeps recurring. The lock in this class does not slow the data path, because each fault ends its
- * connection.
+ * Logs why links fail. Repeated messages are rate-limited per peer and reason, so that a hostile or broken peer cannot
+ * fill the disk. A transient fault, which overload or a restart can cause, is logged as a warning only if it keeps
+ * recurring. The lock in this class does not slow the data path, because each fault ends its connection.
  */
 final class FaultLog {
     private static final Logger LOG = LoggerFactory.getLogger(LinkService.class);
@@ -92,10 +91,7 @@ final class FaultLog {
         return Optional.of(new Line(isWarning, suffix));
     }
 
-    /**
-     * Returns the advice to give the operator if this transient fault persists. Returns empty if the fault is not
-     * transient, which means that a retry does not repair it.
-     */
+    /** Returns the advice for a transient fault that persists; empty for a fault that a retry does not repair. */
     private static Optional<String> adviceIfTransient(LinkReason reason) {
         return switch (reason) {
             case SILENT, HANDSHAKE_TIMEOUT, TRUNCATED_FRAME ->

@@ -17,17 +17,13 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
-/**
- * Resolves the host names of outgoing connections on a separate thread pool, because the JDK's resolver blocks and must
- * not run on an event loop.
- */
+/** Resolves host names on a separate thread pool, because the JDK's resolver would block the event loop. */
 final class HostLookup extends AddressResolverGroup<InetSocketAddress> {
     /** The default resolver, shared by all nodes of this JVM. */
     static final HostLookup INSTANCE = new HostLookup(false);
 
     /**
-     * A resolver that picks one of a name's addresses at random in each lookup. It is used for the name of a seed (a
-     * node through which others join), which may stand for several nodes of which some are down.
+     * Picks one of a name's addresses at random, because a seed's name may stand for several nodes, some of them down.
      */
     static final HostLookup ANY_ADDRESS = new HostLookup(true);
 
@@ -43,10 +39,7 @@ final class HostLookup extends AddressResolverGroup<InetSocketAddress> {
         this.anyAddress = anyAddress;
     }
 
-    /**
-     * Picks a random address of the same family (IPv4 or IPv6) as the first address, because a node usually listens on
-     * only one family.
-     */
+    /** Picks a random address of the first one's family (IPv4 or IPv6), because a node usually listens on only one. */
     static InetAddress anyOf(InetAddress[] addresses) {
         List<InetAddress> preferred = Arrays.stream(addresses)
                 .filter(address -> address.getClass() == addresses[0].getClass())

@@ -7,10 +7,7 @@ import java.net.SocketException;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/**
- * Parses and formats hosts: host names, IPv4 addresses, and IPv6 addresses with or without brackets. Never resolves
- * names.
- */
+/** Parses and formats host names, IPv4 addresses, and IPv6 addresses with or without brackets. Resolves no names. */
 public final class Hosts {
     /** The syntax of a host name. As in URIs, underscores are not allowed. */
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9.-]{1,255}");
@@ -55,10 +52,7 @@ public final class Hosts {
         return literal == null ? ZEROS.matcher(host).matches() : literal.isAnyLocalAddress();
     }
 
-    /**
-     * Whether the host is an IP address that no active interface of this machine has. Returns false for host names,
-     * wildcards and loopback addresses.
-     */
+    /** Whether the host is an IP address, other than a wildcard or loopback, that no active local interface has. */
     public static boolean isAbsent(String host) {
         InetAddress literal = NetUtil.createInetAddressFromIpAddressString(host);
         if (literal == null || literal.isAnyLocalAddress() || literal.isLoopbackAddress()) {

@@ -10,8 +10,7 @@ import java.util.OptionalLong;
 
 /**
  * An open TCP connection to a peer, on which frames are exchanged. Delivery is reliable and ordered while the link is
- * open. Unsent frames are lost when the link ends, so the caller must resend any relevant state on the next link. A
- * <em>bulk link</em> is a link that carries the chunks of a file transfer.
+ * open. Unsent frames are lost when the link ends, so the caller must resend any relevant state on the next link.
  *
  * <p>Methods may be called from any thread, except where noted; frames sent from one thread keep their order. Calls on
  * the link's own event loop are cheapest.
@@ -20,10 +19,9 @@ public interface Link {
     /** The peer's identity, as stated in the handshake. */
     NodeId peer();
 
-    /** The purpose of the link. */
     LinkKind kind();
 
-    /** The name of the group that the link belongs to. A group is a set of nodes that share a distribution tree. */
+    /** The name of the group that the link belongs to. */
     String group();
 
     /** The negotiated protocol version. */
@@ -35,10 +33,7 @@ public interface Link {
     /** The IP address of this end of the connection, without an IPv6 zone ID. */
     String localHost();
 
-    /**
-     * The IP address of the other end, without an IPv6 zone ID. If the connection passes through a NAT router or a
-     * proxy, this is the address of that router or proxy.
-     */
+    /** The IP address of the other end, or of a NAT router or proxy in between, without an IPv6 zone ID. */
     String remoteHost();
 
     /** The thread on which the listener of this link is called. */
@@ -77,12 +72,12 @@ public interface Link {
     void flush();
 
     /**
-     * Whether the link is open, no write has failed, and the link is not <em>full</em>. A link is full when {@code
-     * banyan.link.unsent-limit} bytes are unsent. With epoll, a bulk link has a lower limit if it delivers fewer bytes
-     * than that in the time {@code banyan.link.ahead}. Its limit is then the number of bytes that it delivers in that
-     * time, but at least 8 KiB. Unsent bytes in the kernel also count towards that lower limit. {@link
-     * LinkListener#drained} is called once a full link is writable again and less than half of {@code unsent-limit} is
-     * unsent.
+     * Whether the link is open, no write has failed, and the link is not full. A link is full when
+     * {@code banyan.link.unsent-limit} bytes are unsent. With epoll, a bulk link has a lower limit if it delivers fewer
+     * bytes than that in the time {@code banyan.link.ahead}. Its limit is then the number of bytes that it delivers in
+     * that time, but at least 8 KiB. Unsent bytes in the kernel also count towards that lower limit.
+     * {@link LinkListener#drained} is called once a full link is writable again and less than half of
+     * {@code unsent-limit} is unsent.
      */
     boolean writable();
 
@@ -93,10 +88,7 @@ public interface Link {
      */
     boolean isPathLimited();
 
-    /**
-     * Whether packet loss without congestion slows this bulk link down, so that several links would carry more. Always
-     * false without epoll.
-     */
+    /** Whether packet loss without congestion slows this bulk link, so that several would carry more. Needs epoll. */
     boolean isLossLimited();
 
     /** Bytes accepted by {@link #send} that the kernel has not taken yet, headers included. */
@@ -112,10 +104,7 @@ public interface Link {
      */
     void pace(long keepAliveNanos);
 
-    /**
-     * Counts a received message that was ignored because this release does not know its type. Such a message may come
-     * from a later release, so it is not a protocol violation.
-     */
+    /** Counts a message of an unknown type. It may come from a later release, so it is not a protocol violation. */
     void ignored();
 
     /**

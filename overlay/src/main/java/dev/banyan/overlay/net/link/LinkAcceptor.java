@@ -1,6 +1,6 @@
 package dev.banyan.overlay.net.link;
 
-/** Accepts or refuses the links (connections) that other nodes open to this node. */
+/** Accepts or refuses the links that other nodes open to this node. */
 public interface LinkAcceptor {
     /**
      * Called when a peer offers a link, provided that it has the same cluster name ({@code banyan.cluster}) as this

@@ -9,11 +9,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Predicate;
 
-/**
- * Statistics of one node's links (connections to its peers) since the node started. A <em>bulk link</em> carries the
- * chunks of a file transfer; a <em>tree link</em> connects a parent and a child in the distribution tree. Readable from
- * any thread; the counters are updated independently, so they do not form an atomic snapshot.
- */
+/** Statistics of one node's links since it started. Readable from any thread, but not an atomic snapshot. */
 public final class LinkCounters {
     /**
      * The bytes transferred over all links with one peer.
@@ -42,8 +38,7 @@ public final class LinkCounters {
     private final PeerCounters peers;
 
     /**
-     * @param peersMax the maximum number of peers with their own counters. Connected peers always keep their counters,
-     *     even if that exceeds the maximum.
+     * @param peersMax see {@link PeerCounters}
      */
     LinkCounters(int peersMax) {
         peers = new PeerCounters(peersMax);
@@ -112,8 +107,7 @@ public final class LinkCounters {
     }
 
     /**
-     * Decrements the socket count when the channel closes. An accepted socket is first counted by {@link
-     * #socketOpened}, and passed to this method once it is registered with an event loop.
+     * Uncounts a socket from {@link #socketOpened} when it closes. The channel must be registered with an event loop.
      */
     void countUntilClosed(Channel channel) {
         channel.closeFuture().addListener(closed -> sockets.decrementAndGet());
@@ -174,10 +168,7 @@ public final class LinkCounters {
         return framesSent.sum();
     }
 
-    /**
-     * Frames passed to {@link Link#send} that were dropped, because the link had ended or its unsent bytes would have
-     * exceeded the hard limit ({@code LinkSettings.unsentHardLimit}).
-     */
+    /** Frames that {@link Link#send} dropped, because the link had ended or would have exceeded its hard limit. */
     public long framesDropped() {
         return framesDropped.sum();
     }
@@ -187,10 +178,7 @@ public final class LinkCounters {
         return ignored.sum();
     }
 
-    /**
-     * The byte counts by peer name, summed over all kinds of links and across restarts of the peer. If there are more
-     * than {@code LinkSettings.countedPeers} peers, disconnected peers are evicted; see {@link #peersForgotten}.
-     */
+    /** The byte counts by peer name, over all links and restarts. Disconnected peers may be evicted. */
     public SortedMap<String, PeerBytes> peers() {
         return peers.snapshot();
     }

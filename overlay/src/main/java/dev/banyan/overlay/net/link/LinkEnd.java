@@ -5,13 +5,12 @@ import dev.banyan.overlay.net.link.handshake.Redirect;
 import java.util.List;
 
 /**
- * The reason why a link (a connection to a peer) ended or never opened.
+ * The reason why a link ended or never opened.
  *
- * @param reason the category of the failure or closure
  * @param cause a human-readable description, which usually names the peer
  * @param processGone whether the peer's process is known to be dead: its address refuses connections, its host closed
- *     an open link without the BYE frame of a graceful close, or a restarted instance of the same node responded. Also
- *     true if the peer's certificate has been revoked.
+ *     an open link without a BYE, or a restarted instance of the same node responded. Also true if the peer's
+ *     certificate has been revoked.
  * @param redirects other nodes to try, nearest first; empty unless the link was refused
  */
 public record LinkEnd(LinkReason reason, String cause, boolean processGone, List<Redirect> redirects) {
@@ -19,10 +18,7 @@ public record LinkEnd(LinkReason reason, String cause, boolean processGone, List
         redirects = List.copyOf(redirects);
     }
 
-    /**
-     * Whether the peer is dead, unreachable or silent. The result is false if either end deliberately closed or refused
-     * the link, unless {@link #processGone} is true.
-     */
+    /** Whether the peer is dead, unreachable or silent; after a deliberate close or refusal, {@link #processGone}. */
     public boolean peerLost() {
         return switch (reason) {
             case SILENT, CONNECTION_LOST, CONNECTION_REFUSED, CONNECT_FAILED -> true;

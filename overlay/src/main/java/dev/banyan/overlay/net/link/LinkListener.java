@@ -7,25 +7,19 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Receives the events of one link (a connection to a peer). All calls run sequentially on the link's event loop and
- * must not block. The order is: {@code opened} at most once, then the other events, and finally {@code closed} exactly
- * once. If an outgoing connection attempt fails, only {@code closed} is called, on any event loop of the {@link
- * LinkService}, or on the calling thread if that service has stopped. An exception from a listener closes its link, but
- * does not affect the node.
+ * Receives the events of one link. All calls run sequentially on the link's event loop and must not block. The order
+ * is: {@code opened} at most once, then the other events, and finally {@code closed} exactly once. If an outgoing
+ * connection attempt fails, only {@code closed} is called, on any event loop of the {@link LinkService}, or on the
+ * calling thread if that service has stopped. An exception from a listener closes its link, but does not affect the
+ * node.
  */
 public interface LinkListener {
-    /**
-     * Returns the event loop of the {@link LinkService} on which the link must run, so that related links can share a
-     * thread; empty for any loop. Called once.
-     */
+    /** Returns the link's event loop, so that related links can share a thread; empty for any. Called once. */
     default Optional<EventLoop> loop() {
         return Optional.empty();
     }
 
-    /**
-     * Returns additional send rate limits for this link, which are applied in order before the node-wide limit. Called
-     * once, and only for a bulk link (a link that carries the chunks of a file).
-     */
+    /** Returns a bulk link's additional send limits, which apply in order before the node-wide limit. Called once. */
     default List<Pacer> pacers() {
         return List.of();
     }
@@ -41,26 +35,16 @@ public interface LinkListener {
     /** A frame for a higher layer arrived. The listener owns the payload and must release it. */
     void received(Link link, Frame frame);
 
-    /**
-     * The link's send queue was full, and the link is writable again. The unsent bytes are now less than half of the
-     * setting {@code banyan.link.unsent-limit}.
-     */
+    /** The link was full, and is writable again; see {@link Link#writable}. */
     default void drained(Link link) {}
 
-    /**
-     * The peer may have failed: it has been silent for at least {@link LivenessSettings#suspectAfterNanos}. The link is
-     * still open.
-     */
+    /** The peer has been silent for at least {@link LivenessSettings#suspectAfterNanos}. The link is still open. */
     default void suspected(Link link) {}
 
     /** The peer has sent data again after {@link #suspected} was called. */
     default void recovered(Link link) {}
 
-    /**
-     * A round trip was measured.
-     *
-     * @param sampleNanos this measurement, without any filter; positive
-     */
+    /** A round trip was measured. The sample is positive and unfiltered. */
     default void rtt(Link link, long sampleNanos) {}
 
     /** The link has ended, or could not be opened. */

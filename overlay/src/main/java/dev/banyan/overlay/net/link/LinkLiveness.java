@@ -7,22 +7,19 @@ import java.util.List;
 import java.util.OptionalLong;
 
 /**
- * The failure detector of one end of a link (a connection to a peer): decides when to ping, when to suspect the peer
- * and when to close. A state machine without I/O that takes the time with every call and returns actions. Its
- * <em>host</em>, which calls it and performs the actions, is the socket's handler or the simulator. Not thread-safe.
+ * The failure detector of one end of a link: decides when to ping, when to suspect the peer and when to close. A state
+ * machine without I/O that takes the time with every call and returns actions. Its host performs them. Not thread-safe.
  *
- * <p>The peer is suspected after it has been silent for {@code suspect-after}, and the link is closed after {@code
- * dead-after} ({@link LivenessSettings}). Any received byte ends a silence, even within a frame, so a long frame on a
- * slow link causes no suspicion. Pings only ensure that there is traffic. A link normally pings at the <em>full
- * rate</em>: when it has sent nothing for {@code ping-after}, and at least once per {@code ping-every}. {@link #pace}
- * can make the link <em>idle</em>. It then sends infrequent keep-alives instead, and has longer timeouts. A node that
- * is short of CPU time is <em>starved</em>, which also lengthens the timeouts.
+ * <p>The peer is suspected after it has been silent for {@code suspect-after}, and the link is closed after
+ * {@code dead-after} ({@link LivenessSettings}). Any received byte ends a silence, even within a frame, so a long frame
+ * on a slow link causes no suspicion. Pings only ensure that there is traffic. At the full rate, a link pings when it
+ * has sent nothing for {@code ping-after}, and at least once per {@code ping-every}.
  *
  * <p>After a pause of this process (garbage collection, suspension), the peer's bytes are still unread in the kernel.
  * The time by which {@link #due} is called late therefore does not count as the peer's silence.
  *
- * <p>Congestion does not postpone suspicion, but it postpones closing the link: see {@link #path} and {@link
- * #heardElsewhere}.
+ * <p>Congestion does not postpone suspicion, but it postpones closing the link: see {@link #path} and
+ * {@link #heardElsewhere}.
  *
  * <p>Times are in nanoseconds of one monotonic clock and never decrease.
  */
@@ -41,9 +38,7 @@ public final class LinkLiveness {
         GIVE_UP
     }
 
-    /**
-     * The timestamp of a pong that answers no ping. Such a pong shows that the sender is alive, and needs no response.
-     */
+    /** The timestamp of a pong that answers no ping, and only shows that the sender is alive. */
     public static final long UNSOLICITED = Long.MIN_VALUE;
 
     /** The timestamp of a pong by which a node announces that it is short of CPU time. */
@@ -55,18 +50,13 @@ public final class LinkLiveness {
     /** An idle link replaces one in this many keep-alives with a ping, so that its round-trip time stays known. */
     public static final int KEEP_ALIVES_PER_PING = 10;
 
-    /**
-     * A starved node pings this many times less often than at the full rate. It still answers the pings of its peer.
-     */
+    /** A starved node pings this many times less often. It still answers the pings of its peer. */
     private static final int STARVED_PING_FACTOR = 16;
 
     /** While either end is starved, both ends lengthen their timeouts by this multiple of {@code dead-after}. */
     private static final int STARVED_TIMEOUTS = 4;
 
-    /**
-     * On a congested path, an <em>allowance for congestion</em> is added to {@code dead-after}. The allowance is at
-     * most this multiple of {@code dead-after}.
-     */
+    /** The largest allowance for congestion that is added to {@code dead-after}, as a multiple of that setting. */
     private static final int CONGESTED_TIMEOUTS = 4;
 
     /** Delayed acknowledgements raise the round-trip time of a healthy link by up to this much. */
@@ -114,10 +104,7 @@ public final class LinkLiveness {
     private long congestionNanos;
     private long heardElsewhereNanos;
 
-    /**
-     * Creates the detector of a link that has just opened. The handshake counts as received bytes, and the first call
-     * of {@link #due} returns a ping.
-     */
+    /** Creates the detector of a new link. The handshake counts as received bytes, and a ping is due at once. */
     public LinkLiveness(LivenessSettings settings, long nowNanos) {
         this.settings = settings;
         this.rtt = new RttEstimate(settings.rttWindow());
@@ -151,7 +138,10 @@ public final class LinkLiveness {
         }
     }
 
-    /** Sets whether this node is short of CPU time. Returns whether that has changed; the host then sends {@link #STARVED} or {@link #RECOVERED}. */
+    /**
+     * Sets whether this node is starved. If that changed, returns true, and the host sends {@link #STARVED} or
+     * {@link #RECOVERED}.
+     */
     public boolean starved(long nowNanos, boolean nowStarved) {
         boolean changed = starved != nowStarved;
         if (changed && starved && !suspect) {
@@ -163,7 +153,6 @@ public final class LinkLiveness {
         return changed;
     }
 
-    /** Whether the peer has announced that it is short of CPU time. */
     public boolean isPeerStarved() {
         return peerStarved;
     }
@@ -187,11 +176,7 @@ public final class LinkLiveness {
         pacedNanos = nowNanos;
     }
 
-    /**
-     * Records that bytes arrived from the peer.
-     *
-     * @param atNanos the time of arrival; ignored if a later time has been recorded
-     */
+    /** Records that bytes arrived from the peer, unless a later time has been recorded. */
     public void received(long atNanos) {
         if (atNanos - lastReceivedNanos > 0) {
             lastReceivedNanos = atNanos;
@@ -260,20 +245,16 @@ public final class LinkLiveness {
         return rtt.isKnown() ? OptionalLong.of(rtt.minNanos()) : OptionalLong.empty();
     }
 
-    /** Whether the link is suspect now. */
     public boolean suspect() {
         return suspect;
     }
 
-    /**
-     * Returns the actions that are due, in order. Must be called at {@link #nextWakeNanos}, and may be called at any
-     * other time.
-     */
+    /** Returns the actions that are due, in order. Must be called at {@link #nextWakeNanos}, and may be at any time. */
     public List<Action> due(long nowNanos) {
         if (dead) {
             return List.of();
         }
-        forgiveOwnStall(nowNanos);
+        discountOwnStall(nowNanos);
         long silence = nowNanos - lastReceivedNanos;
         if (silence >= deadAfterNanos()) {
             dead = true;
@@ -304,7 +285,7 @@ public final class LinkLiveness {
         return silent - ping < 0 ? silent : ping;
     }
 
-    private void forgiveOwnStall(long nowNanos) {
+    private void discountOwnStall(long nowNanos) {
         long lateNanos = nowNanos - nextWakeNanos();
         if (lateNanos > settings.pingAfterNanos()) {
             received(Math.min(nowNanos, lastReceivedNanos + lateNanos));

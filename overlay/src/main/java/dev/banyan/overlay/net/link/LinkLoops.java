@@ -39,11 +39,7 @@ public final class LinkLoops {
         }
     }
 
-    /**
-     * Starts event loops for channels of {@code io.netty.channel.epoll} or {@code io.netty.channel.nio}.
-     *
-     * @param name the name prefix of the threads, which are daemons
-     */
+    /** Starts epoll or NIO event loops on daemon threads whose names begin with {@code name}. */
     static EventLoopGroup start(int threads, String name, boolean epoll) {
         ThreadFactory factory = new LoopThreads(name);
         return NETTY_4_2 ? PromptLoops.start(threads, factory, epoll) : loopsOf41(threads, factory, epoll);
@@ -69,8 +65,7 @@ public final class LinkLoops {
     }
 
     /**
-     * Runs a task at the end of the event loop's current <em>turn</em> (iteration), in which the loop reads its sockets
-     * and then runs queued tasks for a limited time. This allows the writes of one turn to be flushed together.
+     * Runs a task at the end of the event loop's current turn, so that the writes of one turn can be flushed together.
      *
      * <p>End-of-turn tasks run in order until none remain, so a task must not resubmit itself here indefinitely. Call
      * only on the loop. On a loop without turns, such as Netty's {@link DefaultEventLoop}, the task is queued like any

@@ -21,39 +21,44 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * The state that all connections of one node share. An established connection is a <em>link</em>. A <em>bulk link</em>
- * carries the chunks of a file transfer. A <em>tree link</em> connects a parent and a child in the distribution tree of
- * a <em>group</em>, a named set of nodes.
- */
+/** The state that all connections of one node share. Thread-safe. */
 final class LinkRuntime {
     private static final Logger LOG = LoggerFactory.getLogger(LinkRuntime.class);
 
-    private final LinkSettings settings;
-    private final Optional<NodeTls> tls;
-    private final LinkAcceptor acceptor;
+    final LinkSettings settings;
+    final Optional<NodeTls> tls;
+    final LinkAcceptor acceptor;
     private final EmulatedNetwork emulation;
-    private final LongSupplier nanoClock;
-    private final Pacer uplink;
-    private final Pacer downLimit;
-    private final LinkCounters counters;
+    final LongSupplier nanoClock;
+
+    /** The send limit that all bulk links share. The traffic of other links reduces the rate left for them. */
+    final Pacer uplink;
+
+    final Pacer downLimit;
+    final LinkCounters counters;
     private final FaultLog faults = new FaultLog();
-    private final RefusedPeers refusedPeers = new RefusedPeers();
-    private final ConcurrentHashMap<String, NodeId> selfByGroup = new ConcurrentHashMap<>();
-    private final Set<Connection> connections = ConcurrentHashMap.newKeySet();
+    final RefusedPeers refusedPeers = new RefusedPeers();
+
+    /** This node's identities in the groups where they differ from {@link #identity}. */
+    final ConcurrentHashMap<String, NodeId> selfByGroup = new ConcurrentHashMap<>();
+
+    final Set<Connection> connections = ConcurrentHashMap.newKeySet();
     private final AtomicInteger connectionCount = new AtomicInteger();
-    private final AtomicInteger fullRateLinks = new AtomicInteger();
+    final AtomicInteger fullRateLinks = new AtomicInteger();
     /** The accepted connections whose handshake is unfinished. Synchronize on this object to access it. */
     private final PendingConnections<AcceptStage> handshakes;
 
-    private volatile Identity identity;
-    private final AtomicInteger starvedNeighbours = new AtomicInteger();
-    private volatile BooleanSupplier starved = () -> false;
-    private volatile boolean stopping;
-    private volatile boolean behindNat;
-    private volatile Optional<String> revocationNotice = Optional.empty();
-    private volatile @Nullable SideChannel side;
-    private volatile @Nullable EnrolmentPort enrolment;
+    volatile Identity identity;
+
+    /** The number of tree links whose peers are starved. */
+    final AtomicInteger starvedNeighbours = new AtomicInteger();
+
+    volatile BooleanSupplier starved = () -> false;
+    volatile boolean stopping;
+    volatile boolean behindNat;
+    volatile Optional<String> revocationNotice = Optional.empty();
+    volatile @Nullable SideChannel side;
+    volatile @Nullable EnrolmentPort enrolment;
 
     LinkRuntime(LinkService.Wiring wiring, Pacer uplink, Pacer downLimit) {
         this.settings = wiring.settings();
@@ -70,31 +75,6 @@ final class LinkRuntime {
         this.downLimit = downLimit;
     }
 
-    LinkSettings settings() {
-        return settings;
-    }
-
-    /**
-     * The number of open links that send regular pings, as opposed to infrequent keep-alives ({@link Link#pace}) or
-     * none.
-     */
-    AtomicInteger fullRateLinks() {
-        return fullRateLinks;
-    }
-
-    Identity identity() {
-        return identity;
-    }
-
-    void starvedWhile(BooleanSupplier condition) {
-        starved = condition;
-    }
-
-    /** The number of tree links whose peers are short of CPU time. */
-    AtomicInteger starvedNeighbours() {
-        return starvedNeighbours;
-    }
-
     boolean isStarved() {
         return starved.getAsBoolean();
     }
@@ -103,55 +83,9 @@ final class LinkRuntime {
         identity = new Identity(identity.cluster(), self);
     }
 
-    RefusedPeers refusedPeers() {
-        return refusedPeers;
-    }
-
-    /**
-     * Returns this node's ID in a group. It differs from the ID in {@link #identity} if the node has left that group
-     * and joined it again.
-     */
+    /** Returns this node's ID in a group, which differs from {@link #identity} if the node has rejoined that group. */
     NodeId selfIn(String group) {
         return selfByGroup.getOrDefault(group, identity.node());
-    }
-
-    /** This node's identities in the groups where they differ from {@link #identity}. */
-    ConcurrentHashMap<String, NodeId> selfByGroup() {
-        return selfByGroup;
-    }
-
-    Optional<NodeTls> tls() {
-        return tls;
-    }
-
-    @Nullable
-    SideChannel side() {
-        return side;
-    }
-
-    void side(SideChannel channel) {
-        side = channel;
-    }
-
-    @Nullable
-    EnrolmentPort enrolment() {
-        return enrolment;
-    }
-
-    void enrolment(EnrolmentPort port) {
-        enrolment = port;
-    }
-
-    Optional<String> revocationNotice() {
-        return revocationNotice;
-    }
-
-    void revocationNotice(Optional<String> notice) {
-        revocationNotice = notice;
-    }
-
-    LinkAcceptor acceptor() {
-        return acceptor;
     }
 
     boolean emulated() {
@@ -187,18 +121,6 @@ final class LinkRuntime {
         return nanoClock.getAsLong();
     }
 
-    LongSupplier nanoClock() {
-        return nanoClock;
-    }
-
-    /**
-     * The send limit that all bulk links share. Other links are not limited, but their traffic reduces the rate left
-     * for bulk links.
-     */
-    Pacer uplink() {
-        return uplink;
-    }
-
     /** Changes the send limit and the receive limit that all bulk links share. May be called from any thread. */
     void limit(long upBitsPerSecond, long downBitsPerSecond) {
         uplink.rate(uplinkRate(emulation, identity, upBitsPerSecond));
@@ -213,35 +135,18 @@ final class LinkRuntime {
                 : emulated == 0 ? limitBitsPerSecond : Math.min(limitBitsPerSecond, emulated);
     }
 
-    /** The receive limit that all bulk links share. */
-    Pacer downLimit() {
-        return downLimit;
-    }
-
     /** Releases the shared resources once all I/O has ended. */
     void release() {
         tls.ifPresent(NodeTls::close);
     }
 
-    LinkCounters counters() {
-        return counters;
-    }
-
-    Set<Connection> connections() {
-        return connections;
-    }
-
-    /**
-     * Assigns one of the {@code maxPendingHandshakes} slots to a handshake. If none is free, returns the handshake to
-     * evict, which may be the new one.
-     */
+    /** Assigns a slot to a handshake. If none is free, returns the handshake to evict, which may be the new one. */
     Optional<AcceptStage> beginHandshake(AcceptStage stage, String host) {
         synchronized (handshakes) {
             return handshakes.add(stage, host, now());
         }
     }
 
-    /** Records that the handshake has received data. */
     void heardFrom(AcceptStage stage) {
         synchronized (handshakes) {
             handshakes.heardFrom(stage);
@@ -264,28 +169,13 @@ final class LinkRuntime {
         return false;
     }
 
-    /** Releases a connection slot. */
     void leave() {
         connectionCount.decrementAndGet();
     }
 
-    boolean isBehindNat() {
-        return behindNat;
-    }
-
-    void behindNat(boolean value) {
-        behindNat = value;
-    }
-
     /**
      * Whether this handshake may reach a machine other than its addressee, because different networks behind NAT reuse
-     * the same private addresses. If it does reach another machine, it fails, but the failure is not logged as a fault.
-     * This can happen in two cases:
-     *
-     * <ul>
-     *   <li>The handshake is a dial-back: a node connects back to a joining node to test whether it is reachable.
-     *   <li>This node is behind NAT, and the addressee is an edge node (a node that is not a full cluster member).
-     * </ul>
+     * the same private addresses. Such a failure is not logged as a fault.
      */
     boolean mayBeMisdirected(Hello hello) {
         return hello.group().equals(LinkKind.Mail.DIAL_BACK)
@@ -298,23 +188,12 @@ final class LinkRuntime {
         LOG.debug("link with {}: {}: {}", peer, reason, detail);
     }
 
-    boolean stopping() {
-        return stopping;
-    }
-
-    void stopping(boolean value) {
-        stopping = value;
-    }
-
     /** Counts the end of a link or connection without logging it. */
     void end(LinkReason reason) {
         counters.countEnd(reason);
     }
 
-    /**
-     * Counts and logs the end of a link or connection that was caused by a fault. A reason that results from a normal
-     * race between correct nodes is logged only at debug level.
-     */
+    /** Counts and logs a fault that ended a link or connection. A normal race is logged only at debug level. */
     void fault(String peer, LinkReason reason, String detail) {
         counters.countEnd(reason);
         if (reason.isRace()) {

@@ -37,23 +37,12 @@ import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Manages the <em>links</em> of one node, which are its TCP connections to its peers. Accepts links on the node's data
- * port, and dials peers. Safe for use by any thread.
- *
- * <p>A <em>bulk link</em> carries the chunks of a file transfer. A <em>tree link</em> connects a parent and a child in
- * the distribution tree of a <em>group</em>, a named set of nodes. A <em>mail link</em> carries the control messages of
- * <em>edge nodes</em>, which are not full cluster members and have no actor remoting. A node's ID includes its
- * <em>incarnation</em>, a number that increases when the node restarts or rejoins a group.
- */
+/** Manages the links of one node: accepts them on the node's data port, and dials peers. Thread-safe. */
 public final class LinkService implements AutoCloseable {
     /**
      * The dependencies of a link service.
      *
-     * @param settings limits and timeouts
-     * @param identity this node's cluster and ID
      * @param tls encrypts links and authenticates both ends; empty for plain text; closed with the service
-     * @param acceptor accepts or refuses each offered link
      * @param emulation delays and rates for tests; {@link EmulatedNetwork#NONE} in production
      * @param nanoClock monotonic time; {@code System::nanoTime} in production
      * @param enrolment the service that issues certificates to new machines, if any. It is passed here so that it is
@@ -88,13 +77,13 @@ public final class LinkService implements AutoCloseable {
     /** Empty if the node only dials out. */
     private final Optional<Channel> server;
 
-    private final AtomicBoolean over = new AtomicBoolean();
+    private final AtomicBoolean stopped = new AtomicBoolean();
 
     private LinkService(LinkRuntime runtime, LinkTransport transport, boolean listens) {
         this.runtime = runtime;
         this.transport = transport;
-        runtime.tls()
-                .ifPresent(tls -> tls.trust().onRestriction(() -> tellConnections(runtime, Connection::trustChanged)));
+        runtime.tls.ifPresent(
+                tls -> tls.trust().onRestriction(() -> tellConnections(runtime, Connection::trustChanged)));
         this.server = listens ? Optional.of(bind()) : Optional.empty();
     }
 
@@ -142,37 +131,31 @@ public final class LinkService implements AutoCloseable {
                 wiring.settings().upBurst().toNanos());
     }
 
-    /**
-     * Changes the limit on the total send rate of all bulk links, and the limit on their total receive rate. Has no
-     * effect once the service has stopped. Any thread.
-     *
-     * @param upBitsPerSecond 0 for no limit
-     * @param downBitsPerSecond 0 for no limit
-     */
+    /** Changes the limits on the total send and receive rates of all bulk links; 0 for no limit. Any thread. */
     public void limit(long upBitsPerSecond, long downBitsPerSecond) {
-        if (!over.get()) {
+        if (!stopped.get()) {
             runtime.limit(upBitsPerSecond, downBitsPerSecond);
         }
     }
 
     /** The current combined send limit of all bulk links; 0 for no limit. Any thread. */
     public long upLimitBitsPerSecond() {
-        return runtime.uplink().rate();
+        return runtime.uplink.rate();
     }
 
     /** Whether the send limit is currently delaying a link. Any thread. */
     public boolean isUpLimitReached() {
-        return runtime.uplink().isThrottling();
+        return runtime.uplink.isThrottling();
     }
 
     /** Whether the receive limit is currently pausing a link. Any thread. */
     public boolean isDownLimitReached() {
-        return runtime.downLimit().isThrottling();
+        return runtime.downLimit.isThrottling();
     }
 
     /** The current combined receive limit of all bulk links; 0 for no limit. Any thread. */
     public long downLimitBitsPerSecond() {
-        return runtime.downLimit().rate();
+        return runtime.downLimit.rate();
     }
 
     /**
@@ -184,21 +167,21 @@ public final class LinkService implements AutoCloseable {
     public Pacer pacer(EventLoop loop, long bitsPerSecond) {
         return new Pacer(
                 loop,
-                runtime.nanoClock(),
+                runtime.nanoClock,
                 bitsPerSecond,
-                runtime.settings().upBurst().toNanos());
+                runtime.settings.upBurst().toNanos());
     }
 
     private Channel bind() {
-        ListenSettings listen = runtime.settings().listen();
+        ListenSettings listen = runtime.settings.listen();
         InetSocketAddress address = new InetSocketAddress(listen.host(), listen.port());
         ChannelFuture bound = transport
                 .server()
-                .handler(new AcceptThrottle(runtime.counters()))
+                .handler(new AcceptThrottle(runtime.counters))
                 .childHandler(new ChannelInitializer<Channel>() {
                     @Override
                     protected void initChannel(Channel channel) {
-                        runtime.counters().countUntilClosed(channel);
+                        runtime.counters.countUntilClosed(channel);
                         admit(channel);
                     }
                 })
@@ -216,7 +199,7 @@ public final class LinkService implements AutoCloseable {
                                                     + " port to 0 to use any free port"),
                     bound.cause());
         }
-        runtime.counters().countSocket(bound.channel());
+        runtime.counters.countSocket(bound.channel());
         return bound.channel();
     }
 
@@ -239,39 +222,32 @@ public final class LinkService implements AutoCloseable {
 
     /** Longest payload in bytes of a control frame: {@code banyan.link.control-frame-limit}. */
     public int controlFrameLimit() {
-        return runtime.settings().controlFrameLimit();
+        return runtime.settings.controlFrameLimit();
     }
 
     /** The link statistics since the service started. */
     public LinkCounters counters() {
-        return runtime.counters();
+        return runtime.counters;
     }
 
-    /**
-     * Sets the condition that reports whether this node is short of CPU time. While it is true, links ping less often
-     * and use longer failure timeouts. The condition must be cheap and thread-safe.
-     */
+    /** Sets the condition under which this node is starved. It must be cheap and thread-safe. */
     public void starvedWhile(BooleanSupplier condition) {
-        runtime.starvedWhile(condition);
+        runtime.starved = condition;
     }
 
-    /**
-     * Sets whether this node is behind NAT. Different networks behind NAT reuse the same private addresses, so such a
-     * node may receive handshakes that are meant for an edge node in another network. It logs them only at debug level.
-     * Any thread.
-     */
+    /** Sets whether this node is behind NAT, where handshakes that are meant for other machines are no fault. */
     public void behindNat(boolean value) {
-        runtime.behindNat(value);
+        runtime.behindNat = value;
     }
 
     /** The value of {@link #behindNat}. Any thread. */
     public boolean isBehindNat() {
-        return runtime.isBehindNat();
+        return runtime.behindNat;
     }
 
-    /** Whether the peer of some tree link is short of CPU time. Any thread. */
+    /** Whether the peer of some tree link is starved. Any thread. */
     public boolean hasStarvedNeighbour() {
-        return runtime.starvedNeighbours().get() > 0;
+        return runtime.starvedNeighbours.get() > 0;
     }
 
     /**
@@ -279,21 +255,15 @@ public final class LinkService implements AutoCloseable {
      * such refusal, or a link has opened since. The peer's statement is not verified. Any thread.
      */
     public Optional<String> revocationNotice() {
-        return runtime.revocationNotice();
+        return runtime.revocationNotice;
     }
 
-    /**
-     * Whether no link sends regular pings: every link other than a {@link LinkKind.Mail} link has switched to
-     * infrequent keep-alives ({@link Link#pace}). Any thread.
-     */
+    /** Whether no link is at the full rate. Mail links never are. Any thread. */
     public boolean isIdle() {
-        return runtime.fullRateLinks().get() == 0;
+        return runtime.fullRateLinks.get() == 0;
     }
 
-    /**
-     * Returns the next of the event loops that carry file transfers, round-robin. The loop runs until the service
-     * stops.
-     */
+    /** Returns the next of the event loops that carry file transfers, round-robin. */
     public EventLoop nextLoop() {
         return transport.fileLoops().next();
     }
@@ -322,14 +292,14 @@ public final class LinkService implements AutoCloseable {
 
     @SuppressWarnings("FutureReturnValueIgnored") // nothing is left to do if closing fails
     private void admit(Channel channel) {
-        if (over.get()) {
+        if (stopped.get()) {
             channel.close();
             return;
         }
-        runtime.counters().countAccepted();
-        LinkSettings settings = runtime.settings();
+        runtime.counters.countAccepted();
+        LinkSettings settings = runtime.settings;
         if (!runtime.enter()) {
-            turnAway(channel, LinkReason.TOO_MANY_CONNECTIONS, settings.maxConnections() + " connections");
+            reject(channel, LinkReason.TOO_MANY_CONNECTIONS, settings.maxConnections() + " connections");
         } else {
             accept(channel);
         }
@@ -341,7 +311,7 @@ public final class LinkService implements AutoCloseable {
         try {
             connection = Connection.accepted(runtime, channel);
         } catch (RuntimeException e) {
-            LOG.error("{} cannot accept a connection", runtime.identity().node(), e);
+            LOG.error("{} cannot accept a connection", runtime.identity.node(), e);
             runtime.end(LinkReason.INTERNAL_ERROR);
             runtime.leave();
             channel.close();
@@ -358,69 +328,63 @@ public final class LinkService implements AutoCloseable {
      * is sent to the peer only if this node does not use TLS, because TLS would require a handshake first.
      */
     @SuppressWarnings("FutureReturnValueIgnored") // nothing is left to do if closing fails
-    private void turnAway(Channel channel, LinkReason reason, String has) {
-        String text = runtime.identity().node() + " has reached its limit of " + has;
+    private void reject(Channel channel, LinkReason reason, String limit) {
+        String text = runtime.identity.node() + " has reached its limit of " + limit;
         runtime.fault(Connection.remote(channel), reason, text);
-        if (runtime.tls().isPresent()) {
+        if (runtime.tls.isPresent()) {
             channel.eventLoop().execute(channel::close);
             return;
         }
         byte[] refused = HandshakeCodec.encode(
-                new HandshakeCodec.Refused(reason, text, runtime.identity().node(), WireVersions.OWN, List.of()));
+                new HandshakeCodec.Refused(reason, text, runtime.identity.node(), WireVersions.OWN, List.of()));
         channel.eventLoop()
                 .execute(() -> channel.writeAndFlush(FrameEncoder.whole(channel.alloc(), FrameTypes.REFUSED, refused))
                         .addListener(ChannelFutureListener.CLOSE));
     }
 
     /**
-     * Registers a connection. The connection is added to the set of connections before {@code over}, the flag that the
-     * service has stopped, is checked. If the service is aborted concurrently, either the abort finds the connection in
-     * the set, or this method sees the flag and aborts the connection.
+     * Adds the connection to the set before checking whether the service has stopped. A concurrent abort then either
+     * finds the connection, or this method sees the flag.
      */
     private void register(Connection connection) {
-        runtime.connections().add(connection);
+        runtime.connections.add(connection);
         connection.addTo(connection.channel().pipeline());
-        if (over.get()) {
+        if (stopped.get()) {
             connection.abort();
         }
     }
 
-    /**
-     * Sets this node's identity in a group that it has rejoined with a new incarnation. The group's links are dialled
-     * and accepted under this identity until {@link #left}.
-     */
+    /** Sets the identity under which the links of a rejoined group are dialled and accepted, until {@link #left}. */
     public void joinedAs(NodeId self, String group) {
-        runtime.selfByGroup().put(group, self);
+        runtime.selfByGroup.put(group, self);
     }
 
-    /**
-     * Runs the given protocol on the tree and mail links that open from now on, alongside their normal traffic.
-     */
+    /** Runs the given protocol on the tree and mail links that open from now on. */
     public void attach(SideChannel channel) {
-        runtime.side(channel);
+        runtime.side = channel;
     }
 
     /** Returns the revocations of a node's name that this node enforces; none without TLS. */
     public List<Revocation> revocationsOf(String node) {
-        return runtime.tls().map(tls -> tls.trust().revocationsOf(node)).orElse(List.of());
+        return runtime.tls.map(tls -> tls.trust().revocationsOf(node)).orElse(List.of());
     }
 
     /** Serves certificate requests on the connections that are accepted from now on. Has no effect without TLS. */
     public void attach(EnrolmentPort port) {
-        runtime.enrolment(port);
+        runtime.enrolment = port;
     }
 
-    private static void tellConnections(LinkRuntime runtime, Consumer<Connection> news) {
+    private static void tellConnections(LinkRuntime runtime, Consumer<Connection> event) {
         try {
-            runtime.connections().forEach(news);
+            runtime.connections.forEach(event);
         } catch (RejectedExecutionException e) {
-            LOG.debug("the links of {} have stopped", runtime.identity().node());
+            LOG.debug("the links of {} have stopped", runtime.identity.node());
         }
     }
 
     /** Removes the identity set by {@link #joinedAs}, because that incarnation has left the group. */
     public void left(NodeId self, String group) {
-        runtime.selfByGroup().remove(group, self);
+        runtime.selfByGroup.remove(group, self);
     }
 
     /**
@@ -431,41 +395,41 @@ public final class LinkService implements AutoCloseable {
      * @param peer the expected peer; the dial fails if another node or another incarnation responds
      */
     public void dial(InetSocketAddress address, NodeId peer, String group, LinkKind kind, LinkListener listener) {
-        runtime.counters().countDial();
+        runtime.counters.countDial();
         EventLoop loop = listener.loop().orElseGet(this::nextLoop);
         NodeId self = runtime.selfIn(group);
         Hello hello = new Hello(
                 WireVersions.OWN.oldest(),
                 WireVersions.OWN.newest(),
-                runtime.identity().cluster(),
+                runtime.identity.cluster(),
                 group,
                 self,
                 peer,
                 kind);
         int helloBytes = HandshakeCodec.encode(hello).length;
-        if (over.get()) {
+        if (stopped.get()) {
             fail(listener, LinkReason.CLOSED_HERE, "this node has stopped", false);
         } else if (peer.name().equals(self.name())) {
-            later(loop, listener, LinkReason.SELF, self + " cannot connect to itself");
+            failLater(loop, listener, LinkReason.SELF, self + " cannot connect to itself");
         } else if (helloBytes > FrameRules.HELLO_LIMIT) {
-            later(
+            failLater(
                     loop,
                     listener,
                     LinkReason.BAD_HANDSHAKE,
                     "the handshake message to " + peer + " has " + helloBytes + " bytes; at most "
                             + FrameRules.HELLO_LIMIT + " are allowed: use shorter names");
         } else if (runtime.emulatedNatAddress(peer.name()).isPresent()) {
-            later(
+            failLater(
                     loop,
                     listener,
                     LinkReason.CONNECT_FAILED,
                     "cannot connect to " + peer + ": it is behind emulated NAT");
         } else if (!runtime.enter()) {
-            later(
+            failLater(
                     loop,
                     listener,
                     LinkReason.TOO_MANY_CONNECTIONS,
-                    "this node has reached its limit of " + runtime.settings().maxConnections()
+                    "this node has reached its limit of " + runtime.settings.maxConnections()
                             + " connections (banyan.link.max-connections)");
         } else {
             long delayNanos = runtime.dialNanos(peer.name());
@@ -484,12 +448,12 @@ public final class LinkService implements AutoCloseable {
     }
 
     private void connect(EventLoop loop, InetSocketAddress address, DialStage.Call call) {
-        if (over.get()) {
+        if (stopped.get()) {
             runtime.leave();
             fail(call.listener(), LinkReason.ABORTED, "this node has stopped", false);
             return;
         }
-        Optional<HttpProxy> proxy = runtime.settings().proxy().proxyFor(address);
+        Optional<HttpProxy> proxy = runtime.settings.proxy().proxyFor(address);
         ChannelFuture dial = transport
                 .client()
                 .clone(loop)
@@ -498,15 +462,13 @@ public final class LinkService implements AutoCloseable {
                 .handler(new ChannelInitializer<Channel>() {
                     @Override
                     protected void initChannel(Channel channel) {
-                        runtime.counters().countSocket(channel);
+                        runtime.counters.countSocket(channel);
                         LinkKind kind = call.hello().kind();
                         Connection connection = Connection.dialled(
                                 runtime, channel, kind, call.hello().to().name());
                         register(connection);
                         proxy.ifPresent(via -> ProxyTunnel.install(
-                                connection,
-                                new ConnectExchange(via, address),
-                                runtime.settings().handshakeTimeout()));
+                                connection, new ConnectExchange(via, address), runtime.settings.handshakeTimeout()));
                     }
                 })
                 .connect(proxy.map(HttpProxy::address).orElse(address));
@@ -523,7 +485,7 @@ public final class LinkService implements AutoCloseable {
     private void connected(
             ChannelFuture done, InetSocketAddress address, Optional<HttpProxy> proxy, DialStage.Call call) {
         Connection connection = done.channel().pipeline().get(Connection.class);
-        if (done.isSuccess() && connection != null && !over.get()) {
+        if (done.isSuccess() && connection != null && !stopped.get()) {
             DialStage stage = new DialStage(runtime, connection, call);
             connection.become(stage);
             stage.sayHello();
@@ -532,7 +494,7 @@ public final class LinkService implements AutoCloseable {
         if (connection == null) {
             runtime.leave();
         } else {
-            connection.unused();
+            connection.dialFailed();
         }
         if (done.channel().isRegistered()) {
             done.channel().close();
@@ -541,8 +503,9 @@ public final class LinkService implements AutoCloseable {
         NodeId peer = call.hello().to();
         // If the dial went through a proxy, a refusal comes from the proxy and does not show that the peer is dead.
         boolean refused = proxy.isEmpty() && SocketErrors.isRefusal(cause);
-        LinkReason reason =
-                over.get() ? LinkReason.ABORTED : refused ? LinkReason.CONNECTION_REFUSED : LinkReason.CONNECT_FAILED;
+        LinkReason reason = stopped.get()
+                ? LinkReason.ABORTED
+                : refused ? LinkReason.CONNECTION_REFUSED : LinkReason.CONNECT_FAILED;
         fail(
                 call.listener(),
                 reason,
@@ -554,7 +517,7 @@ public final class LinkService implements AutoCloseable {
                 reason == LinkReason.CONNECTION_REFUSED);
     }
 
-    private void later(EventLoop loop, LinkListener listener, LinkReason reason, String cause) {
+    private void failLater(EventLoop loop, LinkListener listener, LinkReason reason, String cause) {
         loop.execute(() -> fail(listener, reason, cause, false));
     }
 
@@ -564,9 +527,8 @@ public final class LinkService implements AutoCloseable {
     }
 
     /**
-     * Resets every socket immediately, as a crash would, without sending the BYE frame that marks a graceful close.
-     * Listeners are notified with {@link LinkReason#ABORTED}. Blocks until the sockets are closed, except on an event
-     * loop of this service.
+     * Resets every socket, as a crash would. Listeners are notified with {@link LinkReason#ABORTED}. Blocks until the
+     * sockets are closed, except on an event loop of this service.
      */
     public void abort() {
         reset();
@@ -579,10 +541,10 @@ public final class LinkService implements AutoCloseable {
      */
     @SuppressWarnings("FutureReturnValueIgnored") // nothing is left to do if closing fails
     public void reset() {
-        if (over.compareAndSet(false, true)) {
-            runtime.stopping(true);
+        if (stopped.compareAndSet(false, true)) {
+            runtime.stopping = true;
             server.ifPresent(Channel::close);
-            List<Connection> connections = List.copyOf(runtime.connections());
+            List<Connection> connections = List.copyOf(runtime.connections);
             CountDownLatch open = new CountDownLatch(connections.size());
             for (Connection connection : connections) {
                 connection.loop().execute(() -> {
@@ -602,12 +564,12 @@ public final class LinkService implements AutoCloseable {
     @Override
     @SuppressWarnings("FutureReturnValueIgnored") // nothing is left to do if closing fails
     public void close() {
-        if (over.get()) {
+        if (stopped.get()) {
             return;
         }
-        runtime.stopping(true);
+        runtime.stopping = true;
         server.ifPresent(Channel::close);
-        List<Connection> connections = List.copyOf(runtime.connections());
+        List<Connection> connections = List.copyOf(runtime.connections);
         CountDownLatch open = new CountDownLatch(connections.size());
         for (Connection connection : connections) {
             connection.channel().closeFuture().addListener(done -> open.countDown());
@@ -622,12 +584,12 @@ public final class LinkService implements AutoCloseable {
             return;
         }
         try {
-            long millis = STOP_MILLIS + runtime.settings().closeTimeout().toMillis();
+            long millis = STOP_MILLIS + runtime.settings.closeTimeout().toMillis();
             if (!latch.await(millis, TimeUnit.MILLISECONDS)) {
                 LOG.warn(
                         "{} connections of {} are still open after {} ms",
                         latch.getCount(),
-                        runtime.identity().node(),
+                        runtime.identity.node(),
                         millis);
             }
         } catch (InterruptedException e) {

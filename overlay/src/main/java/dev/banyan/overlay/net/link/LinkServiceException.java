@@ -1,9 +1,6 @@
 package dev.banyan.overlay.net.link;
 
-/**
- * The {@link LinkService}, which manages a node's TCP connections to its peers, could not start. The message says what
- * failed and what to do.
- */
+/** The {@link LinkService} could not start. The message says what failed and what to do. */
 public final class LinkServiceException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

@@ -9,15 +9,11 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Settings of {@code banyan.link}, which configure a node's links (its TCP connections to peers). A <em>bulk link</em>
- * carries the chunks of a file transfer. A <em>data frame</em> carries a chunk or a part of a live stream, and a
- * <em>control frame</em> carries a protocol message.
+ * Settings of {@code banyan.link}.
  *
- * @param listen the listening and advertised addresses
  * @param threads the number of event loops that carry file transfers
  * @param shared whether to use the event loops that are shared within this JVM, one per processor, instead of the
  *     node's own
- * @param transport the socket implementation
  * @param congestionControl the TCP congestion control algorithm that bulk links request; empty for the system's default
  * @param handshakeTimeout the maximum time from connecting to the end of the handshake
  * @param closeTimeout the maximum duration of a link's graceful close
@@ -27,8 +23,7 @@ import java.util.Optional;
  *     counters, even if that exceeds the maximum
  * @param controlFrameLimit the maximum payload of a control frame, in bytes
  * @param chunkFrameLimit the maximum payload of a chunk frame, in bytes
- * @param streamFrameLimit the maximum payload of a frame that carries a live stream (messages relayed along the
- *     distribution tree), in bytes
+ * @param streamFrameLimit the maximum payload of a frame that carries a live stream, in bytes
  * @param unsentLimit the unsent bytes above which a link is not writable
  * @param unsentHardLimit a link is closed if its unsent bytes exceed this limit plus one data frame
  * @param ahead the size of a bulk link's send queue, expressed as the time that the link takes to deliver its contents
@@ -104,12 +99,7 @@ public record LinkSettings(
         return from(section, false);
     }
 
-    /**
-     * Reads and checks the section {@code banyan.link}.
-     *
-     * @param edge whether this is an edge node (a node that is not a full cluster member). Joining nodes never use an
-     *     edge node as their first contact, so an edge node allows fewer pending handshakes.
-     */
+    /** Reads and checks {@code banyan.link}. An edge node is nobody's first contact, so it allows fewer handshakes. */
     public static LinkSettings from(Section section, boolean edge) {
         return new LinkSettings(
                 ListenSettings.from(section),

@@ -35,10 +35,7 @@ final class LinkTransport {
     private final Loops loops;
     private final EventLoop groupLoop;
 
-    /**
-     * Starts this node's own event loops, as daemon threads named after the node. If the settings ask for shared loops,
-     * uses those of the JVM instead.
-     */
+    /** Starts this node's own event loops, or uses those of the JVM if the settings ask for shared loops. */
     LinkTransport(LinkSettings settings, String nodeName) {
         this.settings = settings;
         this.epoll = epoll(settings);
@@ -54,8 +51,7 @@ final class LinkTransport {
      * node that is silent for a second is suspected of having failed.
      *
      * @param links the loops that accept connections and carry file transfers
-     * @param groups the loops that run the protocols of groups (sets of nodes that share a distribution tree), and
-     *     carry the connections between parents and children
+     * @param groups the loops that run the protocols of groups, and carry their tree links
      */
     private record Loops(EventLoopGroup links, EventLoopGroup groups) {
         private static final Map<Boolean, Shared<Loops>> SHARED = new ConcurrentHashMap<>();
@@ -66,7 +62,6 @@ final class LinkTransport {
                     LinkLoops.start(forGroups, name + "-group", epoll));
         }
 
-        /** Returns the loops that the nodes of this JVM share. */
         static Shared<Loops> shared(boolean epoll) {
             int processors = Runtime.getRuntime().availableProcessors();
             return SHARED.computeIfAbsent(
@@ -109,12 +104,10 @@ final class LinkTransport {
         return settings.usesEpoll();
     }
 
-    /** The loops that carry file transfers. */
     EventLoopGroup fileLoops() {
         return loops.links();
     }
 
-    /** The loop that runs this node's tree protocols and carries their connections. */
     EventLoop groupLoop() {
         return groupLoop;
     }

@@ -5,7 +5,7 @@ import dev.banyan.tree.config.Section;
 import java.time.Duration;
 
 /**
- * Settings of {@code banyan.link.liveness}, which configure the failure detector of each link (connection to a peer).
+ * Settings of {@code banyan.link.liveness}, which configure the failure detector of each link.
  *
  * @param pingAfterNanos the time without sending after which this end pings; positive
  * @param pingEveryNanos the maximum time between two pings, even while data is sent, so that the round-trip time stays

@@ -16,10 +16,7 @@ public final class LoopStalls {
 
     private final LongAdder count = new LongAdder();
     private final LongAdder nanos = new LongAdder();
-    /**
-     * The end of the last counted stall of each loop. Prevents double counting when several connections report the same
-     * stall.
-     */
+    /** The end of each loop's last counted stall, because several connections may report the same stall. */
     private final Map<EventExecutor, Long> countedUntil = new ConcurrentHashMap<>();
 
     LoopStalls() {}
@@ -29,18 +26,12 @@ public final class LoopStalls {
         return count.sum();
     }
 
-    /**
-     * The total duration of all stalls, in nanoseconds. A lower bound, because a stall can begin before a timer is due.
-     */
+    /** The total duration of all stalls. A lower bound, because a stall can begin before a timer is due. */
     public long nanos() {
         return nanos.sum();
     }
 
-    /**
-     * Reports how late a timer ran. Call on the given loop.
-     *
-     * @param lateNanos negative if the timer ran early
-     */
+    /** Reports how late a timer ran (negative if early). Call on the given loop. */
     void late(EventExecutor loop, long nowNanos, long lateNanos) {
         if (lateNanos < LEAST_NANOS) {
             return;

@@ -6,15 +6,9 @@ import dev.banyan.overlay.net.link.handshake.Hello;
 import dev.banyan.overlay.net.link.handshake.Redirect;
 import java.util.List;
 
-/**
- * An incoming link (connection from a peer) that waits to be accepted or refused. Only the first decision takes effect.
- * Thread-safe.
- */
+/** An incoming link that waits to be accepted or refused. Only the first decision takes effect. Thread-safe. */
 public interface OfferedLink {
-    /**
-     * Returns the peer's handshake message. Its cluster, version and addressee have been validated; the caller must
-     * still check {@link Hello#group} and {@link Hello#kind}.
-     */
+    /** Returns the peer's hello. The caller must still check its {@link Hello#group} and {@link Hello#kind}. */
     Hello hello();
 
     /**

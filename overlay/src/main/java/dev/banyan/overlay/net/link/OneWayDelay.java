@@ -20,9 +20,7 @@ final class OneWayDelay {
     private static final int TIME_BITS = 24;
     private static final long MILLI = 1_000_000;
 
-    /**
-     * The maximum number of {@link Batch} records kept. They cover about 10 s if {@link #sent} is called every 20 ms.
-     */
+    /** The maximum number of batches kept: about 10 s if {@link #sent} is called every 20 ms. */
     private static final int BATCHES_MAX = 512;
 
     /** The base delay is raised by 1 ms per this interval, which compensates for a clock drift of up to 200 ppm. */

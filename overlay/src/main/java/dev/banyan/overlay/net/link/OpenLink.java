@@ -32,17 +32,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * A link (connection to a peer) whose handshake is complete. A <em>tree link</em> connects a parent and a child in the
- * distribution tree, a <em>bulk link</em> carries the chunks of a file transfer, and a <em>mail link</em> carries
- * control messages. Mutable fields are confined to the connection's event loop, unless they are volatile or atomic.
- */
+/** The stage of an open link. Mutable fields are confined to its event loop, unless they are volatile or atomic. */
 final class OpenLink implements Link, Stage {
     private static final Logger LOG = LoggerFactory.getLogger(LinkService.class);
-    /**
-     * Up to this payload size, copying the payload behind the frame header is cheaper than queueing the two as separate
-     * buffers.
-     */
+    /** Up to this payload size, copying it behind the frame header is cheaper than queueing two buffers. */
     private static final int COPY_BYTES = 512;
 
     /** The result of the handshake. */
@@ -61,10 +54,7 @@ final class OpenLink implements Link, Stage {
     private final LinkLiveness liveness;
     private final boolean bulk;
 
-    /**
-     * The protocol that shares this link to replicate signed records, such as certificate revocations, between nodes.
-     * Null if the node does not run it, or if this is neither a tree link nor a mail link.
-     */
+    /** Null if the node runs no side channel, or if this is neither a tree link nor a mail link. */
     private final @Nullable SideChannel side;
 
     private final PeerCounters.Counter peerBytes;
@@ -81,16 +71,10 @@ final class OpenLink implements Link, Stage {
     private volatile boolean owesDrained;
     private final Alarm wake;
 
-    /**
-     * Whether this link is counted in {@link LinkRuntime#fullRateLinks}, because it sends frequent pings. A mail link
-     * does not, nor does a link that {@link #pace} has switched to infrequent keep-alives.
-     */
+    /** Whether this link is counted in {@link LinkRuntime#fullRateLinks}. */
     private boolean fullRate;
 
-    /**
-     * Whether this link is counted in {@link LinkRuntime#starvedNeighbours}, because its peer is a neighbour in the
-     * distribution tree and is short of CPU time.
-     */
+    /** Whether this link is counted in {@link LinkRuntime#starvedNeighbours}. */
     private boolean starvedPeer;
 
     /** Intercepts outgoing frames; null except in tests. Set before the listener is notified of the link. */
@@ -103,8 +87,8 @@ final class OpenLink implements Link, Stage {
         this.listener = listener;
         this.bulk = terms.kind() instanceof LinkKind.Bulk;
         boolean hasSide = terms.kind() instanceof LinkKind.Tree || terms.kind() instanceof LinkKind.Mail;
-        this.side = hasSide ? runtime.side() : null;
-        LinkSettings settings = runtime.settings();
+        this.side = hasSide ? runtime.side : null;
+        LinkSettings settings = runtime.settings;
         this.rules = FrameRules.open(terms.kind(), settings);
         this.outbound = bulk
                 ? Outbound.paced(connection.channel(), this::written, pacers(listener), listener.weight())
@@ -113,12 +97,12 @@ final class OpenLink implements Link, Stage {
             connection
                     .channel()
                     .pipeline()
-                    .addFirst(new DownLimit(runtime.downLimit(), connection.channel(), listener.weight()));
+                    .addFirst(new DownLimit(runtime.downLimit, connection.channel(), listener.weight()));
             connection.carryFiles();
         }
 
         if (terms.kind() instanceof LinkKind.Tree) {
-            runtime.counters().countTreeLink(connection.channel(), TcpOptions.isOnLan(connection.channel()));
+            runtime.counters.countTreeLink(connection.channel(), TcpOptions.isOnLan(connection.channel()));
         }
         TcpInfo info = bulk ? TcpOptions.info(connection.channel()) : null;
         this.socket = info == null || info.sentBytes() == 0
@@ -128,14 +112,14 @@ final class OpenLink implements Link, Stage {
             settings.congestionControl().ifPresent(name -> TcpOptions.congestionControl(connection.channel(), name));
         }
         this.liveness = new LinkLiveness(settings.liveness(), runtime.now());
-        this.wake = new Alarm(connection.loop(), runtime.nanoClock(), this::live);
+        this.wake = new Alarm(connection.loop(), runtime.nanoClock, this::checkLiveness);
         this.peerBytes = connection.countFor(terms.peer().name());
         this.hardLimitBytes = settings.unsentHardLimit() + (long) settings.dataFrameLimit(bulk) + Frame.HEADER_BYTES;
     }
 
     private List<Pacer> pacers(LinkListener of) {
         List<Pacer> pacers = new ArrayList<>(of.pacers());
-        pacers.add(runtime.uplink());
+        pacers.add(runtime.uplink);
         return pacers;
     }
 
@@ -146,8 +130,8 @@ final class OpenLink implements Link, Stage {
             runtime.tap().ifPresent(link::install);
         }
         connection.become(link);
-        runtime.counters().countOpened();
-        runtime.revocationNotice(Optional.empty());
+        runtime.counters.countOpened();
+        runtime.revocationNotice = Optional.empty();
         link.countFullRate(!link.isMail());
         SideChannel side = link.side;
         if (side != null) {
@@ -155,7 +139,7 @@ final class OpenLink implements Link, Stage {
         }
         link.call(() -> listener.opened(link));
         if (!link.isMail()) {
-            link.live();
+            link.checkLiveness();
         }
         // The trusted certificates may have changed during the handshake.
         link.trustChanged();
@@ -262,7 +246,7 @@ final class OpenLink implements Link, Stage {
     }
 
     private long roomBytes() {
-        return socket == null ? runtime.settings().unsentLimit() : socket.roomBytes();
+        return socket == null ? runtime.settings.unsentLimit() : socket.roomBytes();
     }
 
     @Override
@@ -305,8 +289,8 @@ final class OpenLink implements Link, Stage {
         requireAllowed(type, payloadBytes);
         long bytes = (long) Frame.HEADER_BYTES + payloadBytes;
         if (admit(bytes)) {
-            ByteBuf mine = payload.retainedDuplicate();
-            onLoop(() -> enqueue(type, mine, bytes), () -> drop(List.of(mine), bytes));
+            ByteBuf duplicate = payload.retainedDuplicate();
+            connection.onLoop(() -> enqueue(type, duplicate, bytes), () -> drop(List.of(duplicate), bytes));
         }
     }
 
@@ -336,7 +320,7 @@ final class OpenLink implements Link, Stage {
         }
         if (admitted) {
             int total = payloadBytes;
-            onLoop(() -> enqueue(type, total, head, rest, bytes), () -> {
+            connection.onLoop(() -> enqueue(type, total, head, rest, bytes), () -> {
                 head.release();
                 drop(rest, bytes);
             });
@@ -364,22 +348,21 @@ final class OpenLink implements Link, Stage {
     }
 
     /**
-     * Adds a frame's size to the unsent bytes, and returns whether the frame may be sent. Returns false if the link has
-     * ended. If the unsent bytes would exceed {@link #hardLimitBytes}, closes the link and returns false.
+     * Counts a frame as unsent, unless the link has ended or the frame exceeds the hard limit, which closes the link.
      */
     private boolean admit(long bytes) {
         if (ended) {
-            runtime.counters().countFrameDropped();
+            runtime.counters.countFrameDropped();
             return false;
         }
         long total = unsent.addAndGet(bytes);
         if (total > hardLimitBytes) {
             unsent.addAndGet(-bytes);
-            runtime.counters().countFrameDropped();
+            runtime.counters.countFrameDropped();
             fail(LinkReason.PEER_DOES_NOT_READ, total + " bytes unsent; at most " + hardLimitBytes + " are allowed");
             return false;
         }
-        runtime.counters().countFrameSent();
+        runtime.counters.countFrameSent();
         if (total >= roomBytes()) {
             owesDrained = true;
         }
@@ -391,7 +374,7 @@ final class OpenLink implements Link, Stage {
         if (!ended) {
             // The phase (time offset) of the keep-alive timer depends only on this node's identity. All links of the
             // node then send their keep-alives at the same instants, while different nodes send at different times.
-            long phase = new SplittableRandom(runtime.identity().node().digest()).nextInt();
+            long phase = new SplittableRandom(runtime.identity.node().digest()).nextInt();
             liveness.received(connection.lastReadNanos());
             liveness.pace(runtime.now(), keepAliveNanos, phase);
             countFullRate(liveness.keepAliveNanos() == 0);
@@ -402,25 +385,25 @@ final class OpenLink implements Link, Stage {
     private void countStarvedPeer(boolean now) {
         if (now != starvedPeer) {
             starvedPeer = now;
-            runtime.starvedNeighbours().addAndGet(now ? 1 : -1);
+            runtime.starvedNeighbours.addAndGet(now ? 1 : -1);
         }
     }
 
     private void countFullRate(boolean now) {
         if (now != fullRate) {
             fullRate = now;
-            runtime.fullRateLinks().addAndGet(now ? 1 : -1);
+            runtime.fullRateLinks.addAndGet(now ? 1 : -1);
         }
     }
 
     @Override
     public void ignored() {
-        runtime.counters().countIgnored();
+        runtime.counters.countIgnored();
     }
 
     @Override
     public void close(String reason) {
-        onLoop(
+        connection.onLoop(
                 () -> finish(
                         LinkReason.CLOSED_HERE,
                         LinkEnd.of(LinkReason.CLOSED_HERE, "closed by this node: " + reason, false),
@@ -431,9 +414,9 @@ final class OpenLink implements Link, Stage {
     @Override
     public void fail(LinkReason reason, String detail) {
         if (reason == LinkReason.VERSION_MISMATCH) {
-            runtime.refusedPeers().add(terms.peer(), detail);
+            runtime.refusedPeers.add(terms.peer(), detail);
         }
-        onLoop(() -> fault(reason, detail), () -> {});
+        connection.onLoop(() -> fault(reason, detail), () -> {});
     }
 
     @Override
@@ -443,20 +426,6 @@ final class OpenLink implements Link, Stage {
             connection.loop().execute(connection::abort);
         } catch (RejectedExecutionException e) {
             LOG.debug("{} was closed when its node stopped", this);
-        }
-    }
-
-    private void onLoop(Runnable task, Runnable rejected) {
-        EventLoop loop = connection.loop();
-        if (loop.inEventLoop()) {
-            task.run();
-            return;
-        }
-        try {
-            loop.execute(task);
-        } catch (RejectedExecutionException e) {
-            // The node has stopped, so unsent frames are dropped as on any link that has ended.
-            rejected.run();
         }
     }
 
@@ -501,17 +470,17 @@ final class OpenLink implements Link, Stage {
     private void drop(List<ByteBuf> payload, long bytes) {
         payload.forEach(ByteBuf::release);
         unsent.addAndGet(-bytes);
-        runtime.counters().countFrameDropped();
+        runtime.counters.countFrameDropped();
     }
 
     private void written(long bytes, boolean sent) {
         if (sent) {
-            runtime.counters().countBytesSent(bulk, bytes);
+            runtime.counters.countBytesSent(bulk, bytes);
             peerBytes.countSent(bytes);
             if (socket != null) {
                 socket.written();
             } else if (!bulk) {
-                runtime.uplink().passed(bytes);
+                runtime.uplink.passed(bytes);
             }
         } else {
             // Make the link unwritable. Further writes fail at once and so never fill the queue; a sender that writes
@@ -529,13 +498,14 @@ final class OpenLink implements Link, Stage {
         if (left >= roomBytes()) {
             // The send queue's limit can shrink, so the link can become full without a send.
             owesDrained = true;
-        } else if (owesDrained && left < runtime.settings().unsentLimit() / 2 && hasRoom()) {
+        } else if (owesDrained && left < runtime.settings.unsentLimit() / 2 && hasRoom()) {
             owesDrained = false;
             call(() -> listener.drained(this));
         }
     }
 
-    private void sendOwn(ByteBuf whole) {
+    private void sendPingOrPong(int type, long token) {
+        ByteBuf whole = FrameEncoder.ping(connection.channel().alloc(), type, token);
         long total = unsent.addAndGet(whole.readableBytes());
         if (total >= roomBytes()) {
             owesDrained = true;
@@ -560,19 +530,19 @@ final class OpenLink implements Link, Stage {
         switch (frame.type()) {
             case FrameTypes.PING, FrameTypes.PONG, FrameTypes.BYE -> {
                 try {
-                    own(frame);
+                    handleLinkFrame(frame);
                 } finally {
                     frame.release();
                 }
             }
             case FrameTypes.SIDE -> passToSide(frame);
             default -> {
-                runtime.counters().countFrameReceived();
+                runtime.counters.countFrameReceived();
                 call(() -> listener.received(this, frame));
             }
         }
         if (liveness.suspect() && !ended) {
-            live();
+            checkLiveness();
         }
     }
 
@@ -585,7 +555,7 @@ final class OpenLink implements Link, Stage {
         }
     }
 
-    private void own(Frame frame) {
+    private void handleLinkFrame(Frame frame) {
         ByteBuf payload = frame.payload();
         if (frame.type() == FrameTypes.BYE) {
             String cause = terms.peer() + " closed the link: " + FrameEncoder.byeText(payload);
@@ -598,7 +568,7 @@ final class OpenLink implements Link, Stage {
                     LinkReason.MALFORMED_FRAME,
                     "invalid ping or pong of " + payload.readableBytes() + " bytes; expected " + FrameRules.PING_BYTES);
         } else if (frame.type() == FrameTypes.PING) {
-            sendOwn(FrameEncoder.ping(connection.channel().alloc(), FrameTypes.PONG, payload.readLong()));
+            sendPingOrPong(FrameTypes.PONG, payload.readLong());
             liveness.sent(runtime.now());
         } else if (socket != null && OneWayDelay.isReceipt(payload.getLong(payload.readerIndex()))) {
             socket.received(payload.readLong());
@@ -624,16 +594,16 @@ final class OpenLink implements Link, Stage {
         }
     }
 
-    private void live() {
+    private void checkLiveness() {
         if (ended) {
             return;
         }
         long now = runtime.now();
-        runtime.counters().stalls().late(connection.loop(), now, now - liveness.nextWakeNanos());
+        runtime.counters.stalls().late(connection.loop(), now, now - liveness.nextWakeNanos());
         boolean starved = runtime.isStarved();
         if (liveness.starved(now, starved)) {
             long notice = starved ? LinkLiveness.STARVED : LinkLiveness.RECOVERED;
-            sendOwn(FrameEncoder.ping(connection.channel().alloc(), FrameTypes.PONG, notice));
+            sendPingOrPong(FrameTypes.PONG, notice);
         }
         // While the receive rate limit pauses reading, this node cannot know whether the peer is silent, so the pause
         // does not count as silence. A pause that emulates a network partition does count.
@@ -641,7 +611,7 @@ final class OpenLink implements Link, Stage {
                 connection.channel().config().isAutoRead() || connection.isPartitioned()
                         ? connection.lastReadNanos()
                         : now);
-        if (now - connection.lastReadNanos() >= runtime.settings().liveness().suspectAfterNanos()) {
+        if (now - connection.lastReadNanos() >= runtime.settings.liveness().suspectAfterNanos()) {
             liveness.heardElsewhere(connection.lastReadFromPeerNanos());
         }
         for (LinkLiveness.Action action : liveness.due(now)) {
@@ -650,9 +620,7 @@ final class OpenLink implements Link, Stage {
             }
         }
         if (socket != null && !ended) {
-            socket.nextReceipt()
-                    .ifPresent(receipt ->
-                            sendOwn(FrameEncoder.ping(connection.channel().alloc(), FrameTypes.PONG, receipt)));
+            socket.nextReceipt().ifPresent(receipt -> sendPingOrPong(FrameTypes.PONG, receipt));
         }
         wake.cancel();
         if (!ended) {
@@ -663,11 +631,11 @@ final class OpenLink implements Link, Stage {
     private void perform(LinkLiveness.Action action, long now) {
         switch (action) {
             case PING -> {
-                sendOwn(FrameEncoder.ping(connection.channel().alloc(), FrameTypes.PING, now));
+                sendPingOrPong(FrameTypes.PING, now);
                 liveness.sent(now);
             }
             case KEEP_ALIVE -> {
-                sendOwn(FrameEncoder.ping(connection.channel().alloc(), FrameTypes.PONG, LinkLiveness.UNSOLICITED));
+                sendPingOrPong(FrameTypes.PONG, LinkLiveness.UNSOLICITED);
                 liveness.sent(now);
             }
             case SUSPECT -> call(() -> listener.suspected(this));
@@ -684,7 +652,7 @@ final class OpenLink implements Link, Stage {
     public void fault(LinkReason reason, String detail) {
         if (!ended) {
             runtime.fault(terms.peer().toString(), reason, detail);
-            farewell(
+            endWithBye(
                     LinkEnd.of(reason, "link with " + terms.peer() + " closed: " + reason + ": " + detail, false),
                     reason,
                     detail);
@@ -694,16 +662,15 @@ final class OpenLink implements Link, Stage {
     private void finish(LinkReason reason, LinkEnd end, String text) {
         if (!ended) {
             runtime.end(reason);
-            farewell(end, reason, text);
+            endWithBye(end, reason, text);
         }
     }
 
     /**
-     * Ends the link and sends a BYE frame. If the peer is silent or does not read, unsent data is discarded so that it
-     * holds no memory.
+     * Ends the link with a BYE. If the peer is silent or does not read, unsent data is discarded to free its memory.
      */
-    private void farewell(LinkEnd end, LinkReason reason, String text) {
-        boolean deaf = reason == LinkReason.PEER_DOES_NOT_READ || reason == LinkReason.SILENT;
+    private void endWithBye(LinkEnd end, LinkReason reason, String text) {
+        boolean unresponsive = reason == LinkReason.PEER_DOES_NOT_READ || reason == LinkReason.SILENT;
         ByteBuf bye = FrameEncoder.bye(connection.channel().alloc(), reason, text);
         unsent.addAndGet(bye.readableBytes());
         end(end);
@@ -717,7 +684,7 @@ final class OpenLink implements Link, Stage {
             return;
         }
         connection.finish(outbound, bye);
-        if (deaf) {
+        if (unresponsive) {
             outbound.discard();
         }
     }

@@ -12,9 +12,9 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Writes frames to a socket in order. A direct writer writes them immediately; a paced writer waits until its rate
- * limiters ({@link Pacer}s) grant the bytes. Writes are flushed together at the end of each turn (iteration) of the
- * event loop; only {@link #flush} and {@link #whenWritten} flush sooner. Confined to the connection's event loop.
+ * Writes frames to a socket in order. A direct writer writes them immediately; a paced writer waits until its
+ * {@link Pacer}s grant the bytes. Writes are flushed together at the end of each turn of the event loop; only
+ * {@link #flush} and {@link #whenWritten} flush sooner. Confined to the connection's event loop.
  */
 abstract class Outbound {
     /** A callback for bytes that the kernel has accepted ({@code sent}), or that were lost with the connection. */
@@ -65,10 +65,7 @@ abstract class Outbound {
     /** Called when the socket becomes writable again. */
     abstract void writable();
 
-    /**
-     * Makes a paced writer discard its queued buffers and all later writes, and report their bytes as lost. A direct
-     * writer has no queue, and does nothing.
-     */
+    /** Discards the queued buffers and all later writes, and reports them as lost. A direct writer does nothing. */
     abstract void discard();
 
     /** Whether any pacer has a limit. */
@@ -156,11 +153,11 @@ abstract class Outbound {
 
         /** Represents this writer in the round-robin queue of one pacer. */
         private final class Turn implements Pacer.Sender {
-            private final int place;
+            private final int index;
             private final Pacer pacer;
 
-            Turn(int place, Pacer pacer) {
-                this.place = place;
+            Turn(int index, Pacer pacer) {
+                this.index = index;
                 this.pacer = pacer;
             }
 
@@ -171,7 +168,7 @@ abstract class Outbound {
 
             @Override
             public void granted(int bytes) {
-                ask(place + 1, bytes);
+                ask(index + 1, bytes);
             }
 
             @Override
@@ -181,12 +178,11 @@ abstract class Outbound {
         }
 
         /**
-         * Requests the bytes from the next pacer that has a limit, starting at index {@code from}. Sends them once no
-         * pacer remains.
+         * Requests the bytes from the next limited pacer, starting at {@code from}, and sends them once none remains.
          */
         private void ask(int from, int bytes) {
-            for (int place = from; place < turns.size(); place++) {
-                Turn turn = turns.get(place);
+            for (int index = from; index < turns.size(); index++) {
+                Turn turn = turns.get(index);
                 if (!discarded && turn.pacer.rate() > 0) {
                     turn.pacer.request(turn, bytes);
                     return;

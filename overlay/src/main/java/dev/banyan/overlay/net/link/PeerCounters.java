@@ -48,9 +48,7 @@ final class PeerCounters {
         this.peersMax = peersMax;
     }
 
-    /**
-     * Registers a connection and returns its peer's counter. Each call must be paired with a call of {@link #closed}.
-     */
+    /** Registers a connection and returns its peer's counter. Must be paired with a call of {@link #closed}. */
     synchronized Counter opened(String name) {
         Counter counter = connected.get(name);
         if (counter == null) {

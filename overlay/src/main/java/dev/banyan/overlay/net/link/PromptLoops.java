@@ -24,9 +24,7 @@ import java.util.concurrent.TimeUnit;
  * <p>This is the only class that needs Netty 4.2; the others also run on 4.1.
  */
 final class PromptLoops extends MultiThreadIoEventLoopGroup {
-    /**
-     * The longest time for which a loop runs tasks between two polls. 1 ms is the smallest value that Netty supports.
-     */
+    /** The longest time for which a loop runs tasks between two polls; the smallest that Netty supports. */
     private static final long TASKS_MILLIS_MAX = 1;
 
     private PromptLoops(int threads, ThreadFactory factory, IoHandlerFactory handler) {

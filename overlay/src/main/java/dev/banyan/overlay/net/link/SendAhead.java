@@ -1,10 +1,10 @@
 package dev.banyan.overlay.net.link;
 
 /**
- * Sizes the send queue of a bulk link (a connection that carries the chunks of a file). The queue holds the bytes that
- * the link delivers in the time {@code banyan.link.ahead}, which keeps the network busy while this process waits for a
- * CPU. A longer queue would delay control frames, and would tie chunks to this link that another link could send
- * sooner. Performs no I/O; not thread-safe.
+ * Sizes the send queue of a bulk link. The queue holds the bytes that the link delivers in the time
+ * {@code banyan.link.ahead}, which keeps the network busy while this process waits for a CPU. A longer queue would
+ * delay control frames, and would tie chunks to this link that another link could send sooner. Performs no I/O; not
+ * thread-safe.
  */
 final class SendAhead {
     static final long BYTES_MIN = 8 << 10;

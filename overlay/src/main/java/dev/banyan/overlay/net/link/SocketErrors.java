@@ -9,9 +9,7 @@ import java.io.IOException;
 import java.net.ConnectException;
 import java.net.NoRouteToHostException;
 
-/**
- * Classifies socket errors. Their messages depend on the system's locale, so error numbers are used where available.
- */
+/** Classifies socket errors, by number where available, because their messages depend on the system's locale. */
 final class SocketErrors {
     /** The text that Netty's native transport puts between the name of the system call and the system's message. */
     private static final String NATIVE = "(..) failed";

@@ -11,16 +11,10 @@ interface Stage {
     /** Called when the bytes received from the peer violate the protocol. No further frames follow. */
     void fault(LinkReason reason, String detail);
 
-    /**
-     * The socket has closed. Unless the stage has already finished or been aborted, the connection was lost. This is
-     * the last call.
-     */
+    /** The last call: the socket has closed. Unless the stage has finished or been aborted, the connection was lost. */
     void ended(Loss loss);
 
-    /**
-     * This node has aborted the connection. The stage must notify its listener, if any, but sends no further frame and
-     * logs nothing.
-     */
+    /** This node has aborted the connection. The stage must notify any listener, but sends and logs nothing. */
     void aborted();
 
     /** The node is stopping: close gracefully. */

@@ -63,10 +63,7 @@ final class TcpInfo {
         return unsigned(16);
     }
 
-    /**
-     * Total bytes sent, without retransmissions. The count is inaccurate if the sending host itself has dropped
-     * packets. Requires Linux 4.19.
-     */
+    /** Total bytes sent, without retransmissions; inaccurate if this host has dropped packets. Requires Linux 4.19. */
     long sentBytes() {
         return Math.max(0, struct.getLong(200) - retransmittedBytes() - requestBytes);
     }

@@ -32,7 +32,7 @@ public final class ConnectExchange {
         this.target = target;
     }
 
-    /** The host as a URL has it. */
+    /** The host as written in a URL. */
     static String host(InetSocketAddress address) {
         String host = address.isUnresolved() ? address.getHostString() : NetUtil.toAddressString(address.getAddress());
         return host.contains(":") ? "[" + host + "]" : host;
@@ -59,7 +59,7 @@ public final class ConnectExchange {
                 .getBytes(StandardCharsets.US_ASCII);
     }
 
-    /** How many bytes {@link #received} has consumed. */
+    /** The number of bytes that {@link #received} has consumed. */
     public int responseBytes() {
         return responseBytes;
     }

@@ -30,7 +30,7 @@ public record HttpProxy(HttpUrl url) {
         }
     }
 
-    /** Where the proxy listens. A host name is not resolved. */
+    /** The proxy's address. A host name is not resolved. */
     public InetSocketAddress address() {
         InetAddress literal = NetUtil.createInetAddressFromIpAddressString(url.bareHost());
         return literal == null

@@ -12,7 +12,8 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * How a node connects to other nodes and to the issuer: {@code banyan.link.proxy} and {@code banyan.link.no-proxy}.
+ * The proxy for connections to other nodes and to the issuer: {@code banyan.link.proxy} and
+ * {@code banyan.link.no-proxy}.
  *
  * @param proxy empty if all connections are direct
  * @param noProxy the targets that bypass the proxy, in addition to this machine's subnets

@@ -2,7 +2,7 @@ package dev.banyan.overlay.net.route;
 
 import java.util.List;
 
-/** Where a packet is sent. */
+/** The recipient of a packet. */
 public sealed interface Destination {
     /** A member, wherever it is in the tree. */
     record Member(String name) implements Destination {}

@@ -25,10 +25,10 @@ record Packet(int kind, boolean bulk, @Nullable NodeId to, List<Integer> ahead, 
     static final int ALONG_PATH = 2;
     static final int NOT_FOUND = 3;
 
-    /** Added to the kind of a packet that others overtake. */
+    /** A flag in the kind of a low-priority packet, which other packets overtake. */
     static final int BULK = 0x40;
 
-    /** Ends the journey of a packet in a cycle. */
+    /** The hop limit, which ends routing loops. */
     static final int HOPS_MAX = 255;
 
     byte[] encode() {
@@ -49,7 +49,7 @@ record Packet(int kind, boolean bulk, @Nullable NodeId to, List<Integer> ahead, 
         return out.put(payload).array();
     }
 
-    /** Decodes a frame, and adds the link on which it arrived to the way back. */
+    /** Decodes a frame, and adds the link on which it arrived to the return path. */
     static Packet decode(byte[] frame, int link) throws IOException {
         try {
             ByteBuffer in = ByteBuffer.wrap(frame);

@@ -2,7 +2,7 @@ package dev.banyan.overlay.net.route;
 
 /** Receives the packets for this member. Called on the group's event loop; must not block. */
 public interface PacketListener {
-    /** How much of an undeliverable payload is returned. */
+    /** The number of bytes of an undeliverable payload that are returned. */
     int RETURNED_BYTES = 32;
 
     /** A packet has arrived. */

@@ -15,17 +15,17 @@ import org.jspecify.annotations.Nullable;
  * a reply needs no roster. On the group's event loop only.
  */
 public final class Router {
-    /** Of the packets that wait for one link. Beyond it, new ones are dropped. */
+    /** The limit of the packets that wait for one link. Beyond it, new ones are dropped. */
     static final int QUEUED_BYTES_MAX = 16 << 20;
 
-    /** Written whenever a link has drained, before live streams fill it again. */
+    /** The bytes that are written whenever a link has drained, before live streams fill it again. */
     private static final int TURN_BYTES = 32 << 10;
 
     /** This member's view of the tree. */
     public interface Tree {
         Optional<NodeId> parent();
 
-        /** The child in whose subtree a member is. */
+        /** The child whose subtree contains a member. */
         Optional<NodeId> childTowards(NodeId member);
 
         /** The current incarnation of a member. */
@@ -137,7 +137,7 @@ public final class Router {
             NodeId to = tree.member(member.name()).orElse(null);
             Packet packet = new Packet(Packet.TO_MEMBER, bulk, to, List.of(), List.of(), payload);
             if (to == null) {
-                giveBack(packet);
+                returnToSender(packet);
             } else {
                 search(packet, to, null);
             }
@@ -184,7 +184,7 @@ public final class Router {
             next = neighbour(tree.parent());
         }
         if (next == null || next == from || !next.greeted) {
-            giveBack(packet);
+            returnToSender(packet);
         } else {
             forward(next, packet);
         }
@@ -199,7 +199,7 @@ public final class Router {
         return null;
     }
 
-    private void giveBack(Packet packet) {
+    private void returnToSender(Packet packet) {
         byte[] head = Arrays.copyOf(packet.payload(), Math.min(packet.payload().length, PacketListener.RETURNED_BYTES));
         follow(new Packet(Packet.NOT_FOUND, false, null, packet.back(), List.of(), head));
     }

@@ -8,20 +8,16 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Puts the certificates of a file into the order in which TLS shows them, since people join files in any. */
+/** Sorts the certificates of a file, which may be in any order, into the order in which TLS presents them. */
 public final class CertificateChain {
     private static final byte[] PROOF = {1, 2, 3, 4, 5, 6, 7, 8};
 
     private CertificateChain() {}
 
-    /**
-     * The certificate of the key, then each one's issuer as far as it is among them.
-     *
-     * @return empty if none is of that key
-     */
+    /** Returns the key's certificate, followed by its issuers among the certificates; empty if none matches the key. */
     public static Optional<List<X509Certificate>> of(PrivateKey key, List<X509Certificate> certificates) {
         return certificates.stream()
-                .filter(certificate -> isOf(key, certificate))
+                .filter(certificate -> matches(key, certificate))
                 .findFirst()
                 .map(own -> chain(own, certificates));
     }
@@ -40,7 +36,9 @@ public final class CertificateChain {
         return chain;
     }
 
-    /** Whether the CA signed the certificate. Its name alone does not tell, because a CA may keep it when it changes its key. */
+    /**
+     * Whether the CA signed the certificate. Its name is no proof, because a CA may keep that when it changes its key.
+     */
     public static boolean hasIssued(X509Certificate authority, X509Certificate certificate) {
         if (!authority.getSubjectX500Principal().equals(certificate.getIssuerX500Principal())) {
             return false;
@@ -53,7 +51,7 @@ public final class CertificateChain {
         }
     }
 
-    /** How such a key signs, as the JDK calls it. */
+    /** Returns the JDK's name of the signature algorithm for this type of key. */
     public static String signatureBy(Key key) {
         return switch (key.getAlgorithm()) {
             case "RSA" -> "SHA256withRSA";
@@ -62,7 +60,7 @@ public final class CertificateChain {
         };
     }
 
-    private static boolean isOf(PrivateKey key, X509Certificate certificate) {
+    private static boolean matches(PrivateKey key, X509Certificate certificate) {
         try {
             return Signer.verifies(certificate.getPublicKey(), PROOF, Signer.sign(key, PROOF));
         } catch (IllegalStateException e) {

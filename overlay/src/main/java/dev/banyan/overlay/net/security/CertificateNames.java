@@ -15,9 +15,9 @@ import javax.naming.ldap.Rdn;
 import javax.net.ssl.SSLSession;
 
 /**
- * The names of nodes that a certificate proves: its alternative names of type DNS, or its common name if it has none of these (RFC 6125,
- * 6.4.4). No wildcards: a certificate of a node is of that node. They are compared without regard to case and to a dot at the end, since
- * authorities rewrite names in these ways (RFC 5280, 7.2).
+ * The node names that a certificate proves: its DNS alternative names, or its common name if it has none (RFC 6125,
+ * 6.4.4). Wildcards are not expanded. Comparisons ignore case and a trailing dot, because CAs rewrite names in these
+ * ways (RFC 5280, 7.2).
  */
 public final class CertificateNames {
     private static final int DNS = 2;
@@ -25,7 +25,7 @@ public final class CertificateNames {
 
     private CertificateNames() {}
 
-    /** Those that the peer has proved, which are found in any case; none if it has shown no certificate that can be read. */
+    /** Returns the names of the peer's certificate as a case-insensitive set; none without a readable certificate. */
     public static Set<String> ofPeer(SSLSession session) {
         return Certificates.ofPeer(session).stream()
                 .findFirst()
@@ -36,11 +36,11 @@ public final class CertificateNames {
     /** Returns the names of a certificate as a case-insensitive set; none if they cannot be read. */
     public static Set<String> of(X509Certificate certificate) {
         return Certificates.isCacheable(certificate)
-                ? NAMES.get(certificate, CertificateNames::readable)
-                : readable(certificate);
+                ? NAMES.get(certificate, CertificateNames::namesOrNone)
+                : namesOrNone(certificate);
     }
 
-    private static Set<String> readable(X509Certificate certificate) {
+    private static Set<String> namesOrNone(X509Certificate certificate) {
         try {
             return Collections.unmodifiableSet(read(certificate));
         } catch (CertificateParsingException | InvalidNameException e) {
@@ -59,13 +59,13 @@ public final class CertificateNames {
             Collection<List<?>> alternatives = x509.getSubjectAlternativeNames();
             for (List<?> alternative : alternatives == null ? List.<List<?>>of() : alternatives) {
                 if (alternative.get(0).equals(DNS)) {
-                    names.add(withoutRoot(String.valueOf(alternative.get(1))));
+                    names.add(withoutTrailingDot(String.valueOf(alternative.get(1))));
                 }
             }
             if (names.isEmpty()) {
                 for (Rdn part : new LdapName(x509.getSubjectX500Principal().getName()).getRdns()) {
                     if (part.getType().equalsIgnoreCase("CN")) {
-                        names.add(withoutRoot(String.valueOf(part.getValue())));
+                        names.add(withoutTrailingDot(String.valueOf(part.getValue())));
                     }
                 }
             }
@@ -73,8 +73,7 @@ public final class CertificateNames {
         return names;
     }
 
-    /** Without the dot that stands for the root of the DNS. */
-    private static String withoutRoot(String name) {
+    private static String withoutTrailingDot(String name) {
         return name.endsWith(".") ? name.substring(0, name.length() - 1) : name;
     }
 }

@@ -11,11 +11,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Has a running node use its certificates anew when their files change, and says when they expire. What cannot be used leaves the node with
- * those it has. Reads files and shakes hands with itself, so it belongs on a thread that may take its time; safe for use by several.
+ * Reloads a running node's certificates when their files change, and warns before they expire. If the new files are
+ * invalid, the node keeps its certificates. Blocks on file I/O and a TLS self-test. Thread-safe.
  */
 public final class CertificateWatch {
-    /** How often to {@link #look}. */
+    /** The interval between calls of {@link #look}. */
     public static final Duration LOOK_EVERY = Duration.ofSeconds(5);
 
     private static final Logger LOG = LoggerFactory.getLogger(CertificateWatch.class);
@@ -26,18 +26,17 @@ public final class CertificateWatch {
     private final InstantSource clock;
     private Section security;
     private SecuritySettings.Files files;
-    /** Of the files as they were when they were last read. */
+    /** The stamps of the files when they were last read. */
     private FileStamps read;
-    /** Of the files at the last look. */
+    /** The stamps of the files at the last {@link #look}. */
     private FileStamps seen;
 
     private @Nullable Instant warned;
     private volatile Optional<String> obstacle = Optional.empty();
 
     /**
-     * @param tls of these settings
-     * @param security the section {@code banyan.security}; has credentials
-     * @param node whom the certificates must name
+     * @param security the section {@code banyan.security} from which {@code tls} was created; must have credentials
+     * @param node the name that the certificate must contain
      */
     public CertificateWatch(NodeTls tls, Section security, String node, InstantSource clock) {
         this.tls = tls;
@@ -45,11 +44,11 @@ public final class CertificateWatch {
         this.clock = clock;
         this.security = security;
         this.files = SecuritySettings.from(security).credentials().orElseThrow();
-        this.read = tls.marks();
+        this.read = tls.stamps();
         this.seen = read;
     }
 
-    /** Uses files that have changed once they rest from one look to the next: people copy one after the other. */
+    /** Reloads changed files once they are the same in two successive calls, because they may be copied one by one. */
     public synchronized void look() {
         FileStamps now = FileStamps.of(files);
         if (!now.equals(read) && now.equals(seen)) {
@@ -65,38 +64,38 @@ public final class CertificateWatch {
             }
         }
         seen = now;
-        warn();
+        warnOfExpiry();
     }
 
     /**
-     * Reads the files at once.
+     * Loads the credentials now.
      *
-     * @param settings may name other files than before; has credentials
-     * @throws ConfigException if they cannot be used; then nothing changes
+     * @param settings must have credentials; may name other files than before
+     * @throws ConfigException if the files are invalid; nothing changes then
      */
     public synchronized void use(Section settings) {
         SecuritySettings parsed = SecuritySettings.from(settings);
         SecuritySettings.Files named = parsed.credentials().orElseThrow();
-        FileStamps marks = FileStamps.of(named);
+        FileStamps stamps = FileStamps.of(named);
         try {
             tls.replace(VerifiedTls.of(settings, parsed, named, node));
         } catch (ConfigException e) {
             if (named.equals(files)) {
-                read = marks; // so that one fault is told once
+                read = stamps; // so that each fault is logged once
                 obstacle = Optional.of(String.valueOf(e.getMessage()));
             }
             throw e;
         }
         security = settings;
         files = named;
-        read = tls.marks();
+        read = tls.stamps();
         obstacle = Optional.empty();
         warned = null;
         LOG.info(
                 "node {} loaded its certificates, valid until {}; new connections use them",
                 node,
                 tls.expiry().at());
-        warn();
+        warnOfExpiry();
     }
 
     /** Reads the same files again at once, as {@link #use} does. */
@@ -109,8 +108,8 @@ public final class CertificateWatch {
         return files;
     }
 
-    /** Once a day. */
-    private void warn() {
+    /** Warns of a near expiry, at most once a day. */
+    private void warnOfExpiry() {
         Instant now = clock.instant();
         Expiry expiry = tls.expiry();
         if (!expiry.isNear(now) || (warned != null && now.isBefore(warned.plus(WARN_EVERY)))) {
@@ -134,12 +133,12 @@ public final class CertificateWatch {
         }
     }
 
-    /** Until when the certificates in use are valid. */
+    /** The expiry of the certificates in use. */
     public Expiry expiry() {
         return tls.expiry();
     }
 
-    /** Why the files as they are now are not in use, in words. */
+    /** The error that prevents the use of the current files, if any. */
     public Optional<String> obstacle() {
         return obstacle;
     }

@@ -21,9 +21,11 @@ final class ControlTls implements SSLEngineProvider {
     }
 
     /**
-     * Returns the interface type. If the caller converted to it, verifying the caller would load a class of Pekko Remote on edge nodes.
+     * Returns the interface type. If the caller converted to it, verifying the caller would load a class of Pekko
+     * Remote on edge nodes.
      *
-     * @param contexts by the JDK; asked for each connection, since certificates are replaced while the node runs
+     * @param contexts supplies the JDK's contexts; called for each connection, since certificates are replaced while
+     *     the node runs
      */
     static SSLEngineProvider of(Supplier<TlsContexts> contexts, PeerTrust trust) {
         return new ControlTls(contexts, trust);

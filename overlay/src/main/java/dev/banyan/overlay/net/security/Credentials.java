@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
-/** By what a node proves who it is, as read from its files. */
+/** A node's key, certificate chain and trusted CAs, as read from its files. */
 final class Credentials {
     /**
      * The key passes through a key store in memory, which has an empty password and is never written. PKCS #12 would spend 40,000
@@ -66,7 +66,7 @@ final class Credentials {
     }
 
     private static List<X509Certificate> certificates(Section security, String key, Path file) {
-        readable(security, key, file);
+        requireReadable(security, key, file);
         String reason;
         try {
             List<X509Certificate> found = PemFile.read(file).certificates();
@@ -81,7 +81,7 @@ final class Credentials {
     }
 
     private static PrivateKey key(Section security, Path file, List<X509Certificate> own) {
-        readable(security, "key", file);
+        requireReadable(security, "key", file);
         try {
             return PemFile.read(file).keysFrom(own).get(0).key();
         } catch (IOException e) {
@@ -90,15 +90,15 @@ final class Credentials {
         }
     }
 
-    private static void readable(Section security, String key, Path file) {
+    private static void requireReadable(Section security, String key, Path file) {
         if (!Files.isRegularFile(file) || !Files.isReadable(file)) {
             throw security.unavailable(key, "must be a PEM file that this user can read, was '" + file + "'");
         }
     }
 
     /**
-     * Whether OpenSSL's code can use them. It neither signs with Ed25519 nor accepts it from a peer. An authority with such a key counts
-     * too, because its nodes mostly have the same kind.
+     * Whether BoringSSL can use these credentials. It neither signs with Ed25519 nor accepts it from a peer. A CA with
+     * such a key also rules it out, because its nodes usually have the same type of key.
      */
     boolean suitOpenSsl() {
         return Stream.concat(Stream.of(chain), Stream.of(trusted))
@@ -117,7 +117,7 @@ final class Credentials {
         return Expiry.ends(List.of(chain), List.of(trusted));
     }
 
-    /** The caller releases them. */
+    /** Returns contexts that the caller must release. */
     TlsContexts contexts(SslProvider provider) {
         return provider == SslProvider.JDK ? jdkContexts() : nativeContexts(provider);
     }

@@ -10,23 +10,23 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * When a node's credentials cease to be valid: with the first of its certificate, those behind it and the authority that they lead to.
+ * The expiry of a node's credentials: the earliest among its certificate, the intermediate CAs and the trusted CA.
  *
- * @param subject whose certificate expires first
- * @param since since when that certificate is valid
- * @param at when it expires
+ * @param subject the subject of the certificate that expires first
+ * @param since the start of that certificate's validity
+ * @param at the end of its validity
  */
 public record Expiry(String subject, Instant since, Instant at) {
-    /** So long before the end somebody should renew them. */
+    /** Renewal is due this long before the expiry. */
     private static final Duration NEAR = Duration.ofDays(30);
 
-    /** Certificates that last for hours or days are renewed by programs: of these only the last third is near the end. */
+    /** For short-lived certificates, which programs renew, renewal is due only in the last third of the validity. */
     private static final int NEAR_PART = 3;
 
     /**
-     * Of the files that {@code banyan.security} names, also if they have expired; empty if it names none.
+     * Returns the expiry, even if past, of the files that {@code banyan.security} names; empty if it names none.
      *
-     * @throws com.typesafe.config.ConfigException if they cannot be read
+     * @throws com.typesafe.config.ConfigException if the files cannot be read
      */
     public static Optional<Expiry> of(Section security) {
         return SecuritySettings.from(security)
@@ -56,13 +56,13 @@ public record Expiry(String subject, Instant since, Instant at) {
                 certificate.getNotAfter().toInstant());
     }
 
-    /** Whole days from then on; below zero once it has expired. */
+    /** The whole days until the expiry; negative once it has passed. */
     public long daysLeft(Instant now) {
         return Math.floorDiv(
                 Duration.between(now, at).toSeconds(), Duration.ofDays(1).toSeconds());
     }
 
-    /** Whether it is time to renew them. */
+    /** Whether renewal is due. */
     public boolean isNear(Instant now) {
         Duration part = Duration.between(since, at).dividedBy(NEAR_PART);
         return now.isAfter(at.minus(part.compareTo(NEAR) < 0 ? part : NEAR));

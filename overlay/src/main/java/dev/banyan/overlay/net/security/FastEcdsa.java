@@ -17,10 +17,10 @@ import org.slf4j.LoggerFactory;
  * its signed jar takes about half a second, so this happens in the background, and only in a process that signs or verifies often.
  */
 final class FastEcdsa {
-    /** Costs the JDK about half as much time as loading does. */
+    /** This many operations take the JDK about half as long as loading Bouncy Castle does. */
     private static final int USES_BEFORE_LOADING = 128;
 
-    /** Signatures are in DER, as the JDK's are. */
+    /** An implementation of ECDSA. Signatures are in DER, as the JDK's are. */
     interface Curve {
         boolean contains(ECKey key);
 

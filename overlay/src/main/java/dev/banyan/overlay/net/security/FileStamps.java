@@ -11,24 +11,26 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * By what one sees that files were replaced or written, without reading them. A link to a file counts as the file.
+ * The metadata by which changes to files are detected without reading them. Symbolic links are followed.
  *
- * @param all of each file; empty if it cannot be seen
+ * @param all one stamp per file; empty if its attributes cannot be read
  */
-record FileStamps(List<Optional<Mark>> all) {
-    private record Mark(long modifiedNanos, long bytes, String file) {}
+record FileStamps(List<Optional<Stamp>> all) {
+    private record Stamp(long modifiedNanos, long bytes, String file) {}
 
     static FileStamps of(SecuritySettings.Files files) {
         return new FileStamps(Stream.of(files.certificate(), files.key(), files.trusted())
-                .map(FileStamps::mark)
+                .map(FileStamps::stamp)
                 .toList());
     }
 
-    private static Optional<Mark> mark(Path file) {
+    private static Optional<Stamp> stamp(Path file) {
         try {
-            BasicFileAttributes seen = Files.readAttributes(file, BasicFileAttributes.class);
-            return Optional.of(new Mark(
-                    seen.lastModifiedTime().to(TimeUnit.NANOSECONDS), seen.size(), Objects.toString(seen.fileKey())));
+            BasicFileAttributes attributes = Files.readAttributes(file, BasicFileAttributes.class);
+            return Optional.of(new Stamp(
+                    attributes.lastModifiedTime().to(TimeUnit.NANOSECONDS),
+                    attributes.size(),
+                    Objects.toString(attributes.fileKey())));
         } catch (IOException e) {
             return Optional.empty();
         }

@@ -11,7 +11,7 @@ public final class ForeignAuthority {
 
     private ForeignAuthority() {}
 
-    /** How a node gives up the identity in this directory, and obtains another. */
+    /** Returns the advice for replacing the node identity in this directory. */
     public static String remedy(Path identity) {
         return "stop this node, remove its identity in " + identity
                 + " with 'banyan node reset' (in a container, empty the volume), and join with a token of the new issuer";

@@ -12,11 +12,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Signs what a node sends through relays, verifies what other nodes have signed, and counts what the node rejects. A signature covers the kind of the
- * message, the cluster, the group and the author, so it is valid nowhere else. Signing and verifying take up to 2 ms. Thread-safe.
+ * Signs the messages that a node sends through relays, verifies those of other nodes, and counts rejections. A
+ * signature covers the kind of the message, the cluster, the group and the author, so it is valid nowhere else. Signing
+ * and verifying take up to 2 ms. Thread-safe.
  */
 public final class MessageSignatures {
-    /** What is signed. The names are part of the signatures and of the metrics. */
+    /** The type of a signed message. The names are part of the signatures and of the metrics. */
     public enum Kind {
         /** A state value or a label, or its removal. */
         STATE,

@@ -22,10 +22,10 @@ import org.apache.pekko.remote.artery.tcp.SSLEngineProvider;
  */
 public final class NodeTls implements AutoCloseable {
     /**
-     * Until when the credentials are good.
+     * The expiry times of the credentials.
      *
-     * @param own the first to expire among this node's certificate and those between it and its authority
-     * @param authority that of the authority; empty if it is not known
+     * @param own the earliest among this node's certificate and its intermediate CAs
+     * @param authority that of the trusted CA; empty if it is not known
      */
     public record Ends(Expiry own, Optional<Expiry> authority) {
         Expiry first() {
@@ -36,14 +36,13 @@ public final class NodeTls implements AutoCloseable {
     private final PeerTrust trust;
     private final Set<Runnable> watchers = ConcurrentHashMap.newKeySet();
 
-    // The lock is held for no longer than a connection takes to begin: native contexts must not be given back
-    // meanwhile.
-    private VerifiedTls present;
+    // Guarded by this, so that native contexts are not released while a handler is being created from them.
+    private VerifiedTls current;
     private boolean closed;
     private volatile boolean hasControl;
 
     private NodeTls(VerifiedTls first) {
-        this.present = first;
+        this.current = first;
         this.trust = new PeerTrust(first.credentials().trusted());
     }
 
@@ -53,10 +52,10 @@ public final class NodeTls implements AutoCloseable {
     }
 
     /**
-     * Reads and tries out the credentials.
+     * Reads and tests the credentials.
      *
-     * @param security the section {@code banyan.security}, whose keys errors name
-     * @param node whom the certificate must name
+     * @param security the section {@code banyan.security}
+     * @param node the name that the certificate must contain
      * @return empty if the settings have no credentials
      * @throws com.typesafe.config.ConfigException if other nodes would refuse them
      */
@@ -66,7 +65,7 @@ public final class NodeTls implements AutoCloseable {
     }
 
     /**
-     * From now on connections begin with these credentials.
+     * Replaces the credentials for new connections.
      *
      * @throws com.typesafe.config.ConfigException if the control channel cannot use them
      */
@@ -76,11 +75,11 @@ public final class NodeTls implements AutoCloseable {
         }
         VerifiedTls former;
         synchronized (this) {
-            former = closed ? next : present;
-            present = closed ? present : next;
+            former = closed ? next : current;
+            current = closed ? current : next;
         }
         former.links().release();
-        trust.trust(present().credentials().trusted());
+        trust.trust(current().credentials().trusted());
         watchers.forEach(Runnable::run);
     }
 
@@ -99,37 +98,37 @@ public final class NodeTls implements AutoCloseable {
         var unused = until.whenComplete((result, failure) -> watchers.remove(watcher));
     }
 
-    /** Which peers and signatures this node accepts. */
+    /** The policy that decides which peers and signatures this node accepts. */
     public PeerTrust trust() {
         return trust;
     }
 
     /** This node's current key and certificates. */
     public Signer signer() {
-        return present().credentials().signer();
+        return current().credentials().signer();
     }
 
-    /** The first cause of a failed handshake: what is around it says little. */
+    /** Returns the message of a failed handshake's root cause, because the wrapping exceptions say little. */
     public static String reason(Throwable error) {
         Throwable cause = ClassUtil.getRootCause(error);
         return cause.getMessage() == null ? cause.toString() : cause.getMessage();
     }
 
-    /** For a connection that came in. Waits for its handshake for ever. */
+    /** Creates the handler for an accepted connection, without a handshake timeout. */
     public synchronized SslHandler accepting(ByteBufAllocator allocator) {
-        return present.links().accept(allocator);
+        return current.links().accept(allocator);
     }
 
-    /** For a connection to another node. Waits for its handshake for ever. */
+    /** Creates the handler for a dialled connection, without a handshake timeout. */
     public synchronized SslHandler dialling(ByteBufAllocator allocator) {
-        return present.links().dial(allocator);
+        return current.links().dial(allocator);
     }
 
-    /** For the control channel: by the same credentials, and by the JDK. */
+    /** Returns the engines for the control channel, which use the same credentials with the JDK's TLS. */
     public SSLEngineProvider control() {
         hasControl = true;
-        present().credentials().jdkContexts(); // Reports unusable credentials before the first connection.
-        return ControlTls.of(() -> present().credentials().jdkContexts(), trust);
+        current().credentials().jdkContexts(); // Reports unusable credentials before the first connection.
+        return ControlTls.of(() -> current().credentials().jdkContexts(), trust);
     }
 
     /**
@@ -140,7 +139,7 @@ public final class NodeTls implements AutoCloseable {
      */
     public Optional<String> distrust(Socket socket) {
         return TrustProbe.distrust(
-                ((JdkSslContext) present().credentials().jdkContexts().dialling()).context(),
+                ((JdkSslContext) current().credentials().jdkContexts().dialling()).context(),
                 socket,
                 this::foreignAuthority);
     }
@@ -149,40 +148,40 @@ public final class NodeTls implements AutoCloseable {
     public Optional<String> foreignAuthority(Throwable failure) {
         return ForeignAuthority.isCauseOf(failure)
                 ? Optional.of(
-                        ForeignAuthority.explanation(present().credentials().trustedFile()))
+                        ForeignAuthority.explanation(current().credentials().trustedFile()))
                 : Optional.empty();
     }
 
-    private synchronized VerifiedTls present() {
-        return present;
+    private synchronized VerifiedTls current() {
+        return current;
     }
 
-    /** Of the files of the present credentials before they were read. */
-    FileStamps marks() {
-        return present().marks();
+    /** The stamps of the current credentials' files, taken before they were read. */
+    FileStamps stamps() {
+        return current().stamps();
     }
 
-    /** Until when the present credentials are valid. */
+    /** The earliest expiry of the current credentials. */
     public Expiry expiry() {
         return ends().first();
     }
 
-    /** Until when the certificates are good. */
+    /** The expiry times of the current credentials. */
     public Ends ends() {
-        return present().ends();
+        return current().ends();
     }
 
-    /** Whose implementation links use, for people. */
+    /** The display name of the TLS implementation that links use. */
     public String library() {
-        return present().provider() == SslProvider.JDK ? "the JDK" : OpenSsl.versionString();
+        return current().provider() == SslProvider.JDK ? "the JDK" : OpenSsl.versionString();
     }
 
-    /** Gives back what native code holds. Connections that are open stay so. */
+    /** Releases the native contexts. Open connections are not affected. */
     @Override
     public synchronized void close() {
         if (!closed) {
             closed = true;
-            present.links().release();
+            current.links().release();
         }
     }
 }

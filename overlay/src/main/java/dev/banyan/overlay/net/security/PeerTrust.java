@@ -15,11 +15,7 @@ import javax.net.ssl.SSLSession;
 
 /** Decides which certificates and signatures a node accepts, from its trusted CAs and the known revocations. Thread-safe. */
 public final class PeerTrust {
-    /**
-     * Why a peer is not accepted.
-     *
-     * @param revoked false if its CA is no longer trusted
-     */
+    /** The reason why a peer is not accepted: its certificate is revoked, or else its CA is not trusted. */
     public record Refusal(boolean revoked, String text) {}
 
     /**

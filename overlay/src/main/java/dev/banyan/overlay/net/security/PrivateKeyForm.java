@@ -9,7 +9,7 @@ import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.HexFormat;
 import java.util.List;
 
-/** Private keys in DER: PKCS#8, which the JDK reads, and the older forms of RSA (PKCS#1) and EC (SEC 1), from which it is made. */
+/** Reads private keys in DER: PKCS#8, and the older RSA (PKCS#1) and EC (SEC 1) forms, which it converts to PKCS#8. */
 final class PrivateKeyForm {
     private static final List<String> ALGORITHMS = List.of("RSA", "EC", "EdDSA");
 
@@ -20,14 +20,16 @@ final class PrivateKeyForm {
     private static final int CURVE = 0xA0;
 
     private static final byte[] VERSION = {INTEGER, 1, 0};
-    /** 1.2.840.113549.1.1.1 without parameters. */
+    /** The algorithm identifier of RSA: OID 1.2.840.113549.1.1.1 without parameters. */
     private static final byte[] RSA = HexFormat.of().parseHex("300d06092a864886f70d0101010500");
-    /** 1.2.840.10045.2.1, which the curve follows. */
+    /** The OID of EC keys, 1.2.840.10045.2.1. In an algorithm identifier, the curve's OID follows it. */
     private static final byte[] EC = HexFormat.of().parseHex("06072a8648ce3d0201");
 
     private PrivateKeyForm() {}
 
-    /** @param label of the block in PEM */
+    /**
+     * @param label the label of the PEM block
+     */
     static PrivateKey read(String label, byte[] der) throws GeneralSecurityException {
         return switch (label) {
             case "PRIVATE KEY" -> pkcs8(der);
@@ -57,7 +59,7 @@ final class PrivateKeyForm {
         return content(key, CURVE);
     }
 
-    /** What is in the next element, which must have this tag. */
+    /** Returns the content of the next DER element, which must have this tag. */
     private static byte[] content(ByteBuffer der, int tag) throws InvalidKeySpecException {
         if (der.remaining() < 2 || (der.get() & 0xFF) != tag) {
             throw new InvalidKeySpecException("it does not specify its curve");

@@ -6,19 +6,18 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Settings of {@code banyan.security}; {@code reference.conf} says what each does.
+ * Settings of {@code banyan.security}.
  *
- * @param credentials the files by which the node proves who it is; without them nothing is encrypted
- * @param library whose TLS links use
- * @param insecure whether channels that are not encrypted may be reached from other machines
+ * @param credentials the node's key and certificates; without them nothing is encrypted
+ * @param library the TLS implementation of links
+ * @param insecure whether unencrypted channels may be reachable from other machines
  */
 public record SecuritySettings(Optional<Files> credentials, Library library, boolean insecure) {
     /**
-     * Files in PEM.
+     * The PEM files of the credentials.
      *
-     * @param certificate the node's, and those between it and an authority
-     * @param key its private key
-     * @param trusted the authorities whose certificates other nodes may show
+     * @param certificate the node's certificate and any intermediate CAs
+     * @param trusted the CAs that issue the certificates of other nodes
      */
     public record Files(Path certificate, Path key, Path trusted) {}
 

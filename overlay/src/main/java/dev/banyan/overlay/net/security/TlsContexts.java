@@ -5,23 +5,18 @@ import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.ReferenceCountUtil;
 
-/**
- * What connections of one implementation of TLS are made of.
- *
- * @param accepting for those that come in
- * @param dialling for those to other nodes
- */
+/** The contexts of one TLS implementation, for accepted and for dialled connections. */
 record TlsContexts(SslContext accepting, SslContext dialling) {
     SslHandler accept(ByteBufAllocator allocator) {
-        return patient(accepting.newHandler(allocator));
+        return withoutTimeout(accepting.newHandler(allocator));
     }
 
     SslHandler dial(ByteBufAllocator allocator) {
-        return patient(dialling.newHandler(allocator));
+        return withoutTimeout(dialling.newHandler(allocator));
     }
 
-    /** Whoever makes the connection has a time-out for all of its handshakes. */
-    private static SslHandler patient(SslHandler handler) {
+    /** The connection has its own timeout, which covers the TLS handshake. */
+    private static SslHandler withoutTimeout(SslHandler handler) {
         handler.setHandshakeTimeoutMillis(0);
         return handler;
     }

@@ -8,9 +8,11 @@ import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** A handshake of a node with itself, in memory: what fails in it would fail with every other node. */
+/**
+ * Performs a node's TLS handshake with itself, in memory. Credentials that fail it would fail with every other node.
+ */
 final class TlsSelfTest {
-    /** Flights of a handshake, with room for certificates that take several. */
+    /** The maximum number of handshake flights, with room for certificates that take several. */
     private static final int TURNS_MAX = 100;
 
     private TlsSelfTest() {}
@@ -37,26 +39,26 @@ final class TlsSelfTest {
         }
     }
 
-    /** Such a name does not prove the short one: web-1.test.example.com could pose as web-1.example.com. */
+    /** Finds a fully qualified name of the node. It does not prove the short name, which other domains may use too. */
     private static Optional<String> qualified(Set<String> names, String node) {
         return names.stream()
                 .filter(name -> name.regionMatches(true, 0, node + ".", 0, node.length() + 1))
                 .findFirst();
     }
 
-    /** Why two ends do not come together; null if they do. */
+    /** Returns the cause of a failed handshake between the two handlers; null if it succeeds. */
     static @Nullable Throwable failure(SslHandler accepting, SslHandler dialling) {
         EmbeddedChannel server = new EmbeddedChannel(accepting);
         EmbeddedChannel client = new EmbeddedChannel(dialling);
         try {
-            return play(server, client, accepting, dialling);
+            return exchange(server, client, accepting, dialling);
         } finally {
             server.finishAndReleaseAll();
             client.finishAndReleaseAll();
         }
     }
 
-    private static @Nullable Throwable play(
+    private static @Nullable Throwable exchange(
             EmbeddedChannel server, EmbeddedChannel client, SslHandler accepting, SslHandler dialling) {
         try {
             for (int turn = 0; turn < TURNS_MAX; turn++) {

@@ -6,31 +6,28 @@ import io.netty.handler.ssl.OpenSsl;
 import io.netty.handler.ssl.SslProvider;
 
 /**
- * TLS by one set of credentials, which has passed a handshake with itself.
+ * A set of credentials that has passed the {@link TlsSelfTest}.
  *
- * @param provider whose implementation links use
- * @param links what links are made of
- * @param credentials the contents of the files
- * @param ends when the node's certificate and its authority end
- * @param marks of their files before they were read
+ * @param provider the TLS implementation of links
+ * @param links the contexts for links
+ * @param stamps the stamps of the files, taken before they were read
  */
 record VerifiedTls(
-        SslProvider provider, TlsContexts links, Credentials credentials, NodeTls.Ends ends, FileStamps marks) {
+        SslProvider provider, TlsContexts links, Credentials credentials, NodeTls.Ends ends, FileStamps stamps) {
     /**
-     * Reads the credentials and tries them out with themselves: those that others would refuse are refused here. That also saves the first
-     * handshake the second that a fresh JVM takes for one.
+     * Reads and tests the credentials. The test also warms up the JVM, whose first handshake takes about a second.
      *
-     * @param node whom the certificate must name
-     * @throws com.typesafe.config.ConfigException if they cannot be used
+     * @param node the name that the certificate must contain
+     * @throws com.typesafe.config.ConfigException if the credentials cannot be used
      */
     static VerifiedTls of(Section security, SecuritySettings settings, SecuritySettings.Files files, String node) {
-        FileStamps marks = FileStamps.of(files);
+        FileStamps stamps = FileStamps.of(files);
         Credentials credentials = Credentials.read(security, files);
         SslProvider provider = provider(security, settings.library(), credentials, Libc.isMusl());
         TlsContexts links = credentials.contexts(provider);
         try {
             TlsSelfTest.of(security, files, links, node);
-            return new VerifiedTls(provider, links, credentials, credentials.ends(), marks);
+            return new VerifiedTls(provider, links, credentials, credentials.ends(), stamps);
         } catch (RuntimeException e) {
             links.release();
             throw e;

@@ -22,7 +22,7 @@ public final class DelayLine {
     private final long maxBytes;
     private final Consumer<Boolean> reading;
     private final BooleanSupplier partitioned;
-    private final ArrayDeque<Held> line = new ArrayDeque<>();
+    private final ArrayDeque<Held> queue = new ArrayDeque<>();
     private long delayNanos;
     private long heldBytes;
     private boolean paused;
@@ -68,11 +68,11 @@ public final class DelayLine {
             discard.run();
             return;
         }
-        if (delayNanos == 0 && line.isEmpty() && !partitioned.getAsBoolean()) {
+        if (delayNanos == 0 && queue.isEmpty() && !partitioned.getAsBoolean()) {
             deliver.run();
             return;
         }
-        line.add(new Held(nanoClock.getAsLong() + delayNanos, bytes, deliver, discard));
+        queue.add(new Held(nanoClock.getAsLong() + delayNanos, bytes, deliver, discard));
         heldBytes += bytes;
         if (heldBytes > maxBytes && !paused) {
             paused = true;
@@ -84,15 +84,15 @@ public final class DelayLine {
     /** Discards all queued and future events. */
     public void discard() {
         discarded = true;
-        while (!line.isEmpty()) {
-            line.remove().discard().run();
+        while (!queue.isEmpty()) {
+            queue.remove().discard().run();
         }
         heldBytes = 0;
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // the task is never cancelled
     private void schedule() {
-        Held head = line.peek();
+        Held head = queue.peek();
         if (!scheduled && head != null) {
             scheduled = true;
             long waitNanos =
@@ -107,12 +107,12 @@ public final class DelayLine {
             return;
         }
         scheduled = false;
-        Held head = line.peek();
+        Held head = queue.peek();
         while (head != null && head.dueNanos() - nanoClock.getAsLong() <= 0 && !partitioned.getAsBoolean()) {
-            line.remove();
+            queue.remove();
             heldBytes -= head.bytes();
             head.deliver().run();
-            head = line.peek();
+            head = queue.peek();
         }
         if (paused && heldBytes <= maxBytes / 2) {
             paused = false;

@@ -41,10 +41,7 @@ public interface EmulatedNetwork {
         return Optional.empty();
     }
 
-    /**
-     * Returns the interceptor for the frames that a node sends to its parent and children in the distribution tree.
-     * Called once per connection.
-     */
+    /** Returns the interceptor for the frames that a node sends on tree links. Called once per connection. */
     default Optional<FrameTap> tap(String nodeName) {
         return Optional.empty();
     }

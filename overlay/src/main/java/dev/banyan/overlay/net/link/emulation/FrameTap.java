@@ -1,9 +1,6 @@
 package dev.banyan.overlay.net.link.emulation;
 
-/**
- * Intercepts the frames that a node sends on its tree links (its connections to its parent and children in the
- * distribution tree), so that a test can emulate a malicious node.
- */
+/** Intercepts the frames that a node sends on its tree links, so that a test can emulate a malicious node. */
 public interface FrameTap {
     /** Receives the frames for one link, on any thread. Must not block. */
     interface Sink {

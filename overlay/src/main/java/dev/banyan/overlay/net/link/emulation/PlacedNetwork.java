@@ -51,10 +51,7 @@ public final class PlacedNetwork implements EmulatedNetwork {
         return new PlacedNetwork(matrix, places, section.bitRate(0, BitRate.HIGHEST, "uplink"));
     }
 
-    /**
-     * Holds the round-trip times between the built-in cities. They are computed on first use, and shared by the nodes
-     * of a JVM.
-     */
+    /** The round-trip times between the built-in cities, computed on first use and shared by the nodes of a JVM. */
     private static final class Cities {
         static final LatencyMatrix MATRIX = CityTable.standard().toMatrix();
     }

@@ -1,9 +1,4 @@
-/**
- * Emulated network conditions for tests, demos and benchmarks.
- *
- * <p>This package derives the delays and faults between nodes from their names and locations. It does not implement any
- * part of the link protocol.
- */
+/** Emulated delays and faults between nodes, for tests, demos and benchmarks. */
 @NullMarked
 package dev.banyan.overlay.net.link.emulation;
 

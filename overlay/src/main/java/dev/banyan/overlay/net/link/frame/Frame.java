@@ -4,7 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 
 /**
- * One message on a link (a TCP connection between two nodes).
+ * One message on a link.
  *
  * <p>On the wire: u32 length of the type and payload, u8 type, payload. All numbers are big-endian.
  *

@@ -22,10 +22,7 @@ public final class FrameEncoder {
                 .readerIndex(begin);
     }
 
-    /**
-     * Encodes a small frame into one buffer by copying the payload's readable bytes. Does not change or release the
-     * payload.
-     */
+    /** Encodes a small frame into one buffer by copying the payload, which is neither changed nor released. */
     public static ByteBuf small(ByteBufAllocator allocator, int type, ByteBuf payload) {
         int bytes = payload.readableBytes();
         return allocator
@@ -57,10 +54,7 @@ public final class FrameEncoder {
                 .writeLong(token);
     }
 
-    /**
-     * Encodes a BYE, the last frame of a graceful close. Its payload is the u8 code of the reason, then the text in
-     * UTF-8.
-     */
+    /** Encodes a BYE. Its payload is the u8 code of the reason, then the text in UTF-8. */
     public static ByteBuf bye(ByteBufAllocator allocator, LinkReason reason, String text) {
         byte[] bytes = Texts.cut(text).getBytes(StandardCharsets.UTF_8);
         byte[] payload = new byte[1 + bytes.length];

@@ -7,10 +7,9 @@ import io.netty.buffer.CompositeByteBuf;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Assembles the payload of a frame that arrives in several reads. A <em>piece</em> is the part of the payload that one
- * read delivers. A piece that fills at least 1/{@value #PIN_FACTOR} of its receive buffer is kept as a slice of that
- * buffer. Smaller pieces are copied into a <em>tail</em> buffer; otherwise, a peer that sends one byte at a time could
- * keep a whole receive buffer allocated for each byte.
+ * Assembles the payload of a frame that arrives in several reads. A piece that fills at least 1/{@value #PIN_FACTOR} of
+ * its receive buffer is kept as a slice of that buffer. Smaller pieces are copied into a tail buffer; otherwise, a peer
+ * that sends one byte at a time could keep a whole receive buffer allocated for each byte.
  *
  * <p>The slices keep at most {@value #PIN_FACTOR} times their own size allocated.
  */

@@ -1,20 +1,13 @@
 package dev.banyan.overlay.net.link.frame;
 
-/**
- * The frame types that a decoder accepts in the current phase of a link (a connection between two nodes), and their
- * maximum lengths. The dialler opens a link with a HELLO, which the acceptor answers with a WELCOME or REFUSED. A BYE
- * closes the link. Immutable.
- */
+/** The frame types that a decoder accepts in the current phase of a link, and their maximum lengths. Immutable. */
 public final class FrameRules {
     /** Longest HELLO and WELCOME payload in bytes. */
     public static final int HELLO_LIMIT = 4096;
-    /** Longest enrolment request (a new machine's request for a certificate) in bytes. */
+    /** Longest enrolment request in bytes. */
     public static final int ENROLMENT_LIMIT = 16_384;
 
-    /**
-     * Longest REFUSED payload in bytes. A refusal may list other nodes that the dialler can try instead, and the
-     * longest such list must fit.
-     */
+    /** Longest REFUSED payload in bytes, which must fit the longest list of redirects. */
     public static final int REFUSED_LIMIT = 16_384;
     /** Length of PING and PONG payloads in bytes. */
     public static final int PING_BYTES = 8;
@@ -37,12 +30,7 @@ public final class FrameRules {
         /** Longest payload of a control frame in bytes. */
         int controlFrameLimit();
 
-        /**
-         * Returns the longest payload in bytes of a data frame.
-         *
-         * @param bulk true for a link that carries file chunks; false for any other link, whose data frames carry
-         *     message streams
-         */
+        /** Longest payload of a data frame in bytes, on a bulk link or on any other. */
         int dataFrameLimit(boolean bulk);
     }
 
@@ -58,10 +46,7 @@ public final class FrameRules {
 
     /** The rules for a connection to the {@code EnrolmentPort}, which allow one certificate request. */
     public static final FrameRules AWAIT_ENROLMENT = new FrameRules(Phase.HELLO, false, ENROLMENT_LIMIT, 0);
-    /**
-     * The rules that allow no frame. They apply while the acceptor decides how to answer a HELLO, and after a REFUSED
-     * or BYE frame.
-     */
+    /** The rules that allow no frame: while the acceptor decides how to answer a HELLO, and after a REFUSED or BYE. */
     static final FrameRules NOTHING = new FrameRules(Phase.NOTHING, false, 0, 0);
 
     private final Phase phase;
@@ -76,10 +61,7 @@ public final class FrameRules {
         this.dataLimit = dataLimit;
     }
 
-    /**
-     * Returns the dialler's rules for the response to its hello, which allow one WELCOME or REFUSED. After a WELCOME,
-     * {@link #after} returns the rules of the open link.
-     */
+    /** Returns the dialler's rules for the response to its hello, which allow one WELCOME or REFUSED. */
     public static FrameRules awaitAnswer(LinkKind kind, Limits limits) {
         return rules(Phase.ANSWER, kind, limits);
     }
@@ -129,10 +111,7 @@ public final class FrameRules {
         return type >= FrameTypes.STREAM_FIRST && type <= FrameTypes.STREAM_LAST ? dataLimit : NOT_ALLOWED;
     }
 
-    /**
-     * Returns the rules that apply after a frame of this type. The decoder switches at once, so they also cover later
-     * frames in the same read.
-     */
+    /** Returns the rules that apply after a frame of this type, also to later frames in the same read. */
     FrameRules after(int type) {
         return switch (phase) {
             case HELLO -> NOTHING;
@@ -142,10 +121,7 @@ public final class FrameRules {
         };
     }
 
-    /**
-     * Returns the reason for rejecting a frame that {@link #limit} does not allow. Recognises TLS and HTTP by the first
-     * bytes of a connection.
-     */
+    /** Returns the reason for rejecting a frame. Recognises TLS and HTTP by the first bytes of a connection. */
     LinkReason verdict(int lengthField, int type) {
         int version = lengthField >>> 16;
         if ((phase == Phase.HELLO || phase == Phase.ANSWER) && (version == TLS_HANDSHAKE || version == TLS_ALERT)) {

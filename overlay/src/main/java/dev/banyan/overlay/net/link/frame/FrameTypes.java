@@ -1,12 +1,6 @@
 package dev.banyan.overlay.net.link.frame;
 
-/**
- * Numbers of frame types. The link layer owns 0 to 15; higher layers define the meaning of the rest.
- *
- * <p>A <em>link</em> is a connection between two nodes, opened by the <em>dialler</em> to the <em>acceptor</em>. A
- * <em>bulk link</em> carries the chunks of a file transfer. A <em>tree link</em> connects a parent and a child in the
- * distribution tree, and carries <em>live streams</em>, which are messages that are relayed as they are published.
- */
+/** Numbers of frame types. The link layer owns 0 to 15; higher layers define the meaning of the rest. */
 public final class FrameTypes {
     /** Dialler to acceptor, first frame: {@code Hello}. */
     public static final int HELLO = 0;
@@ -16,31 +10,19 @@ public final class FrameTypes {
     public static final int REFUSED = 2;
     /** Asks for a PONG with the same 8 bytes. */
     public static final int PING = 3;
-    /**
-     * Answers a PING. Also sent unsolicited, as a keep-alive or status report; special values of its 8 bytes identify
-     * these uses.
-     */
+    /** Answers a PING. Also sent unsolicited, as a keep-alive or status report, with special values of its 8 bytes. */
     public static final int PONG = 4;
     /** The last frame of a graceful close. Carries the code of the {@link LinkReason} and a text. */
     public static final int BYE = 5;
 
-    /**
-     * A message of the {@code SideChannel}, a node-wide protocol that shares existing links. Its length is bounded by
-     * {@code control-frame-limit}.
-     */
+    /** A message of the {@code SideChannel}; bounded by {@code control-frame-limit}. */
     public static final int SIDE = 6;
 
-    /**
-     * First type of the control frames on all links other than bulk links. Their length is bounded by {@code
-     * control-frame-limit}.
-     */
+    /** First type of the control frames on all links other than bulk links; bounded by {@code control-frame-limit}. */
     public static final int TREE_FIRST = 16;
     /** Last type of the control frames on all links other than bulk links. */
     public static final int TREE_LAST = 23;
-    /**
-     * First type of the frames that carry live stream data on tree links. Their length is bounded by {@code
-     * streamFrameLimit}.
-     */
+    /** First type of the frames that carry live stream data on tree links; bounded by {@code streamFrameLimit}. */
     public static final int STREAM_FIRST = 24;
     /** Last type of the frames that carry live stream data on tree links. */
     public static final int STREAM_LAST = 31;
@@ -48,9 +30,7 @@ public final class FrameTypes {
     public static final int BULK_CONTROL_FIRST = 32;
     /** Last type of the control frames on bulk links. */
     public static final int BULK_CONTROL_LAST = 47;
-    /**
-     * First type of the frames that carry chunks on bulk links. Their length is bounded by {@code chunkFrameLimit}.
-     */
+    /** First type of the frames that carry chunks on bulk links; bounded by {@code chunkFrameLimit}. */
     public static final int BULK_CHUNK_FIRST = 48;
     /** Last type of the frames that carry chunks on bulk links. */
     public static final int BULK_CHUNK_LAST = 55;

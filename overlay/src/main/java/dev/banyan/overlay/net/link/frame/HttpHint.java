@@ -2,10 +2,7 @@ package dev.banyan.overlay.net.link.frame;
 
 import java.nio.charset.StandardCharsets;
 
-/**
- * Recognises an HTTP client, such as a browser or a health check, that has connected to the port on which a node
- * accepts connections from its peers.
- */
+/** Recognises an HTTP client, such as a browser or a health check, that has connected to the data port. */
 public final class HttpHint {
     /** The HTTP response for such a client. */
     public static final byte[] ANSWER =

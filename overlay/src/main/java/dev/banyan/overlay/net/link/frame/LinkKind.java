@@ -2,18 +2,14 @@ package dev.banyan.overlay.net.link.frame;
 
 import dev.banyan.tree.protocol.NodeId;
 
-/**
- * The purpose of a link, which is a TCP connection between two nodes. Two nodes may be connected by several links at
- * once, of the same kind or of different kinds.
- */
+/** The purpose of a link. Two nodes may be connected by several links at once, of the same or different kinds. */
 public sealed interface LinkKind {
     /** Dispatches on the kind. */
     <R> R accept(Visitor<R> visitor);
 
     /**
-     * The link between a parent and its child in the distribution tree of a <em>group</em> (a named set of nodes). The
-     * child opens the connection. A parent has a limited number of <em>slots</em> for children. The child has either
-     * reserved a slot beforehand, or requests one in the handshake.
+     * A tree link, which the child dials. The child has either reserved one of the parent's slots beforehand, or
+     * requests one in the handshake.
      *
      * @param reservation the number under which the parent reserved the child's slot; 0 if there is a request
      * @param request a request for a slot, in printable ASCII that the tree protocol interprets; empty if there is a
@@ -35,9 +31,7 @@ public sealed interface LinkKind {
     }
 
     /**
-     * A <em>bulk link</em>, which carries the chunks of one file transfer between two nodes. Its send rate is limited
-     * by the node's {@code up-limit} setting, and by any additional rate limiters that {@code LinkListener.pacers}
-     * returns for the link.
+     * A bulk link.
      *
      * @param transferId identifies the transfer; 1 to {@value #MAX_TRANSFER_ID_CHARS} characters
      */
@@ -71,21 +65,14 @@ public sealed interface LinkKind {
     }
 
     /**
-     * A <em>mail link</em>, which carries control messages in both directions and for all groups. At least one of its
-     * ends is an edge node, which is a node that does not run Artery, the actor transport. A mail link has no pings.
-     * Its handshake verifies the names of the nodes, but not their incarnations (the numbers that increase when a node
-     * restarts or rejoins), because a node can have a different incarnation in each group.
+     * A mail link, which serves both directions and all groups, and has no pings. Its handshake verifies the names of
+     * the nodes, but not their incarnations, because a node can have a different incarnation in each group.
      */
     record Mail() implements LinkKind {
-        /**
-         * The group name in the handshake of a mail link, which belongs to no group. No real group can have this name.
-         */
+        /** The group name in the handshake of a mail link. No real group can have this name. */
         public static final String NO_GROUP = "*";
 
-        /**
-         * The group name in the handshake of a <em>dial-back</em>. That is a connection to a joining node, opened by
-         * the first node that the joining node contacts. It tests whether the joining node is reachable or behind NAT.
-         */
+        /** The group name in the handshake of a dial-back. */
         public static final String DIAL_BACK = "*dial-back";
 
         /** The peer to dial when only its address is known. Any node of the cluster may respond. */

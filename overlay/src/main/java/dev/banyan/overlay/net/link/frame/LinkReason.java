@@ -1,12 +1,6 @@
 package dev.banyan.overlay.net.link.frame;
 
-/**
- * The reason why a link (a connection between two nodes) was refused or ended. Each occurrence is counted in {@code
- * LinkCounters}. The code is sent on the wire, so its meaning must never change.
- *
- * <p>The <em>dialler</em> opens a link by sending a <em>hello</em> to the <em>acceptor</em>. A graceful close ends with
- * a BYE frame.
- */
+/** The reason why a link was refused or ended. The code is sent on the wire, so its meaning must never change. */
 public enum LinkReason {
     /** No other reason applies, or a REFUSED or BYE frame has a code that this release does not know. */
     OTHER(0),
@@ -22,9 +16,7 @@ public enum LinkReason {
     VERSION_MISMATCH(5),
     /** The peer belongs to another cluster. */
     OTHER_CLUSTER(6),
-    /**
-     * The acceptor is not a member of the group (the set of nodes that share a distribution tree) that the hello names.
-     */
+    /** The acceptor is not a member of the group that the hello names. */
     OTHER_GROUP(7),
     /** A node other than the dialled one responded. */
     WRONG_NODE(8),
@@ -36,10 +28,7 @@ public enum LinkReason {
     TOO_MANY_CONNECTIONS(11),
     /** The acceptor has reached {@code maxPendingHandshakes}. */
     TOO_MANY_HANDSHAKES(12),
-    /**
-     * The dialler claims to have reserved a place as the acceptor's child in the distribution tree, but the reservation
-     * is unknown or has expired.
-     */
+    /** The dialler's reservation of a slot as the acceptor's child is unknown or has expired. */
     NO_RESERVATION(13),
     /** The acceptor does not know the file transfer that the hello names. */
     UNKNOWN_TRANSFER(14),
@@ -68,14 +57,10 @@ public enum LinkReason {
     /** Nothing was received for {@code dead-after}. */
     SILENT(26),
     /**
-     * A well-formed frame violates the protocol of a higher layer, for example by sending more data than flow control
-     * allows, or data for a stream that was never announced.
+     * A well-formed frame violates the protocol of a higher layer, for example by exceeding its flow-control credit.
      */
     PROTOCOL_ERROR(27),
-    /**
-     * The acceptor has reached its limit of {@link LinkKind.Mail} links, which carry control messages; the dialler
-     * retries later.
-     */
+    /** The acceptor has reached its limit of mail links; the dialler retries later. */
     BUSY(28),
     /** The certificate of one end has been revoked. */
     REVOKED(29),
@@ -100,9 +85,7 @@ public enum LinkReason {
         this.code = code;
     }
 
-    /**
-     * Whether this reason results from normal races between correct nodes, so that it is counted but causes no warning.
-     */
+    /** Whether this reason results from normal races between correct nodes, so that it causes no warning. */
     public boolean isRace() {
         return switch (this) {
             case OTHER, NO_RESERVATION, UNKNOWN_TRANSFER, STOPPING, BUSY -> true;

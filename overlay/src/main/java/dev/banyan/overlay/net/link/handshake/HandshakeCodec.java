@@ -17,16 +17,15 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Encodes and decodes the handshake of a connection between two nodes. The <em>dialler</em> opens the connection and
- * sends a HELLO. The other node, the <em>acceptor</em>, responds with a WELCOME or REFUSED. Each message is a CBOR map;
- * in a HELLO, four magic bytes precede the map. Unknown fields are ignored, so that a newer version may add fields. If
- * a required field is missing, invalid or oversized, the error names the field.
+ * Encodes and decodes the handshake of a link. Each message is a CBOR map; in a HELLO, four magic bytes precede the
+ * map. Unknown fields are ignored, so that a newer version may add fields. If a required field is missing, invalid or
+ * oversized, the error names the field.
  */
 public final class HandshakeCodec {
     /** Longest name of a cluster, group or node, in characters. */
     static final int MAX_NAME_CHARS = 200;
 
-    /** Maximum number of redirects (other nodes to try) in a refusal. */
+    /** Maximum number of redirects in a refusal. */
     public static final int MAX_REDIRECTS = 16;
 
     private static final byte[] MAGIC = "BNYN".getBytes(StandardCharsets.US_ASCII);
@@ -36,11 +35,7 @@ public final class HandshakeCodec {
     /** The response with which the acceptor accepts the connection. It carries the negotiated protocol version. */
     public record Welcome(int version, NodeId from) {}
 
-    /**
-     * The acceptor's refusal.
-     *
-     * @param versions the protocol versions that the acceptor supports
-     */
+    /** The acceptor's refusal, with the protocol versions that it supports. */
     public record Refused(
             LinkReason reason, String text, NodeId from, WireVersions versions, List<Redirect> redirects) {}
 
@@ -148,8 +143,7 @@ public final class HandshakeCodec {
         try {
             value = CborMaps.decode(bytes);
         } catch (IOException | RuntimeException e) {
-            // The third-party parser may throw any exception on hostile input. That is the peer's fault, not a local
-            // bug.
+            // The parser may throw any exception on hostile input. That is the peer's fault, not a local bug.
             throw bad("invalid CBOR: " + Texts.printable(String.valueOf(e.getMessage())));
         }
         if (!(value instanceof Map<?, ?> map)) {

@@ -16,18 +16,18 @@ public final class HandshakeSizes {
 
     private HandshakeSizes() {}
 
-    /** Returns the payload size in bytes of the HELLO frame, with which a node requests a connection. */
+    /** Returns the payload size in bytes of a HELLO frame. */
     public static int hello(NodeId from, NodeId to, LinkKind kind) {
         WireVersions own = WireVersions.OWN;
         return HandshakeCodec.encode(new Hello(own.oldest(), own.newest(), CLUSTER, GROUP, from, to, kind)).length;
     }
 
-    /** Returns the payload size in bytes of the WELCOME frame, with which a node accepts a connection. */
+    /** Returns the payload size in bytes of a WELCOME frame. */
     public static int welcome(NodeId from) {
         return HandshakeCodec.encode(new HandshakeCodec.Welcome(WireVersions.OWN.newest(), from)).length;
     }
 
-    /** Returns the payload size in bytes of a REFUSED frame that suggests no other nodes to try. */
+    /** Returns the payload size in bytes of a REFUSED frame without redirects. */
     public static int refusal(NodeId from, String reason) {
         return HandshakeCodec.encode(
                         new HandshakeCodec.Refused(LinkReason.OTHER, reason, from, WireVersions.OWN, List.of()))

@@ -25,11 +25,7 @@ public final class Alarm {
     private long dueNanos = TreeProtocol.NEVER;
     private @Nullable Future<?> timer;
 
-    /**
-     * Creates an alarm without a deadline.
-     *
-     * @param ring called on the loop when the alarm fires
-     */
+    /** Creates an alarm without a deadline, which calls {@code ring} on the loop. */
     public Alarm(EventExecutor loop, LongSupplier nanoClock, Runnable ring) {
         this.loop = loop;
         this.nanoClock = nanoClock;

@@ -7,12 +7,14 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.EventLoop;
 
 /**
- * Subjects one link (connection) to the limit on its node's receive rate. After a read, the link pauses until the
- * {@link Pacer} has granted those bytes, and TCP flow control then slows the peer. A link thus waits only for its own
- * bytes, however much the others read. Confined to the link's event loop.
+ * Subjects one link to the limit on its node's receive rate. After a read, the link pauses until the {@link Pacer} has
+ * granted those bytes, and TCP flow control then slows the peer. A link thus waits only for its own bytes, however much
+ * the others read. Confined to the link's event loop.
  */
 public final class DownLimit extends ChannelDuplexHandler implements Pacer.Sender {
-    /** A link may read this much of the limit ahead of its grants, so that a high limit does not pause it after every read. */
+    /**
+     * A link may read the bytes of this much time ahead of its grants, so that a high limit does not pause every read.
+     */
     private static final int AHEAD_MILLIS = 5;
 
     private final Pacer pacer;

@@ -5,10 +5,10 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 
 /**
- * Limits the combined rate, in one direction, of several links (connections) that carry file transfers. A link requests a number of
- * bytes, and sends them as the pacer <em>grants</em> them. The token bucket ({@link PacerCore}) runs on one event loop;
- * the links may be on any loop. Requests and grants are passed between the loops as tasks, so no lock is needed. {@code
- * LinkService.pacer} creates instances.
+ * Limits the combined rate, in one direction, of several bulk links. A link requests a number of bytes, and sends them
+ * as the pacer grants them. The token bucket ({@link PacerCore}) runs on one event loop; the links may be on any loop.
+ * Requests and grants are passed between the loops as tasks, so no lock is needed. The methods may be called from any
+ * thread.
  */
 public final class Pacer {
     /** A link that requests permission to send. */
@@ -45,16 +45,12 @@ public final class Pacer {
         return bitsPerSecond;
     }
 
-    /** Whether a link is waiting for a grant because of this limit. May be called from any thread. */
+    /** Whether a link is waiting for a grant because of this limit. */
     public boolean isThrottling() {
         return throttling;
     }
 
-    /**
-     * Changes the limit for all bytes not yet granted. May be called from any thread.
-     *
-     * @param newBitsPerSecond 0 for no limit
-     */
+    /** Changes the limit for all bytes not yet granted; 0 for no limit. */
     public void rate(long newBitsPerSecond) {
         bitsPerSecond = newBitsPerSecond;
         onLoop(loop, () -> {
@@ -64,10 +60,7 @@ public final class Pacer {
         });
     }
 
-    /**
-     * Requests permission to send more bytes. They are granted in one or more calls of {@link Sender#granted}. May be
-     * called from any thread.
-     */
+    /** Requests permission to send more bytes. They are granted in one or more calls of {@link Sender#granted}. */
     public void request(Sender sender, int bytes) {
         onLoop(loop, () -> {
             core.request(sender, bytes);
@@ -75,20 +68,14 @@ public final class Pacer {
         });
     }
 
-    /**
-     * Reports bytes that were sent without a grant. They count against the limit, so the links that request grants
-     * share only the remainder. May be called from any thread.
-     */
+    /** Reports bytes that were sent without a grant. They count against the limit, leaving less for the grants. */
     public void passed(long bytes) {
         if (bitsPerSecond > 0) {
             passedBytes.addAndGet(bytes);
         }
     }
 
-    /**
-     * Cancels the sender's outstanding requests. A grant that is already in flight may still arrive. May be called from
-     * any thread.
-     */
+    /** Cancels the sender's outstanding requests. A grant that is already in flight may still arrive. */
     public void cancel(Sender sender) {
         onLoop(loop, () -> core.cancel(sender));
     }

@@ -43,7 +43,7 @@ final class PacerCore<T> {
     private long bitsPerSecond;
     private double freeNanos;
     /** The time of the last call of {@link #passed}. */
-    private double toldNanos;
+    private double passedNanos;
     /** The time at which the next grant is due regardless of the debt. */
     private double turnNanos;
 
@@ -73,9 +73,9 @@ final class PacerCore<T> {
     }
 
     /**
-     * Returns the <em>quantum</em>, the maximum size of a grant in bytes. For each unit of weight, it is the amount that
-     * the rate permits in 2 ms, which balances fairness against overhead, but at most 64 KiB. It is at least 1 KiB, and
-     * unbounded if there is no rate limit.
+     * Returns the maximum size of a grant in bytes. For each unit of weight, it is the amount that the rate permits in
+     * 2 ms, which balances fairness against overhead, but at most 64 KiB. It is at least 1 KiB, and unbounded if there
+     * is no rate limit.
      */
     int quantum(int weight) {
         if (bitsPerSecond == 0) {
@@ -94,10 +94,10 @@ final class PacerCore<T> {
     void passed(long bytes, long nowNanos) {
         double now = nowNanos - epochNanos;
         if (bitsPerSecond > 0) {
-            double after = Math.max(freeNanos, toldNanos - burstNanos) + nanosOf(bytes);
+            double after = Math.max(freeNanos, passedNanos - burstNanos) + nanosOf(bytes);
             freeNanos = Math.max(freeNanos, Math.min(after, now + OWED_MAX_NANOS));
         }
-        toldNanos = now;
+        passedNanos = now;
     }
 
     private double nanosOf(long bytes) {
