@@ -17,13 +17,10 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Computes the encoded sizes of messages with the codecs of real nodes. It is the only class in the simulator that uses
- * those codecs. Thread-safe.
- */
+/** Computes the payload sizes of messages, without the frame header, with the codecs of real nodes. Thread-safe. */
 public final class CodecSizes implements WireSizes {
     /** The capacity of the size cache; must be a power of two. */
-    private static final int MEASURED = 1 << 16;
+    private static final int CACHE_SLOTS = 1 << 16;
 
     private record Measured(Object item, int bytes) {}
 
@@ -31,11 +28,10 @@ public final class CodecSizes implements WireSizes {
     private final CborCodec<StateMessage> state = StateSchema.codec(Integer.MAX_VALUE);
     private final int noChangesBytes = state.encode(changes(List.of())).length;
     /**
-     * Caches the encoded sizes of {@link Entry} and {@link Presence} objects, the records of the state that all nodes
-     * replicate. The same object is sent over thousands of connections at about the same time. The cache needs no lock,
-     * because a race only causes a cache miss.
+     * A direct-mapped cache of the sizes of {@link Entry} and {@link Presence} objects, each of which is sent over
+     * thousands of links at about the same time. It needs no lock, because a race only causes a miss.
      */
-    private final @Nullable Measured[] measured = new Measured[MEASURED];
+    private final @Nullable Measured[] measured = new Measured[CACHE_SLOTS];
 
     @Override
     public int directory(TransferMessage message) {
@@ -67,13 +63,13 @@ public final class CodecSizes implements WireSizes {
 
     @SuppressWarnings("ReferenceEquality") // comparing by identity is fast; an equal object is merely encoded again
     private int bytesOf(Object item, int hash, Supplier<StateMessage> alone) {
-        int place = hash & (measured.length - 1);
-        Measured there = measured[place];
-        if (there == null || there.item != item) {
-            there = new Measured(item, state.encode(alone.get()).length - noChangesBytes);
-            measured[place] = there;
+        int slot = hash & (measured.length - 1);
+        Measured cached = measured[slot];
+        if (cached == null || cached.item != item) {
+            cached = new Measured(item, state.encode(alone.get()).length - noChangesBytes);
+            measured[slot] = cached;
         }
-        return there.bytes;
+        return cached.bytes;
     }
 
     private static StateMessage.Changes changes(List<Entry> entries) {

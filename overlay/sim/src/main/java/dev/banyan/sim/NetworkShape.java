@@ -13,8 +13,7 @@ import java.util.stream.IntStream;
  * share these descriptions. Immutable.
  *
  * @param name the name on the command line and in reports
- * @param hosts the source, at index 0, and the recipients. At least one recipient must be <em>awaited</em>: the
- *     measured transfer time ends when all awaited recipients have the file
+ * @param hosts the source, at index 0, and the recipients. At least one recipient must be awaited
  * @param loss the probability that a packet between two hosts is lost; from 0 to below 1
  * @param changes the rate changes during the transfer; the constructor sorts them by time
  * @param fileBytes the size of the file; positive
@@ -24,8 +23,7 @@ public record NetworkShape(String name, List<Host> hosts, double loss, List<Rate
     private static final long MB = 1_000_000;
 
     /**
-     * The file size of a random network is chosen so that {@link #boundSeconds}, the lower bound on the transfer time,
-     * has this value. It is long enough that connection setup and TCP slow start do not dominate the measured time.
+     * The {@link #boundSeconds} of a random network: long enough that connection setup and slow start do not dominate.
      */
     private static final int RANDOM_BOUND_SECONDS = 20;
 

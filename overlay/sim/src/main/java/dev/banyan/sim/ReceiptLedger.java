@@ -16,11 +16,10 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * Checks delivery receipts, which confirm to a publisher that all subscribers have a message. The subscribers'
- * acknowledgements are aggregated on their way up to the root of the distribution tree. When a message is published,
- * the ledger records the subscribers whose acknowledgements the root must wait for. By the time of the receipt, each of
- * them must have the message or be listed in the receipt as departed. A subscriber is exempt if it has since crashed or
- * unsubscribed, or if it has archived the stream because the stream ended. All subscribers are exempt if the receipt's
+ * Checks the acknowledgements that publishers receive. When a message is published, the ledger records the subscribers
+ * whose acknowledgements the root must wait for. By the time of the receipt, each of them must have the message or be
+ * listed in the receipt as departed. A subscriber is exempt if it has since crashed or unsubscribed, or if it has
+ * archived the stream because the stream ended. All subscribers are exempt if the receipt's
  * {@link LiveEffect.ReceiptReady#sameRoot} is false. A receipt must never report more members than have subscribed so
  * far.
  */
@@ -42,13 +41,10 @@ final class ReceiptLedger {
     private final SimGroup group;
     private final TreeMap<Message, Expected> expected = new TreeMap<>();
 
-    /**
-     * The topic names and encoded {@link TopicFilter} patterns to which each node has ever subscribed, including before
-     * a restart.
-     */
+    /** The keys of the topics and patterns to which each node has ever subscribed, including before a restart. */
     private final TreeMap<Integer, TreeSet<String>> subscribed = new TreeMap<>();
 
-    private Optional<String> wrong = Optional.empty();
+    private Optional<String> violation = Optional.empty();
 
     ReceiptLedger(SimGroup group) {
         this.group = group;
@@ -60,21 +56,11 @@ final class ReceiptLedger {
 
     private long subscribersOf(String topic) {
         return subscribed.values().stream()
-                .filter(keys -> keys.stream().anyMatch(key -> covers(key, topic)))
+                .filter(keys -> keys.stream().anyMatch(key -> TopicFilter.selects(key, topic)))
                 .count();
     }
 
-    private static boolean covers(String key, String topic) {
-        TopicFilter pattern = TopicFilter.ofKey(key);
-        return pattern == null ? key.equals(topic) : pattern.matches(topic);
-    }
-
-    /**
-     * Records the members that must receive a message which is being published. A member qualifies if all of the
-     * following hold. Its subscription is guaranteed to receive new messages ({@link LiveEffect.SubscriptionReady}).
-     * The node that the publisher regards as the root knows that the member is in the tree. {@link #isWaitedFor} is
-     * true for the member.
-     */
+    /** Records the members that must receive a new message: the ready subscribers that the root knows and waits for. */
     void published(StreamId stream, long number, long end) {
         Map<NodeId, List<NodeId>> membersByRoot = new TreeMap<>();
         group.node(stream.publisher()).stream()
@@ -97,10 +83,8 @@ final class ReceiptLedger {
     }
 
     /**
-     * Whether every node on the path from the root to the member waits for that member's acknowledgement. A node does
-     * not wait if its child on that path has reported no subscriber to the topic, or if the node has stopped waiting
-     * for the child's subtree because it was too slow. If the path ends before it reaches the member, only the nodes up
-     * to that point are checked.
+     * Whether every node on the known path from the root to the member waits for that member. A node does not if its
+     * child on that path has not requested the topic, or is excluded.
      */
     private boolean isWaitedFor(SimNode root, StreamId stream, NodeId member) {
         if (root.live().inside().isGivenUp(stream, member)) {
@@ -128,12 +112,12 @@ final class ReceiptLedger {
     void received(LiveEffect.ReceiptReady receipt) {
         Expected of = expected.remove(new Message(receipt.stream(), receipt.number()));
         if (of == null) {
-            wrong = Optional.of("unrequested or duplicate acknowledgement: " + receipt);
+            violation = Optional.of("unrequested or duplicate acknowledgement: " + receipt);
             return;
         }
         long subscribers = subscribersOf(receipt.stream().topic());
-        if (receipt.members() > subscribers && wrong.isEmpty()) {
-            wrong = Optional.of(receipt + " although only " + subscribers + " nodes have subscribed");
+        if (receipt.members() > subscribers && violation.isEmpty()) {
+            violation = Optional.of(receipt + " although only " + subscribers + " nodes have subscribed");
         }
         if (!receipt.sameRoot()) {
             return;
@@ -143,8 +127,8 @@ final class ReceiptLedger {
         Optional<List<NodeId>> awaited = group.node(receipt.stream().publisher())
                 .flatMap(publisher -> publisher.live().inside().floorsBy())
                 .map(of.membersByRoot()::get);
-        if (awaited.isEmpty() && wrong.isEmpty()) {
-            wrong = Optional.of(receipt + " although its root is not one of "
+        if (awaited.isEmpty() && violation.isEmpty()) {
+            violation = Optional.of(receipt + " although its root is not one of "
                     + of.membersByRoot().keySet());
         }
         for (NodeId member : awaited.orElse(List.of())) {
@@ -154,15 +138,15 @@ final class ReceiptLedger {
                 boolean has =
                         status == null ? node.live().inside().isDead(receipt.stream()) : status.have() >= of.end();
                 // A member that has unsubscribed in the meantime need not have the message.
-                if (wants && !has && wrong.isEmpty()) {
-                    wrong = Optional.of(receipt + " although " + member + " has " + status);
+                if (wants && !has && violation.isEmpty()) {
+                    violation = Optional.of(receipt + " although " + member + " has " + status);
                 }
             });
         }
     }
 
     /** Describes an incorrect receipt; empty if all were correct. */
-    Optional<String> wrong() {
-        return wrong;
+    Optional<String> violation() {
+        return violation;
     }
 }

@@ -13,24 +13,18 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Speeds up the simulation of root heartbeats ("beacons"), which the root sends periodically down the distribution
- * tree. Heartbeats would be most of the events in a large, stable tree, although a node only records and forwards them.
- * While the network has no faults or rate limits ({@link Simulation#isCalm}), this class delivers each heartbeat to the
- * whole tree in one event.
+ * Speeds up the simulation of beacons, which would be most of the events in a large, stable tree. While the network is
+ * quiescent, this class delivers each one to the whole tree in one event.
  *
- * <p>A <em>sender</em> is the root, or a node that still receives heartbeats as ordinary messages, such as a child of
- * the root whose link is suspected of failure. The descendants of a sender <em>follow</em> one shared {@link
- * RootHeartbeatStream}: they read the latest heartbeat from that object instead of receiving messages. For each
- * heartbeat, this class visits only the nodes whose state changes, such as those that start to follow the stream and
- * those below a node whose delay from the root has changed. A heartbeat that is delivered in this way arrives without
- * the network delay, but has the same content as a real one, counts as the same traffic and reaches the same nodes.
+ * <p>A sender is the root, or a node that still receives beacons as ordinary messages, such as a child of the root
+ * whose link is suspect. The descendants of a sender follow one {@link RootHeartbeatStream}. For each beacon, this
+ * class visits only the nodes whose state changes, such as those that start to follow the stream and those below a node
+ * whose delay from the root has changed. Such a beacon arrives without the network delay, but has the same content as a
+ * real one, counts as the same traffic and reaches the same nodes.
  */
-final class RootHeartbeatWave implements SimTree.Beacons {
+final class RootHeartbeatWave {
     private static final double SECOND_NANOS = 1e9;
-    /**
-     * A representative heartbeat, whose encoded size the metrics count for every heartbeat that this class delivers.
-     * The size of a real heartbeat varies slightly with the values of its fields.
-     */
+    /** A representative beacon, whose size the metrics count. The size of a real one varies slightly. */
     private static final RootHeartbeat COUNTED = new RootHeartbeat(1_000, 100_000_000, 0);
 
     private static final int COUNTED_BYTES = SimWire.FRAME_BYTES + COUNTED.wireBytes();
@@ -47,10 +41,7 @@ final class RootHeartbeatWave implements SimTree.Beacons {
     private final TreeMap<NodeId, Source> streams = new TreeMap<>();
     /** The indices of the nodes that follow a stream and whose children the next heartbeat must visit. */
     private final TreeSet<Integer> waiting = new TreeSet<>();
-    /**
-     * The indices of the nodes that have forwarded the current heartbeat. None forwards it twice, so a cycle of parents
-     * cannot cause a loop.
-     */
+    /** The nodes that have forwarded the current beacon. None does so twice, so a cycle of parents causes no loop. */
     private final TreeSet<Integer> visited = new TreeSet<>();
 
     /** The heartbeats per second that the metrics count for each node that follows a stream, by index. */
@@ -67,8 +58,8 @@ final class RootHeartbeatWave implements SimTree.Beacons {
         this.timeoutNanos = settings.beaconTimeout().toNanos();
     }
 
-    @Override
-    public void carry(NodeId from, NodeId child, RootHeartbeat beacon) {
+    /** Sends a beacon from a node to its child and the child's descendants. */
+    void carry(NodeId from, NodeId child, RootHeartbeat beacon) {
         Simulation simulation = group.simulation();
         // Deliver the heartbeat after the sender's event has ended. A node that is searching for a parent receives the
         // heartbeat through Simulation.command, which cannot be called while a simulated node is handling an event.
@@ -97,8 +88,8 @@ final class RootHeartbeatWave implements SimTree.Beacons {
         visited.clear();
 
         intervalNanos = sender.attachment().heartbeatIntervalNanos();
-        tell(sender, child, SimNames.index(child), stream);
-        tellWaiting(stream);
+        deliver(sender, child, SimNames.index(child), stream);
+        deliverBelowWaiting(stream);
     }
 
     /** Ends the stream if no further heartbeat is sent before the timeout, so that its followers detect the silence. */
@@ -115,23 +106,23 @@ final class RootHeartbeatWave implements SimTree.Beacons {
         });
     }
 
-    private void tellWaiting(RootHeartbeatStream stream) {
+    private void deliverBelowWaiting(RootHeartbeatStream stream) {
         for (int index : List.copyOf(waiting)) {
             SimNode node = group.nodeAt(index);
-            RootHeartbeatStream heard = node == null ? null : node.attachment().stream();
-            if (node == null || heard == null) {
+            RootHeartbeatStream followed = node == null ? null : node.attachment().stream();
+            if (node == null || followed == null) {
                 waiting.remove(index);
-            } else if (heard == stream) {
+            } else if (followed == stream) {
                 waiting.remove(index);
-                tellPeers(node, stream);
+                deliverToChildren(node, stream);
             }
         }
     }
 
-    private void tellPeers(SimNode node, RootHeartbeatStream stream) {
+    private void deliverToChildren(SimNode node, RootHeartbeatStream stream) {
         NodeId parent = node.attachment().parent().orElse(null);
         node.forEachTreePeer((peer, index) -> {
-            if (!peer.equals(parent) && !tell(node, peer, index, stream)) {
+            if (!peer.equals(parent) && !deliver(node, peer, index, stream)) {
                 waiting.add(node.index());
             }
         });
@@ -144,7 +135,7 @@ final class RootHeartbeatWave implements SimTree.Beacons {
      * @return whether the node now follows the stream; always false if the node has already forwarded this heartbeat or
      *     is searching for a parent because of a heartbeat timeout
      */
-    private boolean tell(SimNode from, NodeId to, int index, RootHeartbeatStream stream) {
+    private boolean deliver(SimNode from, NodeId to, int index, RootHeartbeatStream stream) {
         SimNode node = group.nodeAt(index);
         if (node == null || !node.id().equals(to) || !rootOf(node).equals(root)) {
             return false;
@@ -158,11 +149,11 @@ final class RootHeartbeatWave implements SimTree.Beacons {
         if (visited.contains(index)) {
             return false;
         }
-        boolean heardBefore = node.attachment().stream() != null;
+        boolean wasFollowing = node.attachment().stream() != null;
         boolean news = node.hear(stream, from);
         double perSecond =
                 SECOND_NANOS / Math.max(intervalNanos, node.attachment().heartbeatIntervalNanos());
-        double before = heardBefore ? counted.getOrDefault(index, 0.0) : 0;
+        double before = wasFollowing ? counted.getOrDefault(index, 0.0) : 0;
         if (node.attachment().stream() == stream && perSecond != before) {
             counted.put(index, perSecond);
             count(from, node, perSecond - before);
@@ -171,18 +162,18 @@ final class RootHeartbeatWave implements SimTree.Beacons {
         if (news) {
             visited.add(index);
             group.simulation().wakeChanged(index);
-            tellPeers(node, stream);
+            deliverToChildren(node, stream);
         }
         return node.attachment().stream() == stream;
     }
 
-    @Override
-    public void tellChildren(int node) {
+    /** Makes the next beacon visit the children of a node that has a new child, or a link with a new delay or rate. */
+    void revisitChildren(int node) {
         waiting.add(node);
     }
 
-    @Override
-    public void left(SimNode node) {
+    /** Called when the node stops following its stream. */
+    void left(SimNode node) {
         leave(node);
         // If the parent still follows the stream, the next heartbeat adds this node again.
         node.attachment().parent().ifPresent(parent -> waiting.add(SimNames.index(parent)));

@@ -71,12 +71,7 @@ public final class SimDisk {
         leftover = what;
     }
 
-    /**
-     * Gives the node an earlier version of each file that it receives from now on.
-     *
-     * @param chunks the indices of the new file's chunks whose content also occurs, at any offset, in the earlier
-     *     version
-     */
+    /** Gives the node an earlier version of each file that it receives from now on, which contains these chunks. */
     public void leaveFormer(BitSet chunks) {
         former = Optional.of((BitSet) chunks.clone());
     }
@@ -117,11 +112,7 @@ public final class SimDisk {
         return storeFreeNanos - now;
     }
 
-    /**
-     * Allocates disk space.
-     *
-     * @return whether there was room
-     */
+    /** Allocates disk space, and returns whether there was room. */
     boolean store(long bytes) {
         if (bytes > freeBytes) {
             return false;

@@ -20,12 +20,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/**
- * Simulates how a node obtains content that its clients request from an <em>origin</em>, a server outside the node's
- * group. One member of the group downloads the content from the {@link SimOrigin} and sends it to the others. This
- * class runs the node's {@link FetchCore}, the state machine that tracks these requests, and simulates its I/O: the
- * downloads and the node's cache.
- */
+/** Runs a node's {@link FetchCore}, and simulates its I/O: the downloads from the {@link SimOrigin} and the cache. */
 public final class SimFetches {
     private static final int STRIPES = 4;
 
@@ -59,11 +54,7 @@ public final class SimFetches {
         return downloads.containsKey(key) && !cached.contains(key);
     }
 
-    /**
-     * Handles a client's request for content.
-     *
-     * @param preloads whether the content must also be sent to all members, even those that have not requested it
-     */
+    /** Handles a client's request for content, which a preload also sends to all members. */
     void want(String key, boolean preloads) {
         FetchRequest.Mode mode = preloads ? FetchRequest.Mode.PRELOAD : FetchRequest.Mode.DOWNLOAD;
         request(new FetchRequest(key, origin.contentBytes(), "origin", mode));
@@ -77,15 +68,12 @@ public final class SimFetches {
         }
     }
 
-    /**
-     * Returns the mutable set of the chunks of this content that the node has. The {@link SimTransfer} that receives
-     * the content adds to the set.
-     */
+    /** Returns the mutable set of the chunks that the node has, to which the receiving {@link SimTransfer} adds. */
     BitSet copy(String key) {
         return copies.computeIfAbsent(key, content -> new BitSet());
     }
 
-    void look(String key) {
+    void lookUp(String key) {
         shell.after(0, () -> apply(core.lookedUp(key, cached.contains(key))));
     }
 

@@ -6,10 +6,8 @@ import java.util.List;
 import java.util.TreeMap;
 
 /**
- * Decides which connection attempts ("dials") and datagrams reach a simulated node. Datagrams model control messages,
- * which real nodes send over connections that they open on demand ("mail links"). Such a connection works in both
- * directions. A datagram therefore arrives if its sender can dial this node, or if this node has recently opened a mail
- * link to the sender.
+ * Decides which dials and datagrams reach a simulated node. Datagrams model mail links, which work in both directions.
+ * A datagram therefore arrives if its sender can dial this node, or if this node has recently opened a mail link to it.
  */
 final class SimFirewall {
     /** The reason of a rejected dial. */
@@ -26,8 +24,6 @@ final class SimFirewall {
     private final boolean rejects;
 
     /**
-     * Creates the firewall of one node.
-     *
      * @param rejects whether a blocked dial fails immediately instead of timing out
      */
     SimFirewall(int self, SimReachability network, boolean rejects) {
@@ -45,10 +41,7 @@ final class SimFirewall {
         return network.canDial(from, self);
     }
 
-    /**
-     * Records the mail links that this node's outgoing datagrams open or keep alive. Each datagram among the effects
-     * uses a mail link to its recipient, provided that this node can dial the recipient.
-     */
+    /** Records the mail links that this node's outgoing datagrams open or keep alive. */
     void sent(long nowNanos, List<SimEffect> effects) {
         for (SimEffect effect : effects) {
             if (effect instanceof SimEffect.SendDatagram datagram && network.canDial(self, datagram.to())) {
@@ -57,10 +50,7 @@ final class SimFirewall {
         }
     }
 
-    /**
-     * Whether a datagram from the given node passes the firewall. If it passes only because this node has opened a mail
-     * link to the sender, the idle time of that link is reset.
-     */
+    /** Whether a datagram from the node passes. One that passes only through this node's mail link keeps that alive. */
     boolean admits(long nowNanos, int from) {
         return accepts(from)
                 || usedNanos.computeIfPresent(from, (node, used) -> nowNanos - used < IDLE_NANOS ? nowNanos : null)

@@ -37,20 +37,11 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A simulated <em>group</em>, which is a set of nodes that share a distribution tree. The nodes join, leave and fail on
- * a simulated network, and the invariants of the tree are checked after every event. One run is determined by its
- * settings, its random seed and the calls that the driving code (the <em>scenario</em>) makes.
- *
- * <p><em>Core nodes</em> learn of each other from {@link SimMembership}, the membership service that stands in for
- * Pekko Cluster. <em>Edge nodes</em> are outside that cluster, and join through core nodes (their <em>seeds</em>). A
- * node's <em>contacts</em> are the members that it knows and may ask when it looks for a place in the tree. Each start
- * of a node is a new <em>incarnation</em>, with a new ID.
+ * A simulated group. Its nodes join, leave and fail on a simulated network, and the invariants are checked after every
+ * event. One run is determined by its settings, its random seed and the scenario's calls.
  */
 public final class SimGroup {
-    /**
-     * Creates the <em>builder</em> of a node, the protocol instance that discovers nearby members as candidate parents.
-     * The builder must implement the protocol that the group's settings name.
-     */
+    /** Creates a node's builder, which must implement the protocol that the group's settings name. */
     @FunctionalInterface
     public interface BuilderFactory {
         /** Creates a new builder for a node. */
@@ -80,10 +71,7 @@ public final class SimGroup {
     private final SimNode.Surroundings surroundings;
     private final List<@Nullable SimNode> nodes = new ArrayList<>();
     private final List<SimNode.Observer> observers = new ArrayList<>();
-    /**
-     * Maps incarnation numbers, which are unique within the group, to node indices. This lookup is faster than parsing
-     * the index from a node's ID.
-     */
+    /** The node indices by incarnation, which is unique within the group. Faster than parsing a node's ID. */
     private int[] addresses = new int[64];
 
     /** The state that each node has saved for its next start, by index. */
@@ -91,8 +79,8 @@ public final class SimGroup {
     /** The indices of the core nodes; empty if all nodes are core nodes. */
     private List<Integer> cores = List.of();
 
-    private SimValues values = SimValues.UNSEEN;
-    private SimTraffic traffic = SimTraffic.UNSEEN;
+    private SimValues values = SimValues.IGNORED;
+    private SimTraffic traffic = SimTraffic.IGNORED;
     private IntFunction<Site> labels = index -> Site.NONE;
     private IntPredicate metered = index -> false;
     private SimReachability network = SimReachability.FULL;
@@ -100,11 +88,7 @@ public final class SimGroup {
     private long ages;
     private int roundsWithoutNews;
 
-    /**
-     * Creates an empty group at virtual time 0.
-     *
-     * @param sizes computes the size of each message in bytes; {@link CodecSizes} uses the encoding of real nodes
-     */
+    /** Creates an empty group at virtual time 0. */
     public SimGroup(long seed, SimGroupSettings settings, SimDelay delay, BuilderFactory builders, WireSizes sizes) {
         this.settings = settings;
         this.builders = builders;
@@ -154,10 +138,7 @@ public final class SimGroup {
         cores = List.copyOf(coreNodes);
     }
 
-    /**
-     * Starts a node, replacing any node that is running at this index. {@code rootPreference} is part of the node's
-     * {@link Rank}, which decides which member becomes the root.
-     */
+    /** Starts a node, replacing any at this index. {@code rootPreference} is part of the node's {@link Rank}. */
     public NodeId join(int index, int rootPreference) {
         incarnations++;
         boolean edge = !cores.isEmpty() && !cores.contains(index);
@@ -165,17 +146,12 @@ public final class SimGroup {
                 edge ? SimNames.edge(index, incarnations) : SimNames.id(index, incarnations), rootPreference, false);
     }
 
-    /**
-     * Starts an edge node that accepts no incoming connections. The run fails if another node tries to connect to it.
-     * Requires {@link #useEdgeNodes}.
-     */
+    /** Starts an edge node that only dials out; the run fails if it is dialled. Requires {@link #useEdgeNodes}. */
     public NodeId joinOutbound(int index) {
         return start(SimNames.outbound(index, ++incarnations), 0, true);
     }
 
-    /**
-     * Starts an edge node that advertises a port to which no other node can connect. Requires {@link #useEdgeNodes}.
-     */
+    /** Starts an edge node that advertises an unreachable port. Requires {@link #useEdgeNodes}. */
     public NodeId joinUnreachable(int index, int rootPreference) {
         return start(SimNames.edge(index, ++incarnations), rootPreference, true);
     }
@@ -222,10 +198,12 @@ public final class SimGroup {
                         saved -> remembered.put(index, saved),
                         network,
                         metered.test(index)));
-        SimReachability around = network;
-        Optional<SimFirewall> firewall = firewalled || !around.equals(SimReachability.FULL)
+        SimReachability reachability = network;
+        Optional<SimFirewall> firewall = firewalled || !reachability.equals(SimReachability.FULL)
                 ? Optional.of(new SimFirewall(
-                        index, (from, to) -> around.canDial(from, to) && !(firewalled && to == index), firewalled))
+                        index,
+                        (from, to) -> reachability.canDial(from, to) && !(firewalled && to == index),
+                        firewalled))
                 : Optional.empty();
         if (id.isEdge()) {
             return new SimNode.Bootstrap(List.of(), seeds, firewall);
@@ -258,34 +236,25 @@ public final class SimGroup {
     }
 
     /** Like {@link #send(int, long, int, int)}, but only to the given recipients. */
-    public TransferId send(int index, long fileBytes, int chunkBytes, int stripes, RecipientSet takers) {
+    public TransferId send(int index, long fileBytes, int chunkBytes, int stripes, RecipientSet recipients) {
         SimNode source = node(index).orElseThrow(() -> new IllegalStateException("node " + index + " is not running"));
-        simulation.command(index, new SimNode.SendFile(fileBytes, chunkBytes, stripes, takers));
+        simulation.command(index, new SimNode.SendFile(fileBytes, chunkBytes, stripes, recipients));
         return source.transfers().nextId();
     }
 
-    /**
-     * Like {@link #send(int, long, int, int)}, but for content from a pipe, which is sent while the producer is still
-     * writing it.
-     */
+    /** Like {@link #send(int, long, int, int)}, but for piped content, which is sent while it is being produced. */
     public TransferId send(int index, SimProducer producer, int chunkBytes, int stripes) {
         SimNode source = node(index).orElseThrow(() -> new IllegalStateException("node " + index + " is not running"));
         simulation.command(index, new SimNode.SendStream(producer, chunkBytes, stripes));
         return source.transfers().nextId();
     }
 
-    /**
-     * Sets a node's {@code banyan.bulk.cross-site-limit}, the rate limit for file data between sites (locations such as
-     * data centres).
-     */
+    /** Sets a node's {@code banyan.bulk.cross-site-limit}. */
     public void limitCrossSite(int index, long bitsPerSecond) {
         simulation.command(index, new SimNode.LimitCrossSite(bitsPerSecond));
     }
 
-    /**
-     * Makes a node write its own value in a table of the group's <em>shared state</em>, which all members replicate. An
-     * empty value removes the node's value.
-     */
+    /** Makes a node write its own value in a table of the shared state. An empty value removes the node's value. */
     public void put(int index, String table, Optional<Value> value) {
         simulation.command(index, new SimNode.PutValue(table, value));
     }
@@ -308,15 +277,12 @@ public final class SimGroup {
         traffic = watcher;
     }
 
-    /** Sets the site (location, such as a data centre) of each node that starts from now on, by index. */
+    /** Sets the site of each node that starts from now on, by index. */
     public void labelSites(IntFunction<Site> sites) {
         labels = sites;
     }
 
-    /**
-     * Sets which of the nodes that start from now on have {@code banyan.link.metered}, by index. Such a node has a
-     * connection that is billed by volume, and so pings its parent rarely.
-     */
+    /** Sets which of the nodes that start from now on have {@code banyan.link.metered}, by index. */
     public void meter(IntPredicate nodes) {
         metered = nodes;
     }
@@ -326,7 +292,7 @@ public final class SimGroup {
         network = reachability;
     }
 
-    /** Returns the <em>origin</em>, a server outside the group from which members download content. */
+    /** Returns the group's origin. */
     public SimOrigin origin() {
         return origin;
     }
@@ -341,12 +307,7 @@ public final class SimGroup {
         simulation.command(index, new SimNode.WantContent(key, true));
     }
 
-    /**
-     * Makes a node open a publisher, and returns the id of the <em>stream</em>, the sequence of that publisher's
-     * messages.
-     *
-     * @param number distinguishes the node's publishers; starts at 1
-     */
+    /** Makes a node open a publisher, and returns its stream. {@code number} counts the node's publishers from 1. */
     public StreamId openPublisher(int index, String topic, int number) {
         SimNode node = node(index).orElseThrow(() -> new IllegalStateException("node " + index + " is not running"));
         StreamId stream = new StreamId(topic, node.id(), number);
@@ -354,9 +315,7 @@ public final class SimGroup {
         return stream;
     }
 
-    /**
-     * Publishes messages of {@code bytes} each on a stream. Has no effect if the publisher's node is no longer running.
-     */
+    /** Publishes messages of {@code bytes} each, unless the publisher's node is no longer running. */
     public void publish(StreamId stream, int messages, int bytes, boolean receipts) {
         node(stream.publisher())
                 .ifPresent(node -> simulation.command(
@@ -369,29 +328,18 @@ public final class SimGroup {
                 .ifPresent(node -> simulation.command(SimNames.index(node.id()), new SimLive.Command.Close(stream)));
     }
 
-    /**
-     * The number of messages published on a stream so far, including those that flow control still holds back at the
-     * publisher.
-     */
+    /** The number of messages published on a stream so far, including those that flow control still holds back. */
     public long published(StreamId stream) {
         return book.count(stream);
     }
 
-    /**
-     * Makes a node subscribe to a topic.
-     *
-     * @param number distinguishes the node's subscriptions
-     */
+    /** Makes a node subscribe to a topic. {@code number} distinguishes the node's subscriptions. */
     public void subscribe(int index, long number, String topic, StartAt start, SlowPolicy policy) {
         receipts.subscribed(index, topic);
         simulation.command(index, new SimLive.Command.Subscribe(number, topic, start, policy));
     }
 
-    /**
-     * Sets the rate at which a subscriber consumes messages.
-     *
-     * @param bytesPerSecond 0 pauses the subscriber; {@link Long#MAX_VALUE}, the default, is unlimited
-     */
+    /** Sets the rate at which a subscriber consumes: 0 pauses it; {@link Long#MAX_VALUE}, the default, is unlimited. */
     public void pace(int index, long number, long bytesPerSecond) {
         simulation.command(index, new SimLive.Command.Pace(number, bytesPerSecond));
     }
@@ -413,8 +361,8 @@ public final class SimGroup {
         if (event instanceof TreeEvent.Left) {
             int index = SimNames.index(node);
             simulation.at(now + 1, node + " has left", () -> {
-                Optional<SimNode> there = node(index);
-                if (there.isPresent() && there.get().id().equals(node)) {
+                Optional<SimNode> running = node(index);
+                if (running.isPresent() && running.get().id().equals(node)) {
                     simulation.crash(index);
                     nodes.set(index, null);
                 }
@@ -432,19 +380,15 @@ public final class SimGroup {
 
     private void refreshContacts() {
         simulation.at(simulation.nowNanos() + settings.contactsEvery().toNanos(), "contacts refresh", () -> {
-            if (isContactsNews()) {
-                tellContacts();
+            if (areContactsDue()) {
+                sendContacts();
             }
             refreshContacts();
         });
     }
 
-    /**
-     * Whether this periodic refresh must send the core nodes their contacts. It must after a membership change, and
-     * also every {@value #ROUNDS_WITHOUT_NEWS_MAX} refreshes, to renew the randomly chosen part of each node's
-     * contacts.
-     */
-    private boolean isContactsNews() {
+    /** Whether to send the core nodes their contacts: after a change, and periodically to renew the random part. */
+    private boolean areContactsDue() {
         boolean news = membership.takeChanged() || ++roundsWithoutNews >= ROUNDS_WITHOUT_NEWS_MAX;
         if (news) {
             roundsWithoutNews = 0;
@@ -452,7 +396,7 @@ public final class SimGroup {
         return news;
     }
 
-    private void tellContacts() {
+    private void sendContacts() {
         for (SimNode node : alive()) {
             if (!node.id().isEdge()) {
                 simulation.command(node.index(), new Input.ContactsChanged(membership.contactsOf(node.id())));
@@ -497,10 +441,7 @@ public final class SimGroup {
         return TreeShape.notOneTree(this);
     }
 
-    /**
-     * The maximum number of children of a member, not counting the additional children that {@link
-     * AttachSettings#outboundSlots} and {@link AttachSettings#natSlots} allow.
-     */
+    /** The maximum number of children of a member, not counting its outbound and NAT slots. */
     public int fanOut() {
         return settings.fanOut();
     }

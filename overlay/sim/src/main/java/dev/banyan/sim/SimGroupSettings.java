@@ -15,10 +15,10 @@ import dev.banyan.tree.sim.SimSettings;
 import java.time.Duration;
 
 /**
- * The settings that all nodes of a simulated group (a set of nodes that share a distribution tree) have in common.
+ * The settings that all nodes of a simulated group have in common.
  *
  * @param fanOut the maximum number of children of a member
- * @param builder selects and configures the tree builder, which finds nearby members
+ * @param builder selects and configures the tree builder
  * @param group the settings of the protocol state machines that the nodes run
  * @param membershipDelay the time from a crash until the simulated membership service ({@link SimMembership}) removes
  *     the node
@@ -41,15 +41,12 @@ public record SimGroupSettings(
     private static final Duration CONTACTS_EVERY = Duration.ofSeconds(2);
     private static final SimDisk.Rates DISK = new SimDisk.Rates(1_500_000_000L, 800_000_000L, 5_000_000L);
 
-    /** Returns the settings of the tree builder NICE, a protocol that arranges the members in layers of clusters. */
+    /** Returns the settings of the builder NICE. */
     public NiceSettings nice() {
         return builder.nice();
     }
 
-    /**
-     * Reads the settings of a real node that apply to a simulated one from the {@code banyan} section. Errors name the
-     * full key.
-     */
+    /** Reads the applicable settings of a real node from the {@code banyan} section. Errors name the full key. */
     public static SimGroupSettings from(Section banyan, int fanOut) {
         return from(banyan, fanOut, SimSettings.DEFAULTS);
     }
@@ -67,8 +64,7 @@ public record SimGroupSettings(
                 StateSettings.from(banyan.section("state"), STATE_MESSAGE_BYTES),
                 SiteSettings.from(banyan),
                 live.duration("leave-timeout"),
-                // The node's software version. It has a realistic length but is constant, so that a new release does
-                // not change any result.
+                // A software version of realistic length, but constant, so that a new release changes no result.
                 "0.0.0");
         return new SimGroupSettings(
                 fanOut,

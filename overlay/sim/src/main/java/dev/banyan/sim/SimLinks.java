@@ -10,14 +10,10 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Manages the open links (connections) of one simulated node and detects their failure, as the Netty handlers do for a
- * real node. A link sends frequent pings, which the peer answers. {@link #pace} switches a link to infrequent
- * <em>keep-alives</em> instead, which need no answer.
+ * Manages the open links of one simulated node and detects their failure, as the Netty handlers do for a real node.
  *
- * <p>The network is <em>quiescent</em> ("calm") while it has no suspended nodes, loss, jitter or rate limits, and no
- * link crosses a partition. On a quiescent network, a link with a known round-trip time <em>rests</em>: its pings would
- * always succeed, so they are counted in the metrics but not sent. A link that is suspected of failure, or has just
- * switched from keep-alives back to pings, rests only after the peer has responded.
+ * <p>On a quiescent network, a link rests once its round-trip time is known. A link that is suspect, or has just
+ * returned to the full rate, rests only after the peer has responded.
  */
 final class SimLinks {
     /** The component that uses a link. It is notified of changes in the link's liveness. */
@@ -25,11 +21,8 @@ final class SimLinks {
         /** The minimum of the recently measured round-trip times has changed. */
         void rtt(long link, long nanos);
 
-        /** The link has been silent for long enough that the peer is suspected of having failed. */
-        void suspected(long link);
-
-        /** A suspected link has received data again. */
-        void recovered(long link);
+        /** The peer has become suspect because of its silence, or has sent data again. */
+        void suspected(long link, boolean suspected);
 
         /** The link was closed because it was silent for too long. */
         void dead(long link);
@@ -42,7 +35,7 @@ final class SimLinks {
         final long link;
         final Owner owner;
         final LinkLiveness liveness;
-        long toldRttNanos;
+        long reportedRttNanos;
         boolean resting;
 
         Open(long link, Owner owner, LinkLiveness liveness) {
@@ -67,11 +60,6 @@ final class SimLinks {
 
     private boolean wakeChanged;
 
-    /**
-     * Creates an instance without links.
-     *
-     * @param calm whether the network is quiescent, so that links may rest
-     */
     SimLinks(SimShell shell, LivenessSettings settings, BooleanSupplier calm) {
         this.shell = shell;
         this.settings = settings;
@@ -110,10 +98,7 @@ final class SimLinks {
         }
     }
 
-    /**
-     * Replaces the link's pings with keep-alives at the given interval, or restores the pings if it is 0; see {@link
-     * LinkLiveness#pace}.
-     */
+    /** See {@link LinkLiveness#pace}. */
     void pace(long link, long keepAliveNanos) {
         Open at = find(link);
         if (at != null) {
@@ -127,10 +112,7 @@ final class SimLinks {
         }
     }
 
-    /**
-     * Whether the link is resting. The network is then quiescent, so it neither loses nor holds back a message on the
-     * link.
-     */
+    /** Whether the link is resting, so that the network neither loses nor holds back a message on it. */
     boolean isResting(long link) {
         Open at = find(link);
         return at != null && at.resting;
@@ -155,17 +137,14 @@ final class SimLinks {
             send(link, new SimWire.Ping(ping.sentNanos(), true), SimWire.Ping.BYTES);
         } else if (at.liveness.ponged(shell.now(), ping.sentNanos()).isPresent()) {
             long rtt = at.liveness.rttNanos().orElse(0);
-            if (rtt != at.toldRttNanos) {
-                at.toldRttNanos = rtt;
+            if (rtt != at.reportedRttNanos) {
+                at.reportedRttNanos = rtt;
                 at.owner.rtt(link, rtt);
             }
         }
     }
 
-    /**
-     * Resumes pings when the network stops being quiescent. Resting links are treated as if they had received data
-     * until now.
-     */
+    /** Resumes pings when the network stops being quiescent, as if resting links had received data until now. */
     void disturbed(long nowNanos) {
         for (Open at : open) {
             if (at.resting) {
@@ -179,15 +158,15 @@ final class SimLinks {
 
     void tick() {
         if (nextWakeNanos() <= shell.now()) {
-            askThePeers();
+            checkLiveness();
         }
         if (restChanged) {
             restChanged = false;
-            countTheResting();
+            countSkippedPings();
         }
     }
 
-    private void countTheResting() {
+    private void countSkippedPings() {
         double perSecond = 0;
         for (int i = 0; i < open.size(); i++) {
             perSecond +=
@@ -214,7 +193,7 @@ final class SimLinks {
                 : SECOND_NANOS / settings.pingEveryNanos() + SECOND_NANOS / settings.pingAfterNanos();
     }
 
-    private void askThePeers() {
+    private void checkLiveness() {
         wakeChanged = true;
         for (Open at : List.copyOf(open)) {
             if (!at.resting && at.liveness.nextWakeNanos() <= shell.now()) {
@@ -229,8 +208,8 @@ final class SimLinks {
         switch (action) {
             case PING -> restOrPing(at, false);
             case KEEP_ALIVE -> restOrPing(at, true);
-            case SUSPECT -> at.owner.suspected(at.link);
-            case RECOVER -> at.owner.recovered(at.link);
+            case SUSPECT -> at.owner.suspected(at.link, true);
+            case RECOVER -> at.owner.suspected(at.link, false);
             case GIVE_UP -> {
                 close(at.link, "silent");
                 at.owner.dead(at.link);
@@ -239,7 +218,7 @@ final class SimLinks {
     }
 
     private void restOrPing(Open at, boolean keepAlive) {
-        if (at.toldRttNanos > 0 && !at.liveness.suspect() && !at.liveness.isWaking() && calm.getAsBoolean()) {
+        if (at.reportedRttNanos > 0 && !at.liveness.suspect() && !at.liveness.isWaking() && calm.getAsBoolean()) {
             at.resting = true;
             restChanged = true;
         } else if (keepAlive && !calm.getAsBoolean()) {

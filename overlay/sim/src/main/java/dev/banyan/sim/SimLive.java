@@ -15,34 +15,20 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
-/**
- * Simulates publish/subscribe on one node. A <em>stream</em> is the sequence of one publisher's messages on a topic,
- * and each node buffers it in a <em>log</em>. This class runs the real protocol state machine (the <em>core</em>), with
- * logs that track only offsets and with simulated publishing and subscribing applications.
- */
+/** Simulates publish/subscribe on one node: the real core, with logs of offsets and with simulated applications. */
 public final class SimLive {
-    /** A command from the code that drives the simulation to a node's applications. */
+    /** A scenario's command to a node's applications; see the methods of {@link SimGroup}. */
     sealed interface Command {
-        /** Opens a publisher for the stream. */
         record Open(StreamId stream) implements Command {}
 
-        /** Publishes messages of {@code bytes} each. */
         record Publish(StreamId stream, int messages, int bytes, boolean receipts) implements Command {}
 
-        /** Closes a publisher. */
         record Close(StreamId stream) implements Command {}
 
-        /** Creates a subscription, which {@code number} identifies. */
         record Subscribe(long number, String topic, StartAt start, SlowPolicy policy) implements Command {}
 
-        /**
-         * Sets the rate at which a subscriber consumes messages.
-         *
-         * @param bytesPerSecond 0 pauses the subscriber; {@link Long#MAX_VALUE} is unlimited
-         */
         record Pace(long number, long bytesPerSecond) implements Command {}
 
-        /** Ends a subscription. */
         record Unsubscribe(long number) implements Command {}
     }
 
@@ -65,15 +51,15 @@ public final class SimLive {
     private long turns;
     private long lastHandle;
     private long receivedBytes;
-    private boolean turnComes;
+    private boolean runScheduled;
     private boolean leaving;
 
     private static final class App {
         final SimSubscriber subscriber;
         long bytesPerSecond = Long.MAX_VALUE;
-        long workedOff;
+        long consumedBytes;
         long waiting;
-        boolean working;
+        boolean consuming;
 
         App(SimSubscriber subscriber) {
             this.subscriber = subscriber;
@@ -89,7 +75,6 @@ public final class SimLive {
         this.receipts = receipts;
     }
 
-    /** Returns the object that executes the actions which the core requests. */
     StreamHost host() {
         return runner;
     }
@@ -113,11 +98,7 @@ public final class SimLive {
         return apps.values().stream().map(app -> app.subscriber).toList();
     }
 
-    /**
-     * Whether this node has a subscription that matches the topic, has not failed or been terminated, and is
-     * {@linkplain LiveEffect.SubscriptionReady ready}, which means that it will receive every message published from
-     * now on.
-     */
+    /** Whether this node has a ready subscription to the topic that has not failed or been terminated. */
     boolean isReadyFor(String topic) {
         for (App app : apps.values()) {
             if (app.subscriber.covers(topic) && app.subscriber.readySinceNanos() >= 0 && !app.subscriber.wasCut()) {
@@ -137,25 +118,19 @@ public final class SimLive {
         return Optional.ofNullable(publishers.get(stream));
     }
 
-    /**
-     * Returns, in order, the effects with which the core has reported a slow node or subscriber, a failed subscription,
-     * or something that it refused because a configured limit was reached.
-     */
+    /** Returns, in order, the effects that have reported a slow reader, a failed subscription or an exceeded limit. */
     public List<LiveEffect> events() {
         return List.copyOf(events);
     }
 
-    /**
-     * Describes an error that the simulator's checks have found in the messages delivered to subscribers, in the
-     * acknowledgements that publishers received, or in the logs; empty if there is none.
-     */
-    Optional<String> wrong() {
+    /** Describes a violation in the deliveries, the acknowledgements or the logs; empty if there is none. */
+    Optional<String> violation() {
         for (App app : apps.values()) {
-            if (app.subscriber.wrong().isPresent()) {
-                return app.subscriber.wrong();
+            if (app.subscriber.violation().isPresent()) {
+                return app.subscriber.violation();
             }
         }
-        return receipts.wrong().or(() -> logs.wrong(inside()));
+        return receipts.violation().or(() -> logs.violation(inside()));
     }
 
     void drained(long link, long unsentBytes) {
@@ -177,30 +152,24 @@ public final class SimLive {
         }
     }
 
-    /**
-     * Processes received data in a batch after a varying delay, as a real event loop reads all sockets before it
-     * processes their input.
-     */
+    /** Processes received data in a batch after a varying delay, as a real event loop first reads all sockets. */
     private void runSoon() {
-        if (!turnComes) {
-            turnComes = true;
+        if (!runScheduled) {
+            runScheduled = true;
             shell.after(TURNS_NANOS[(int) (turns++ % TURNS_NANOS.length)], () -> {
-                turnComes = false;
+                runScheduled = false;
                 streams().run(shell.now());
             });
         }
     }
 
-    /**
-     * Rejects further messages from the publishers, because the node is leaving the group. Messages that were already
-     * accepted are still written to the logs.
-     */
+    /** Rejects further messages because the node is leaving. Accepted messages are still written to the logs. */
     void leave() {
         leaving = true;
-        sayWhenClosed();
+        checkPublishersClosed();
     }
 
-    private void sayWhenClosed() {
+    private void checkPublishersClosed() {
         if (leaving && publishers.values().stream().noneMatch(SimPublisher::isWaiting)) {
             leaving = false;
             publishers.values().forEach(publisher -> publisher.failed("the node is leaving"));
@@ -238,7 +207,7 @@ public final class SimLive {
             App app = apps.get(pace.number());
             if (app != null) {
                 app.bytesPerSecond = pace.bytesPerSecond();
-                work(app);
+                consume(app);
             }
         }
     }
@@ -250,7 +219,7 @@ public final class SimLive {
         }
         for (int i = 0; i < publish.messages(); i++) {
             var end = book.add(publish.stream(), publish.bytes());
-            publisher.say(end);
+            publisher.add(end);
             if (publish.receipts()) {
                 publisher.receiptAsked();
                 receipts.published(publish.stream(), end.number(), end.offset());
@@ -274,34 +243,31 @@ public final class SimLive {
             publisher.closing = false;
             tell((core, now) -> core.publisherClosed(now, publisher.stream));
         }
-        sayWhenClosed();
+        checkPublishersClosed();
     }
 
-    /**
-     * Consumes the bytes delivered to a subscribing application at its configured rate, and grants the core credit to
-     * deliver more.
-     */
-    private void work(App app) {
-        if (app.working || app.bytesPerSecond == 0 || app.waiting == 0) {
+    /** Consumes an application's delivered bytes at its configured rate, and grants credit for more. */
+    private void consume(App app) {
+        if (app.consuming || app.bytesPerSecond == 0 || app.waiting == 0) {
             return;
         }
         if (app.bytesPerSecond == Long.MAX_VALUE) {
-            done(app, app.waiting);
+            consumed(app, app.waiting);
             return;
         }
         long bytes = Math.min(app.waiting, Math.max(1, app.bytesPerSecond / 10));
-        app.working = true;
+        app.consuming = true;
         shell.after(bytes * SECOND_NANOS / app.bytesPerSecond, () -> {
-            app.working = false;
-            done(app, bytes);
-            work(app);
+            app.consuming = false;
+            consumed(app, bytes);
+            consume(app);
         });
     }
 
-    private void done(App app, long bytes) {
+    private void consumed(App app, long bytes) {
         app.waiting -= bytes;
-        app.workedOff += bytes;
-        long grant = app.workedOff + SimSubscriber.AHEAD_BYTES;
+        app.consumedBytes += bytes;
+        long grant = app.consumedBytes + SimSubscriber.AHEAD_BYTES;
         shell.after(0, () -> tell((core, now) -> core.granted(now, app.subscriber.number, grant)));
     }
 
@@ -426,7 +392,7 @@ public final class SimLive {
             if (app != null) {
                 app.subscriber.delivered(effect);
                 app.waiting += effect.bytes();
-                work(app);
+                consume(app);
             }
         }
 

@@ -5,13 +5,10 @@ import dev.banyan.overlay.engine.live.core.StreamId;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/**
- * The <em>logs</em> of one simulated node: the buffers that hold the recent bytes of each publisher's message stream. A
- * simulated log is only a start and an end offset, without content.
- */
+/** The logs of one simulated node. Each is only a start and an end offset, without content. */
 final class SimLogs {
     private final TreeMap<StreamId, long[]> logs = new TreeMap<>();
-    private Optional<String> wrong = Optional.empty();
+    private Optional<String> violation = Optional.empty();
 
     void begin(StreamId stream, long at) {
         logs.put(stream, new long[] {at, at});
@@ -23,7 +20,7 @@ final class SimLogs {
 
     void appendAt(StreamId stream, long from, long bytes) {
         if (log(stream)[1] != from) {
-            wrong = Optional.of(stream + ": appends at " + from + " to a log that ends at " + log(stream)[1]);
+            violation = Optional.of(stream + ": appends at " + from + " to a log that ends at " + log(stream)[1]);
         }
         append(stream, bytes);
     }
@@ -44,7 +41,7 @@ final class SimLogs {
     void check(StreamId stream, long from, long bytes) {
         long[] log = logs.get(stream);
         if (log == null || from < log[0] || from + bytes > log[1]) {
-            wrong = Optional.of(stream + ": reads " + from + " to " + (from + bytes) + " of "
+            violation = Optional.of(stream + ": reads " + from + " to " + (from + bytes) + " of "
                     + (log == null ? "no log" : log[0] + " to " + log[1]));
         }
     }
@@ -57,12 +54,12 @@ final class SimLogs {
         return log;
     }
 
-    Optional<String> wrong(LiveInspection streams) {
+    Optional<String> violation(LiveInspection streams) {
         long used = streams.sharedBytesUsed();
         long shared = streams.sharedBytes();
         if (used > shared) {
             return Optional.of("live streams have " + used + " bytes of memory, of " + shared + " to share");
         }
-        return wrong;
+        return violation;
     }
 }

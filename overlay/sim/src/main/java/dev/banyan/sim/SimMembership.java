@@ -12,8 +12,8 @@ import java.util.random.RandomGenerator;
  * linear in the cluster's size.
  */
 final class SimMembership {
-    private static final int OLDEST_TOLD = 16;
-    private static final int OTHERS_TOLD = 16;
+    private static final int OLDEST_CONTACTS = 16;
+    private static final int RANDOM_CONTACTS = 16;
 
     private final List<NodeId> oldestFirst = new ArrayList<>();
     private final RandomGenerator random;
@@ -39,37 +39,34 @@ final class SimMembership {
         return taken;
     }
 
-    /**
-     * Returns the list of members for the given node. It starts with the oldest members and includes the node itself.
-     * In a large cluster, each call selects the remaining members at random.
-     */
+    /** Returns the oldest members, the node itself and, in a large cluster, a new random selection of the others. */
     List<NodeId> contactsOf(NodeId node) {
         int size = oldestFirst.size();
-        if (size <= OLDEST_TOLD + OTHERS_TOLD) {
+        if (size <= OLDEST_CONTACTS + RANDOM_CONTACTS) {
             return List.copyOf(oldestFirst);
         }
-        // Uses an array because this runs periodically for every node. A set per call would take a tenth of a run's
-        // time.
-        NodeId[] told = new NodeId[OLDEST_TOLD + OTHERS_TOLD + 1];
+        // An array, because this runs periodically for every node: a set would take a tenth of a run's time.
+        NodeId[] contacts = new NodeId[OLDEST_CONTACTS + RANDOM_CONTACTS + 1];
         int count = 0;
-        while (count < OLDEST_TOLD) {
-            told[count] = oldestFirst.get(count);
+        while (count < OLDEST_CONTACTS) {
+            contacts[count] = oldestFirst.get(count);
             count++;
         }
-        for (int i = 0; i < OTHERS_TOLD; i++) {
-            count = addIfNew(told, count, oldestFirst.get(OLDEST_TOLD + random.nextInt(size - OLDEST_TOLD)));
+        for (int i = 0; i < RANDOM_CONTACTS; i++) {
+            count = addIfNew(
+                    contacts, count, oldestFirst.get(OLDEST_CONTACTS + random.nextInt(size - OLDEST_CONTACTS)));
         }
-        count = addIfNew(told, count, node);
-        return List.of(count == told.length ? told : Arrays.copyOf(told, count));
+        count = addIfNew(contacts, count, node);
+        return List.of(count == contacts.length ? contacts : Arrays.copyOf(contacts, count));
     }
 
-    private static int addIfNew(NodeId[] told, int count, NodeId node) {
+    private static int addIfNew(NodeId[] contacts, int count, NodeId node) {
         for (int i = 0; i < count; i++) {
-            if (told[i].equals(node)) {
+            if (contacts[i].equals(node)) {
                 return count;
             }
         }
-        told[count] = node;
+        contacts[count] = node;
         return count + 1;
     }
 }

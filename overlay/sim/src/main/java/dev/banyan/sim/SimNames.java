@@ -2,22 +2,18 @@ package dev.banyan.sim;
 
 import dev.banyan.tree.protocol.NodeId;
 
-/**
- * Creates and parses the IDs of simulated nodes. A node's name and address contain its index in the simulation. Its
- * <em>incarnation</em> is a number that increases with each restart.
- */
+/** Creates and parses the IDs of simulated nodes. A node's name and address contain its index. */
 public final class SimNames {
     private static final String PREFIX = "n";
     private static final String LINK_PORT = ":1";
 
     private SimNames() {}
 
-    /** Returns the ID of a core node, which is a full cluster member. */
+    /** Returns the ID of a core node. */
     public static NodeId id(int index, long incarnation) {
         return new NodeId(name(index), incarnation, Integer.toString(index));
     }
 
-    /** Returns the ID of an edge node, which is outside the cluster and joins through a core node. */
     static NodeId edge(int index, long incarnation) {
         return NodeId.edge(name(index), incarnation, linkAddress(index));
     }

@@ -31,12 +31,8 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One simulated node. It runs the same protocol state machine ({@link GroupCore}) as a real node, with simulated
- * connections, disk and time. This class only dispatches each event to the responsible component.
- *
- * <p>The nodes of a <em>group</em> share a distribution tree, whose root periodically sends <em>root heartbeats</em>
- * down the tree. <em>Core nodes</em> are members of the (simulated) Pekko cluster; <em>edge nodes</em> are not, and
- * join through core nodes. <em>Live streams</em> carry the messages of publish/subscribe.
+ * One simulated node. It runs the same {@link GroupCore} as a real node, with simulated links, disk and time. This
+ * class only dispatches each event to the responsible component.
  */
 public final class SimNode implements SimProcess {
     /** Observes the tree events of nodes. It is called synchronously, within the simulation event that causes them. */
@@ -46,52 +42,30 @@ public final class SimNode implements SimProcess {
         void changed(long nowNanos, NodeId node, TreeEvent event);
     }
 
-    /** Makes the node send a file. */
-    record SendFile(long fileBytes, int chunkBytes, int stripes, RecipientSet takers) {}
+    // The scenario's commands; see the methods of SimGroup.
+    record SendFile(long fileBytes, int chunkBytes, int stripes, RecipientSet recipients) {}
 
-    /** Sets the node's rate limit for file data between sites (locations such as data centres). */
     record LimitCrossSite(long bitsPerSecond) {}
 
-    /** Makes the node send a file that is still being produced, as from a pipe. */
     record SendStream(SimProducer producer, int chunkBytes, int stripes) {}
 
-    /**
-     * Makes the node send a question to other members of the group and collect their responses.
-     *
-     * @param members the names of the members that should respond
-     */
     record Ask(StateMessage.Asked question, List<String> members) {}
 
-    /**
-     * Makes the node write its own value in a table that all members replicate. An empty value removes the node's
-     * value.
-     */
     record PutValue(String table, Optional<Value> value) {}
 
-    /**
-     * Makes a client of the node request content from the origin server.
-     *
-     * @param forAll whether the content must also be sent to all members
-     */
     record WantContent(String key, boolean forAll) {}
 
     /**
      * The collaborators that all nodes of a group share.
      *
-     * @param calm whether the network is free of faults and rate limits. The pings that detect failed connections then
-     *     always succeed, and need not be simulated (see {@link SimLinks})
-     * @param beacons delivers root heartbeats without simulating each message, while {@code calm} is true
-     * @param addresses maps the id of any current or former node to its index in the simulation
-     * @param lives creates the live streams ({@link SimLive}) of a node that publishes, subscribes or forwards messages
-     * @param sizes computes the size of a message on the wire
-     * @param origin the server from which nodes download content
-     * @param values observes the tables that the nodes replicate
-     * @param traffic observes the file transfer traffic that nodes receive
+     * @param calm whether the network is quiescent
+     * @param addresses maps the id of any current or former node to its index
+     * @param lives creates the live streams of a node that publishes, subscribes or forwards messages
      */
     record Surroundings(
             Observer observer,
             BooleanSupplier calm,
-            SimTree.Beacons beacons,
+            RootHeartbeatWave beacons,
             ToIntFunction<NodeId> addresses,
             Function<SimNode, SimLive> lives,
             WireSizes sizes,
@@ -113,18 +87,12 @@ public final class SimNode implements SimProcess {
     private final @Nullable SimFirewall firewall;
 
     private final Surroundings surroundings;
-    /**
-     * The parent through which this node <em>follows</em> a {@link RootHeartbeatStream}, which means that it reads root
-     * heartbeats from that shared object instead of receiving messages. Null if the heartbeats arrive as messages.
-     */
+    /** The parent through which this node follows a heartbeat stream; null if beacons arrive as messages. */
     private @Nullable SimNode carrier;
 
     private long turnsSeen;
     private boolean placeTouched;
-    /**
-     * Created only when the node publishes, subscribes or relays, so that large groups without live streams have no
-     * overhead.
-     */
+    /** Created on first use, so that large groups without live streams have no overhead. */
     private @Nullable SimLive live;
 
     /**
@@ -171,9 +139,9 @@ public final class SimNode implements SimProcess {
     }
 
     private StreamHost newLive() {
-        SimLive there = surroundings.lives().apply(this);
-        live = there;
-        return there.host();
+        SimLive created = surroundings.lives().apply(this);
+        live = created;
+        return created.host();
     }
 
     /** Returns the node's live streams, and creates them on the first call. */
@@ -189,21 +157,15 @@ public final class SimNode implements SimProcess {
         }
     }
 
-    /**
-     * Describes an error that the simulator's checks have found in the node's live streams, such as a wrong delivery or
-     * acknowledgement; empty if there is none.
-     */
-    Optional<String> wrongWithStreams() {
-        return live == null ? Optional.empty() : live.wrong();
+    /** Describes a violation in the node's live streams; empty if there is none. */
+    Optional<String> streamViolation() {
+        return live == null ? Optional.empty() : live.violation();
     }
 
     SimLive newLive(StreamBook book, ReceiptLedger receipts) {
         return new SimLive(shell, group, tree, links, book, receipts);
     }
 
-    /**
-     * Whether this node has a subscription that covers the topic and will receive every message published from now on.
-     */
     boolean isReadyFor(String topic) {
         return live != null && live.isReadyFor(topic);
     }
@@ -222,15 +184,11 @@ public final class SimNode implements SimProcess {
         return group.attachment();
     }
 
-    /** This node's index in the simulation. */
     int index() {
         return shell.index;
     }
 
-    /**
-     * Starts or continues to {@linkplain #carrier follow} a heartbeat stream through the parent {@code from}. Returns
-     * whether the caller must repeat this call on this node's children; see {@link Attachment#hear}.
-     */
+    /** Follows a heartbeat stream through a parent, and returns whether to repeat this call on the children. */
     boolean hear(RootHeartbeatStream stream, SimNode from) {
         boolean news = attachment().hear(stream, from.id(), from.attachment().delayNanos());
         if (news) {
@@ -244,9 +202,7 @@ public final class SimNode implements SimProcess {
         return carrier == node;
     }
 
-    /**
-     * Stops following the heartbeat stream. Returns the node through which it was followed, or null if there was none.
-     */
+    /** Stops following the heartbeat stream, and returns the former {@link #carrier}. */
     @Nullable
     SimNode leaveStream() {
         SimNode former = carrier;
@@ -260,7 +216,6 @@ public final class SimNode implements SimProcess {
         tree.forEachPeer(visitor);
     }
 
-    /** The node's transfers. */
     public SimTransfers transfers() {
         return transfers;
     }
@@ -300,7 +255,7 @@ public final class SimNode implements SimProcess {
         if (seeds != null) {
             seeds.tick();
         }
-        while (shell.doWhatIsDue()) {
+        while (shell.runDueTask()) {
             // A task may schedule further tasks that are already due.
         }
         long turns = attachment().placeTurns();
@@ -474,7 +429,7 @@ public final class SimNode implements SimProcess {
             } else if (event.command() instanceof Input.Received received) {
                 group.mail(shell.now(), received.from(), received.message());
             } else if (event.command() instanceof SendFile file) {
-                transfers.send(file.fileBytes(), file.chunkBytes(), file.stripes(), file.takers());
+                transfers.send(file.fileBytes(), file.chunkBytes(), file.stripes(), file.recipients());
             } else if (event.command() instanceof LimitCrossSite limit) {
                 group.crossSiteLimited(shell.now(), limit.bitsPerSecond());
             } else if (event.command() instanceof SendStream stream) {

@@ -5,10 +5,7 @@ import java.util.TreeMap;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A simulated origin server, such as a web server or a registry, from which the members of a simulated group download
- * content. Every item that it serves has the same size. It counts the bytes that it sends.
- */
+/** A simulated origin, such as a web server or a registry. Every item that it serves has the same size. */
 public final class SimOrigin {
     private final LongSupplier nowNanos;
     private long contentBytes = 4 << 20;
@@ -31,11 +28,7 @@ public final class SimOrigin {
         this.nowNanos = nowNanos;
     }
 
-    /**
-     * Sets the size and the chunk size of all content, and the download rate.
-     *
-     * @param bytesPerSecond the rate of each download
-     */
+    /** Sets the size and the chunk size of all content, and the rate of each download. */
     public void serve(long contentSize, int chunkSize, long bytesPerSecond) {
         this.contentBytes = contentSize;
         this.chunkBytes = chunkSize;
@@ -94,11 +87,7 @@ public final class SimOrigin {
         return received == bytes;
     }
 
-    /**
-     * Sends bytes to a member, unless the member is {@linkplain #silence silenced}.
-     *
-     * @return whether the bytes were sent; if not, the caller should retry
-     */
+    /** Sends bytes to a member. Returns false if it is {@linkplain #silence silenced}; the caller should then retry. */
     boolean send(String key, NodeId member, int bytes) {
         if (member.equals(silenced)) {
             return false;

@@ -8,12 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/**
- * A publishing application on a simulated node. Its messages form a <em>stream</em>, which the node buffers in a
- * <em>log</em>. This class tracks the messages that are not yet written to the log, the flow-control <em>credit</em>
- * (the offset up to which the application may write), and the <em>receipts</em>. A receipt confirms that all
- * subscribing nodes have a message. It lists any exceptions, such as nodes that left or were too slow.
- */
+/** A simulated publishing application, with its unwritten messages, its credit and its receipts. */
 public final class SimPublisher {
     final StreamId stream;
     private final List<LiveEffect.ReceiptReady> receipts = new ArrayList<>();
@@ -68,7 +63,7 @@ public final class SimPublisher {
         receiptsAsked++;
     }
 
-    void say(StreamPosition end) {
+    void add(StreamPosition end) {
         unwritten.put(end.number(), end);
     }
 

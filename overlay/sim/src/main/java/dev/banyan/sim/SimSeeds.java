@@ -15,10 +15,8 @@ import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
 /**
- * Runs the {@link SeedCore} of a simulated node. That class implements the protocol by which <em>edge nodes</em> join
- * the network through <em>core nodes</em>. Core nodes all connect to each other, whereas an edge node has a bounded
- * number of connections. The core nodes that an edge node contacts are its <em>seeds</em>. The protocol's messages are
- * simulated as datagrams, so a request to a node that is down or unreachable gets no response.
+ * Runs the {@link SeedCore} of a simulated node. Its messages are simulated as datagrams, so a request to a node that
+ * is down or unreachable gets no response.
  */
 final class SimSeeds implements SeedCore.Actions {
     /**

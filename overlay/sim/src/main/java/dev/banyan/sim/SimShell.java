@@ -6,30 +6,26 @@ import dev.banyan.tree.sim.SimEffect;
 import java.util.List;
 import java.util.PriorityQueue;
 
-/**
- * The context that the components of one simulated node share: its identity, the current time, the scheduled tasks, and
- * the pending <em>effects</em> (actions that the simulator executes after the current event).
- */
+/** The context that the components of one simulated node share: its identity, clock, tasks and pending effects. */
 final class SimShell {
-    private record Later(long atNanos, long order, Runnable action) implements Comparable<Later> {
+    private record Task(long atNanos, long order, Runnable action) implements Comparable<Task> {
         @Override
-        public int compareTo(Later other) {
+        public int compareTo(Task other) {
             return atNanos != other.atNanos ? Long.compare(atNanos, other.atNanos) : Long.compare(order, other.order);
         }
     }
 
     final NodeId id;
-    /** This node's index in the simulation. */
     final int index;
 
     final WireSizes sizes;
 
-    private final PriorityQueue<Later> later = new PriorityQueue<>();
+    private final PriorityQueue<Task> tasks = new PriorityQueue<>();
     private final Effects<SimEffect> effects = new Effects<>();
     private long nextNanos = Long.MAX_VALUE;
     private long nowNanos;
     private long lastLink;
-    private long orders;
+    private long taskCount;
 
     SimShell(NodeId id, WireSizes sizes) {
         this.id = id;
@@ -74,21 +70,17 @@ final class SimShell {
 
     /** Schedules a task. With a delay of 0, it runs as soon as the node has handled the current event. */
     void after(long delayNanos, Runnable action) {
-        later.add(new Later(nowNanos + delayNanos, orders++, action));
+        tasks.add(new Task(nowNanos + delayNanos, taskCount++, action));
         nextNanos = Math.min(nextNanos, nowNanos + delayNanos);
     }
 
-    /**
-     * Runs the earliest task, if it is due.
-     *
-     * @return whether a task ran
-     */
-    boolean doWhatIsDue() {
+    /** Runs the earliest task if it is due, and returns whether it was. */
+    boolean runDueTask() {
         if (nextNanos > nowNanos) {
             return false;
         }
-        Later due = later.remove();
-        Later next = later.peek();
+        Task due = tasks.remove();
+        Task next = tasks.peek();
         nextNanos = next == null ? Long.MAX_VALUE : next.atNanos();
         due.action().run();
         return true;

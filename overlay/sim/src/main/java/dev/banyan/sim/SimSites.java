@@ -13,9 +13,8 @@ import java.util.TreeSet;
 import java.util.stream.IntStream;
 
 /**
- * Places simulated members in sites of unequal sizes, and counts the file data that enters each site and region. A
- * <em>site</em> is a location such as a data centre: one zone of a region, or a whole region if regions have only one
- * zone. Member 0 is in the first site.
+ * Places simulated members in sites of unequal sizes, and counts the file data that enters each site and region. A site
+ * is one zone of a region, or a whole region if regions have only one zone. Member 0 is in the first site.
  */
 public final class SimSites implements SimTraffic {
     private static final long INSIDE_NANOS = 200_000;
@@ -87,10 +86,7 @@ public final class SimSites implements SimTraffic {
                 .toList();
     }
 
-    /**
-     * Returns the regions and sites that data enters when one member sends it to another: those that contain the
-     * recipient but not the sender.
-     */
+    /** Returns the regions and sites that contain the recipient but not the sender. */
     private List<String> entered(NodeId from, NodeId to) {
         Site sender = siteOf(SimNames.index(from));
         Site recipient = siteOf(SimNames.index(to));
@@ -111,10 +107,7 @@ public final class SimSites implements SimTraffic {
         enteredBytes.clear();
     }
 
-    /**
-     * Returns, for each region and site, the number of members inside it whose parent in the distribution tree is
-     * outside it.
-     */
+    /** Returns, for each region and site, the number of members inside it whose parent is outside it. */
     public SortedMap<String, Integer> treeEntries(SimGroup group) {
         SortedMap<String, Integer> entries = new TreeMap<>();
         names().forEach(name -> entries.put(name, 0));

@@ -13,14 +13,11 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A subscribing application on a simulated node. It checks that each <em>stream</em> (the sequence of one publisher's
- * messages) arrives in order and without duplicates. Once the delivery of a stream has started, it may skip messages
- * only if the subscriber is notified of the missing range, a <em>gap</em>.
+ * A simulated subscribing application. It checks that each stream arrives in order and without duplicates, and that
+ * messages are skipped only with a gap.
  */
 public final class SimSubscriber {
-    /**
-     * The flow control credit: the bytes that may be delivered to the application beyond those that it has consumed.
-     */
+    /** The credit beyond the bytes that the application has consumed. */
     static final long AHEAD_BYTES = 256 * 1024;
 
     /** A range of messages that were not delivered, from {@code from} to {@code to} inclusive. */
@@ -60,7 +57,7 @@ public final class SimSubscriber {
     private final @Nullable TopicFilter pattern;
     private final StreamBook book;
     private final TreeMap<StreamId, Reading> readings = new TreeMap<>();
-    private Optional<String> wrong = Optional.empty();
+    private Optional<String> violation = Optional.empty();
     private long readySinceNanos = -1;
     private long interruptedNanos = -1;
     private boolean demoted;
@@ -68,9 +65,7 @@ public final class SimSubscriber {
     private long takenBytes;
 
     /**
-     * Creates a subscriber that is not yet ready.
-     *
-     * @param key the name of a topic, or an encoded pattern; see {@link TopicFilter#ofKey}
+     * @param key the name of a topic, or the {@link TopicFilter#key} of a pattern
      */
     SimSubscriber(long number, String key, StreamBook book) {
         this.number = number;
@@ -89,18 +84,12 @@ public final class SimSubscriber {
         return readings;
     }
 
-    /**
-     * The time at which the subscription became ready, which means that it includes all messages published from then
-     * on; -1 if it is not yet ready.
-     */
+    /** The time at which the subscription became ready; -1 if it is not yet ready. */
     public long readySinceNanos() {
         return readySinceNanos;
     }
 
-    /**
-     * Whether the subscriber was <em>demoted</em>: it was too slow, so the flow control of a stream has stopped waiting
-     * for it.
-     */
+    /** Whether the subscriber was demoted as too slow. */
     public boolean wasDemoted() {
         return demoted;
     }
@@ -116,18 +105,15 @@ public final class SimSubscriber {
     }
 
     /** Describes the first violation of the delivery guarantees; empty if there was none. */
-    Optional<String> wrong() {
-        return wrong;
+    Optional<String> violation() {
+        return violation;
     }
 
     void ready(long nowNanos) {
         readySinceNanos = nowNanos;
     }
 
-    /**
-     * The time at which the subscriber was last notified that it may have missed messages without a reported gap; -1 if
-     * it never was.
-     */
+    /** The time of the subscriber's last interruption; -1 if there was none. */
     public long interruptedNanos() {
         return interruptedNanos;
     }
@@ -149,15 +135,15 @@ public final class SimSubscriber {
             fail(start.stream(), "was not subscribed to");
         }
         Reading known = readings.get(start.stream());
-        boolean goesOn = start.fromNumber() == LiveEffect.StreamStarted.GO_ON;
-        if (known != null && !goesOn) {
+        boolean resumes = start.fromNumber() == LiveEffect.StreamStarted.GO_ON;
+        if (known != null && !resumes) {
             fail(start.stream(), "restarts from " + start.fromNumber() + " after " + known.last);
         }
         Reading reading = known == null ? new Reading() : known;
         readings.put(start.stream(), reading);
         long at = start.at().number();
         long from = start.fromNumber();
-        if (goesOn) {
+        if (resumes) {
             from = known == null ? at + 1 : known.last + 1;
         }
         if (known == null) {
@@ -210,8 +196,8 @@ public final class SimSubscriber {
     }
 
     private void fail(StreamId stream, String what) {
-        if (wrong.isEmpty()) {
-            wrong = Optional.of("subscription " + number + ", " + stream + ": " + what);
+        if (violation.isEmpty()) {
+            violation = Optional.of("subscription " + number + ", " + stream + ": " + what);
         }
     }
 }

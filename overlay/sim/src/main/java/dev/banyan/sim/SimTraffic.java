@@ -3,13 +3,10 @@ package dev.banyan.sim;
 import dev.banyan.overlay.engine.bulk.coordinator.TransferMessage;
 import dev.banyan.tree.protocol.NodeId;
 
-/**
- * Observes the file transfer traffic that simulated members receive. It is called synchronously, within the event that
- * delivers the traffic.
- */
+/** Observes the transfer traffic that members receive. Called within the event that delivers the traffic. */
 public interface SimTraffic {
     /** An observer that ignores all traffic. */
-    SimTraffic UNSEEN = (from, to, bytes) -> {};
+    SimTraffic IGNORED = (from, to, bytes) -> {};
 
     /** A chunk with {@code bytes} of payload has arrived. */
     void chunk(NodeId from, NodeId to, int bytes);

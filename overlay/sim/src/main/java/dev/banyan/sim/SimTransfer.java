@@ -1,12 +1,10 @@
 package dev.banyan.sim;
 
 import dev.banyan.overlay.engine.bulk.coordinator.TransferCoordinator;
-import dev.banyan.overlay.engine.bulk.transfer.AccessRate;
 import dev.banyan.overlay.engine.bulk.transfer.Bitmap;
 import dev.banyan.overlay.engine.bulk.transfer.BulkFrame;
 import dev.banyan.overlay.engine.bulk.transfer.CoreInspection;
 import dev.banyan.overlay.engine.bulk.transfer.MemberState;
-import dev.banyan.overlay.engine.bulk.transfer.SiteSlot;
 import dev.banyan.overlay.engine.bulk.transfer.TransferCore;
 import dev.banyan.overlay.engine.bulk.transfer.TransferEffect;
 import dev.banyan.overlay.engine.bulk.transfer.TransferHeader;
@@ -20,37 +18,10 @@ import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 
 /**
- * Simulates one file transfer at one node. Runs the real protocol state machine ({@link TransferCore}, the
- * <em>core</em>), and simulates its <em>bulk links</em> (the connections that carry the file's data) and the chunks in
- * memory and in the file. The <em>source</em> is the node that sends the file. A <em>digest page</em> holds the digests
- * of a range of chunks.
+ * One file transfer at one node. Runs the real {@link TransferCore}, and simulates its bulk links and the chunks in
+ * memory and in the file.
  */
 public final class SimTransfer implements SimLinks.Owner {
-    /** Callbacks from a transfer to its node. */
-    interface Listener {
-        boolean isInOtherSite(TransferHeader header, NodeId peer);
-
-        void chunkReceived(NodeId peer, int bytes);
-
-        void linkOpened(TransferHeader header, NodeId peer);
-
-        void linkClosed(TransferHeader header, NodeId peer, TransferCoordinator.Closing closing);
-
-        void linkDone(TransferHeader header, NodeId peer);
-
-        void linksWanted(TransferHeader header);
-
-        void peersWanted(TransferHeader header);
-
-        void streamEnds(TransferHeader header);
-
-        void progressed(TransferHeader header, MemberState state);
-
-        void measured(TransferHeader header, AccessRate rate);
-
-        void slotWanted(TransferHeader header, SiteSlot.Request request);
-    }
-
     private static final class Bulk {
         final long link;
         final int number;
@@ -93,7 +64,7 @@ public final class SimTransfer implements SimLinks.Owner {
     private final CoreInspection inside;
     private final boolean isSource;
     private final long lowWaterBytes;
-    private final Listener listener;
+    private final SimTransfers transfers;
     private final EffectRunner runner = new EffectRunner();
     private final TreeMap<Long, Bulk> byLink = new TreeMap<>();
     private final TreeMap<Integer, Bulk> byNumber = new TreeMap<>();
@@ -105,27 +76,15 @@ public final class SimTransfer implements SimLinks.Owner {
     private long longestStallNanos;
     private long lastChunkNanos = -1;
     private long finishedNanos = -1;
-    /**
-     * At the source, the number of leading chunks that are available. It grows while the source downloads the file or
-     * reads it from a pipe.
-     */
+    /** At the source, the number of leading chunks that it has downloaded or read from a pipe so far. */
     private int grownChunks;
-    /**
-     * At the source, the index of a digest page that the core has requested, but whose chunks are not all available
-     * yet; -1 if there is none.
-     */
+    /** At the source, a requested digest page whose chunks are not all available yet; -1 if there is none. */
     private int awaitedPage = -1;
     /** Whether this node has finished looking for existing data of the file. */
-    private boolean knowsItsCopy;
-    /**
-     * Whether a complete file already exists at the destination path, and all its chunks compared so far match the
-     * incoming file.
-     */
+    private boolean diskChecked;
+    /** Whether a complete file exists at the destination, and its chunks compared so far match the incoming file. */
     private boolean comparing;
-    /**
-     * Whether an earlier version of the file exists, and the search for reusable chunks in it is waiting for all digest
-     * pages.
-     */
+    /** Whether the search for reusable chunks in an earlier version of the file is waiting for all digest pages. */
     private boolean searching;
 
     private int pagesKept;
@@ -139,7 +98,7 @@ public final class SimTransfer implements SimLinks.Owner {
             TransferCore core,
             boolean isSource,
             long lowWaterBytes,
-            Listener listener) {
+            SimTransfers transfers) {
         this.shell = shell;
         this.simLinks = simLinks;
         this.disk = disk;
@@ -151,7 +110,7 @@ public final class SimTransfer implements SimLinks.Owner {
         this.inside = new CoreInspection(core);
         this.isSource = isSource;
         this.lowWaterBytes = lowWaterBytes;
-        this.listener = listener;
+        this.transfers = transfers;
     }
 
     /**
@@ -161,8 +120,8 @@ public final class SimTransfer implements SimLinks.Owner {
      */
     void begin(boolean content) {
         if (isSource) {
-            knowsItsCopy = true;
-            shell.after(0, () -> carryOut(core.tick(shell.now())));
+            diskChecked = true;
+            shell.after(0, () -> execute(core.tick(shell.now())));
         } else {
             shell.after(disk.openNanos(), () -> opened(content));
         }
@@ -170,31 +129,24 @@ public final class SimTransfer implements SimLinks.Owner {
 
     private void opened(boolean content) {
         TransferHeader header = core.header();
-        knowsItsCopy = true;
+        diskChecked = true;
         if (disk.keepsNothing()) {
-            carryOut(core.storeFailed(shell.now(), "no receive directory"));
+            execute(core.storeFailed(shell.now(), "no receive directory"));
         } else if (content) {
             inFile.set(0, header.chunkCount());
-            carryOut(core.recovered(shell.now(), Bitmap.all(header.chunkCount()), Bitmap.all(header.pageCount())));
+            execute(core.recovered(shell.now(), Bitmap.all(header.chunkCount()), Bitmap.all(header.pageCount())));
         } else if (disk.former().isPresent() && header.supportsDelta()) {
             searching = true;
-            carryOut(core.mayHave(shell.now(), Bitmap.all(header.chunkCount())));
-            carryOut(core.pagesWanted(shell.now(), header.pageCount()));
-            carryOut(core.recovered(shell.now(), Bitmap.none(header.chunkCount()), Bitmap.none(header.pageCount())));
+            execute(core.mayHave(shell.now(), Bitmap.all(header.chunkCount())));
+            execute(core.pagesWanted(shell.now(), header.pageCount()));
+            execute(core.recovered(shell.now(), Bitmap.none(header.chunkCount()), Bitmap.none(header.pageCount())));
         } else {
             comparing = leftover.finished();
-            carryOut(core.mayHave(
+            execute(core.mayHave(
                     shell.now(),
                     comparing ? Bitmap.all(header.chunkCount()) : Bitmap.of(header.chunkCount(), leftover.chunks())));
-            carryOut(core.recovered(shell.now(), Bitmap.none(header.chunkCount()), Bitmap.none(header.pageCount())));
+            execute(core.recovered(shell.now(), Bitmap.none(header.chunkCount()), Bitmap.none(header.pageCount())));
         }
-    }
-
-    /**
-     * Simulates an external modification of the received file, after which the node can no longer serve chunks from it.
-     */
-    public void spoilCopy() {
-        inFile.clear();
     }
 
     /** The peers to which a bulk link is open. */
@@ -207,10 +159,7 @@ public final class SimTransfer implements SimLinks.Owner {
         return core;
     }
 
-    /**
-     * The chunks that this node has verified. For a node that only relays and stores no file, these are the chunks in
-     * memory.
-     */
+    /** The chunks that this node has verified; for a pure relay, the chunks in memory. */
     public Bitmap verifiedChunks() {
         return inside.verifiedChunks();
     }
@@ -230,10 +179,7 @@ public final class SimTransfer implements SimLinks.Owner {
         return isSource ? core.header().chunkCount() : inFile.cardinality();
     }
 
-    /**
-     * Describes how the transfer's memory use exceeds its window (the limit on bytes that are received but not yet
-     * stored). Returns empty if the memory use is within the window.
-     */
+    /** Describes how the transfer's memory use exceeds its window; empty if it does not. */
     Optional<String> overBound() {
         if (inside.unstoredBytes() > core.windowBytes()) {
             return Optional.of(core.header().id() + " has " + inside.unstoredBytes() + " bytes not stored, window "
@@ -248,7 +194,7 @@ public final class SimTransfer implements SimLinks.Owner {
                 : Optional.empty();
     }
 
-    private void carryOut(List<TransferEffect> effects) {
+    private void execute(List<TransferEffect> effects) {
         wakeNanos = UNKNOWN;
         for (TransferEffect effect : effects) {
             effect.accept(runner);
@@ -265,10 +211,10 @@ public final class SimTransfer implements SimLinks.Owner {
             batchOpen = true;
             shell.after(0, () -> {
                 batchOpen = false;
-                carryOut(core.tick(shell.now()));
+                execute(core.tick(shell.now()));
             });
         }
-        carryOut(core.batch(shell.now(), call));
+        execute(core.batch(shell.now(), call));
     }
 
     private static boolean isGossip(BulkFrame frame) {
@@ -277,13 +223,10 @@ public final class SimTransfer implements SimLinks.Owner {
                 || frame instanceof BulkFrame.Decline;
     }
 
-    /**
-     * Like {@link #batch}, but defers the core's decision until the core is next called other than through this method,
-     * or for at most {@link #GATHER_NANOS}.
-     */
+    /** Like {@link #batch}, but defers the decision until another kind of call, or for {@link #GATHER_NANOS}. */
     private void gather(TransferCore.Call call) {
         long dueNanos = Math.min(nextWakeNanos(), shell.now() + GATHER_NANOS);
-        carryOut(core.batch(shell.now(), call));
+        execute(core.batch(shell.now(), call));
         wakeNanos = dueNanos;
     }
 
@@ -295,20 +238,25 @@ public final class SimTransfer implements SimLinks.Owner {
     }
 
     void planned(List<Optional<NodeId>> parents) {
-        carryOut(core.planned(shell.now(), parents));
+        execute(core.planned(shell.now(), parents));
     }
 
     void tell(TransferCore.Call call) {
-        carryOut(call.on(core, shell.now()));
+        execute(call.on(core, shell.now()));
+    }
+
+    /** Calls the transfer coordinator once the current event has been handled. */
+    private void report(TransferCoordinator.Call call) {
+        shell.after(0, () -> transfers.tell(call));
     }
 
     void cancel(String reason) {
-        carryOut(core.cancelled(shell.now(), reason));
+        execute(core.cancelled(shell.now(), reason));
     }
 
     void tick() {
         if (nextWakeNanos() <= shell.now()) {
-            carryOut(core.tick(shell.now()));
+            execute(core.tick(shell.now()));
         }
     }
 
@@ -318,8 +266,8 @@ public final class SimTransfer implements SimLinks.Owner {
         byLink.put(link, bulk);
         byNumber.put(bulk.number, bulk);
         simLinks.opened(link, this);
-        listener.linkOpened(core.header(), peer);
-        carryOut(core.linkOpened(shell.now(), bulk.number, peer, role, listener.isInOtherSite(core.header(), peer)));
+        transfers.linkOpened(core.header(), peer);
+        execute(core.linkOpened(shell.now(), bulk.number, peer, role, transfers.isInOtherSite(core.header(), peer)));
     }
 
     boolean owns(long link) {
@@ -331,8 +279,8 @@ public final class SimTransfer implements SimLinks.Owner {
         if (bulk != null) {
             simLinks.closed(link);
             byNumber.remove(bulk.number);
-            carryOut(core.linkClosed(shell.now(), bulk.number));
-            listener.linkClosed(core.header(), bulk.peer, closing(lost));
+            execute(core.linkClosed(shell.now(), bulk.number));
+            transfers.linkClosed(core.header(), bulk.peer, closing(lost));
         }
     }
 
@@ -355,19 +303,19 @@ public final class SimTransfer implements SimLinks.Owner {
             return;
         }
         if (message instanceof SimWire.Control control && isGossip(control.frame())) {
-            gather((present, now) -> present.frameReceived(now, bulk.number, control.frame()));
+            gather((current, now) -> current.frameReceived(now, bulk.number, control.frame()));
         } else if (message instanceof SimWire.Control control) {
-            carryOut(core.frameReceived(shell.now(), bulk.number, control.frame()));
+            execute(core.frameReceived(shell.now(), bulk.number, control.frame()));
         } else if (message instanceof SimWire.Page page) {
-            carryOut(core.pageReceived(shell.now(), bulk.number, page.page(), page.bytes(), ++lastHandle));
+            execute(core.pageReceived(shell.now(), bulk.number, page.page(), page.bytes(), ++lastHandle));
         } else if (message instanceof SimWire.Chunk chunk) {
             if (lastChunkNanos >= 0) {
                 longestStallNanos = Math.max(longestStallNanos, shell.now() - lastChunkNanos);
             }
             lastChunkNanos = shell.now();
-            listener.chunkReceived(bulk.peer, chunk.bytes());
+            transfers.chunkReceived(bulk.peer, chunk.bytes());
             handles.put(++lastHandle, chunk);
-            carryOut(core.chunkReceived(shell.now(), bulk.number, chunk.index(), chunk.bytes(), lastHandle));
+            execute(core.chunkReceived(shell.now(), bulk.number, chunk.index(), chunk.bytes(), lastHandle));
         }
     }
 
@@ -379,12 +327,12 @@ public final class SimTransfer implements SimLinks.Owner {
 
     /** At the source, reports that the pipe from which the file is read has ended, and the file's total length. */
     void ended(long fileBytes) {
-        carryOut(core.streamEnded(shell.now(), BulkFrame.End.of(fileBytes, DIGEST)));
+        execute(core.streamEnded(shell.now(), BulkFrame.End.of(fileBytes, DIGEST)));
     }
 
     /** At the source, reports that reading the file's content has failed. */
     void brokeOff(String reason) {
-        carryOut(core.sourceFailed(shell.now(), reason));
+        execute(core.sourceFailed(shell.now(), reason));
     }
 
     private void makeAwaitedPage() {
@@ -395,21 +343,18 @@ public final class SimTransfer implements SimLinks.Owner {
                 && header.firstChunk(page) + header.pageChunks(page) <= grownChunks) {
             awaitedPage = -1;
             long bytes = (long) header.pageChunks(page) * header.chunkBytes();
-            shell.after(disk.digestNanos(shell.now(), bytes), () -> carryOut(core.pageReady(shell.now(), page)));
+            shell.after(disk.digestNanos(shell.now(), bytes), () -> execute(core.pageReady(shell.now(), page)));
         }
     }
 
-    /**
-     * Reports to the core that all chunks waiting on the link have been sent. Called when the link's send buffer has
-     * drained to {@link #lowWaterBytes}.
-     */
+    /** Reports the link's waiting chunks as sent, because its send buffer has drained to {@link #lowWaterBytes}. */
     void drained(long link, long unsentBytes) {
         Bulk bulk = byLink.get(link);
         if (bulk != null) {
             bulk.writtenBytes = unsentBytes;
             List<Integer> sent = List.copyOf(bulk.unsent);
             bulk.unsent.clear();
-            sent.forEach(index -> carryOut(core.sendDone(shell.now(), bulk.number, index)));
+            sent.forEach(index -> execute(core.sendDone(shell.now(), bulk.number, index)));
         }
     }
 
@@ -419,19 +364,10 @@ public final class SimTransfer implements SimLinks.Owner {
     }
 
     @Override
-    public void suspected(long link) {
-        suspected(link, true);
-    }
-
-    @Override
-    public void recovered(long link) {
-        suspected(link, false);
-    }
-
-    private void suspected(long link, boolean suspected) {
+    public void suspected(long link, boolean suspected) {
         Bulk bulk = byLink.get(link);
         if (bulk != null) {
-            carryOut(core.linkSuspected(shell.now(), bulk.number, suspected));
+            execute(core.linkSuspected(shell.now(), bulk.number, suspected));
         }
     }
 
@@ -451,7 +387,7 @@ public final class SimTransfer implements SimLinks.Owner {
     private final class EffectRunner implements TransferEffect.Visitor {
         @Override
         public void sendFrame(TransferEffect.SendFrame effect) {
-            if (!knowsItsCopy && !(effect.frame() instanceof BulkFrame.PureRelay)) {
+            if (!diskChecked && !(effect.frame() instanceof BulkFrame.PureRelay)) {
                 throw new IllegalStateException(
                         shell.id + " sends " + effect.frame() + " before it has loaded its state of " + core.header());
             }
@@ -474,7 +410,7 @@ public final class SimTransfer implements SimLinks.Owner {
                 return;
             }
             if (!isSource && !inMemory.get(index) && !inFile.get(index)) {
-                shell.after(0, () -> carryOut(core.sendFailed(shell.now(), effect.link(), index, "the file is gone")));
+                shell.after(0, () -> execute(core.sendFailed(shell.now(), effect.link(), index, "the file is gone")));
                 return;
             }
             int bytes = core.header().chunkLength(index);
@@ -484,7 +420,7 @@ public final class SimTransfer implements SimLinks.Owner {
             if (bulk.writtenBytes > lowWaterBytes) {
                 bulk.unsent.add(index);
             } else {
-                shell.after(0, () -> batch((present, now) -> present.sendDone(now, effect.link(), index)));
+                shell.after(0, () -> batch((current, now) -> current.sendDone(now, effect.link(), index)));
             }
         }
 
@@ -499,9 +435,9 @@ public final class SimTransfer implements SimLinks.Owner {
             shell.after(disk.digestNanos(shell.now(), chunk.bytes()), () -> {
                 if (chunk.corrupt()) {
                     inMemory.clear(index);
-                    carryOut(core.chunkRejected(shell.now(), index));
+                    execute(core.chunkRejected(shell.now(), index));
                 } else {
-                    batch((present, now) -> present.chunkVerified(now, index));
+                    batch((current, now) -> current.chunkVerified(now, index));
                     if (effect.store()) {
                         store(index, chunk.bytes());
                     }
@@ -512,7 +448,7 @@ public final class SimTransfer implements SimLinks.Owner {
         private void store(int index, int bytes) {
             shell.after(disk.storeNanos(shell.now(), bytes), () -> {
                 if (!disk.store(bytes)) {
-                    carryOut(core.storeFailed(shell.now(), "No space left on device"));
+                    execute(core.storeFailed(shell.now(), "No space left on device"));
                     return;
                 }
                 if (!(core.memberState() instanceof MemberState.Failed)) {
@@ -520,14 +456,11 @@ public final class SimTransfer implements SimLinks.Owner {
                     inFile.set(index);
                     keep(index);
                 }
-                batch((present, now) -> present.chunkStored(now, index));
+                batch((current, now) -> current.chunkStored(now, index));
             });
         }
 
-        /**
-         * Adds a chunk to the node's cached copy, which outlives the transfer. Does nothing unless the content comes
-         * from an external server.
-         */
+        /** Adds a chunk of content from the origin to the node's cached copy, which outlives the transfer. */
         private void keep(int index) {
             if (core.header().kind().cacheKey().isPresent()) {
                 leftover.chunks().set(index);
@@ -559,7 +492,7 @@ public final class SimTransfer implements SimLinks.Owner {
 
         private void searched() {
             found(disk.former().orElseThrow(), core.header().chunkCount());
-            carryOut(core.mayHave(shell.now(), Bitmap.none(core.header().chunkCount())));
+            execute(core.mayHave(shell.now(), Bitmap.none(core.header().chunkCount())));
         }
 
         /** Reports the chunks found on disk to the core, including any that have meanwhile arrived over a link. */
@@ -567,10 +500,10 @@ public final class SimTransfer implements SimLinks.Owner {
             if (!(core.memberState() instanceof MemberState.Failed)) {
                 chunks.stream().filter(core::lacks).forEach(inFile::set);
             }
-            carryOut(core.chunksFound(shell.now(), Bitmap.of(core.header().chunkCount(), chunks)));
+            execute(core.chunksFound(shell.now(), Bitmap.of(core.header().chunkCount(), chunks)));
             if (comparing && chunks.cardinality() < expected) {
                 comparing = false;
-                carryOut(core.mayHave(shell.now(), Bitmap.none(core.header().chunkCount())));
+                execute(core.mayHave(shell.now(), Bitmap.none(core.header().chunkCount())));
             }
         }
 
@@ -593,7 +526,7 @@ public final class SimTransfer implements SimLinks.Owner {
             }
             shell.after(disk.finishNanos(), () -> {
                 finishedNanos = shell.now();
-                carryOut(core.finished(shell.now()));
+                execute(core.finished(shell.now()));
             });
         }
 
@@ -604,7 +537,7 @@ public final class SimTransfer implements SimLinks.Owner {
 
         @Override
         public void streamEnds(TransferEffect.StreamEnds effect) {
-            shell.after(0, () -> listener.streamEnds(core.header()));
+            report((directory, now) -> directory.streamEnded(now, core.header().id()));
         }
 
         @Override
@@ -616,7 +549,7 @@ public final class SimTransfer implements SimLinks.Owner {
                 TransferCoordinator.Closing closing = effect.cause().isPeersFault()
                         ? TransferCoordinator.Closing.PEER_AT_FAULT
                         : TransferCoordinator.Closing.ORDERLY;
-                shell.after(0, () -> listener.linkClosed(core.header(), bulk.peer, closing));
+                shell.after(0, () -> transfers.linkClosed(core.header(), bulk.peer, closing));
             }
         }
 
@@ -624,18 +557,20 @@ public final class SimTransfer implements SimLinks.Owner {
         public void linkDone(TransferEffect.LinkDone effect) {
             Bulk bulk = byNumber.get(effect.link());
             if (bulk != null) {
-                shell.after(0, () -> listener.linkDone(core.header(), bulk.peer));
+                report((directory, now) ->
+                        directory.bulkLinkDone(now, core.header().id(), bulk.peer));
             }
         }
 
         @Override
         public void linksWanted(TransferEffect.LinksWanted effect) {
-            shell.after(0, () -> listener.linksWanted(core.header()));
+            report((directory, now) ->
+                    directory.bulkLinksWanted(now, core.header().id()));
         }
 
         @Override
         public void peersWanted(TransferEffect.PeersWanted effect) {
-            shell.after(0, () -> listener.peersWanted(core.header()));
+            report((directory, now) -> directory.peersWanted(now, core.header().id()));
         }
 
         @Override
@@ -650,24 +585,24 @@ public final class SimTransfer implements SimLinks.Owner {
             shell.after(1, () -> {
                 Bulk bulk = byNumber.get(effect.link());
                 if (bulk != null && !bulk.unsent.isEmpty()) {
-                    batch((present, now) -> present.pathLimited(now, effect.link(), false));
+                    batch((current, now) -> current.pathLimited(now, effect.link(), false));
                 }
             });
         }
 
         @Override
         public void measured(TransferEffect.Measured effect) {
-            shell.after(0, () -> listener.measured(core.header(), effect.rate()));
+            report((directory, now) -> directory.measured(now, core.header().id(), effect.rate()));
         }
 
         @Override
         public void slotWanted(TransferEffect.SlotWanted effect) {
-            shell.after(0, () -> listener.slotWanted(core.header(), effect.request()));
+            report((directory, now) -> directory.slotWanted(now, core.header().id(), effect.request()));
         }
 
         @Override
         public void progressed(TransferEffect.Progressed effect) {
-            shell.after(0, () -> listener.progressed(core.header(), effect.state()));
+            shell.after(0, () -> transfers.progressed(core.header(), effect.state()));
         }
     }
 }

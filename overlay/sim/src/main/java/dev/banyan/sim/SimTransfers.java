@@ -4,12 +4,10 @@ import dev.banyan.overlay.engine.bulk.coordinator.CoordinatorEffect;
 import dev.banyan.overlay.engine.bulk.coordinator.InlineContent;
 import dev.banyan.overlay.engine.bulk.coordinator.TransferCoordinator;
 import dev.banyan.overlay.engine.bulk.coordinator.TransferOutcome;
-import dev.banyan.overlay.engine.bulk.transfer.AccessRate;
 import dev.banyan.overlay.engine.bulk.transfer.FileMetadata;
 import dev.banyan.overlay.engine.bulk.transfer.HookRun;
 import dev.banyan.overlay.engine.bulk.transfer.MemberState;
 import dev.banyan.overlay.engine.bulk.transfer.RecipientSet;
-import dev.banyan.overlay.engine.bulk.transfer.SiteSlot;
 import dev.banyan.overlay.engine.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.engine.bulk.transfer.TransferId;
 import dev.banyan.overlay.engine.bulk.transfer.TransferKind;
@@ -25,12 +23,8 @@ import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The file transfers of a simulated node. Holds one {@link SimTransfer} for each transfer that the node's protocol
- * state machine ({@link GroupCore}) has started. Dispatches to them the events of <em>bulk links</em>, the connections
- * that carry file data.
- */
-public final class SimTransfers implements SimTransfer.Listener {
+/** The file transfers of a simulated node. Dispatches the events of bulk links to each {@link SimTransfer}. */
+public final class SimTransfers {
     /**
      * The settings that all nodes share.
      *
@@ -41,10 +35,7 @@ public final class SimTransfers implements SimTransfer.Listener {
 
     private record Dial(TransferId id, NodeId peer) {}
 
-    /**
-     * The virtual time that the root of the distribution tree takes to compute a transfer's plan, which assigns each
-     * member the nodes that it receives the file from.
-     */
+    /** The virtual time that the root takes to compute a transfer's plan. */
     private static final long PLANNING_NANOS = 1_000_000;
 
     private final SimShell shell;
@@ -61,11 +52,7 @@ public final class SimTransfers implements SimTransfer.Listener {
     private int sendCount;
     private @Nullable Hook hook;
 
-    /**
-     * A simulated hook, which is a user command that runs after a file has been received.
-     *
-     * @param nanos the hook's running time
-     */
+    /** A simulated hook, with its running time and its result. */
     private record Hook(long nanos, HookRun end) {}
 
     SimTransfers(
@@ -92,18 +79,12 @@ public final class SimTransfers implements SimTransfer.Listener {
         return disk;
     }
 
-    /**
-     * Makes the node run a hook for each file that it completes from now on. The hook takes {@code nanos} and has the
-     * result {@code end}.
-     */
+    /** Makes the node run a hook, with this duration and result, for each file that it completes from now on. */
     public void runHooks(long nanos, HookRun end) {
         hook = new Hook(nanos, end);
     }
 
-    /**
-     * Returns the node's cache, and its downloads from the <em>origin server</em>, which is a simulated server outside
-     * the group.
-     */
+    /** Returns the node's cache, and its downloads from the origin. */
     public SimFetches fetches() {
         return fetches;
     }
@@ -118,18 +99,15 @@ public final class SimTransfers implements SimTransfer.Listener {
         return group.outcome(id);
     }
 
-    /**
-     * Describes the first transfer that holds more received data in memory than its flow-control window allows; empty
-     * if there is none.
-     */
+    /** Describes the first transfer whose memory use exceeds its window; empty if there is none. */
     Optional<String> overBound() {
         if (transfers.isEmpty()) {
             return Optional.empty();
         }
         for (SimTransfer transfer : transfers.values()) {
-            Optional<String> wrong = transfer.overBound();
-            if (wrong.isPresent()) {
-                return wrong;
+            Optional<String> violation = transfer.overBound();
+            if (violation.isPresent()) {
+                return violation;
             }
         }
         return Optional.empty();
@@ -147,7 +125,7 @@ public final class SimTransfers implements SimTransfer.Listener {
     }
 
     /** Starts sending a file. */
-    void send(long fileBytes, int chunkBytes, int stripes, RecipientSet takers) {
+    void send(long fileBytes, int chunkBytes, int stripes, RecipientSet recipients) {
         TransferId id = takeId();
         TransferHeader header = new TransferHeader(
                 id,
@@ -157,7 +135,7 @@ public final class SimTransfers implements SimTransfer.Listener {
                 FileMetadata.UNKNOWN,
                 chunkBytes,
                 stripes,
-                takers,
+                recipients,
                 TransferKind.File.UNORDERED);
         Optional<InlineContent> content = fileBytes > 0 && fileBytes <= inlineMax
                 ? Optional.of(new InlineContent(new byte[(int) fileBytes]))
@@ -263,48 +241,23 @@ public final class SimTransfers implements SimTransfer.Listener {
 
     // ---- callbacks from transfers
 
-    @Override
-    public boolean isInOtherSite(TransferHeader header, NodeId peer) {
+    boolean isInOtherSite(TransferHeader header, NodeId peer) {
         return group.otherSiteOf(header.id(), peer).isPresent();
     }
 
-    @Override
-    public void chunkReceived(NodeId peer, int bytes) {
+    void chunkReceived(NodeId peer, int bytes) {
         traffic.get().chunk(peer, shell.id, bytes);
     }
 
-    @Override
-    public void linkOpened(TransferHeader header, NodeId peer) {
+    void linkOpened(TransferHeader header, NodeId peer) {
         tell((directory, now) -> directory.bulkLinkOpened(now, header.id(), peer));
     }
 
-    @Override
-    public void linkClosed(TransferHeader header, NodeId peer, TransferCoordinator.Closing closing) {
+    void linkClosed(TransferHeader header, NodeId peer, TransferCoordinator.Closing closing) {
         tell((directory, now) -> directory.bulkLinkClosed(now, header.id(), peer, closing));
     }
 
-    @Override
-    public void linkDone(TransferHeader header, NodeId peer) {
-        tell((directory, now) -> directory.bulkLinkDone(now, header.id(), peer));
-    }
-
-    @Override
-    public void linksWanted(TransferHeader header) {
-        tell((directory, now) -> directory.bulkLinksWanted(now, header.id()));
-    }
-
-    @Override
-    public void peersWanted(TransferHeader header) {
-        tell((directory, now) -> directory.peersWanted(now, header.id()));
-    }
-
-    @Override
-    public void streamEnds(TransferHeader header) {
-        tell((directory, now) -> directory.streamEnded(now, header.id()));
-    }
-
-    @Override
-    public void progressed(TransferHeader header, MemberState state) {
+    void progressed(TransferHeader header, MemberState state) {
         Hook run = hook;
         if (run != null && state instanceof MemberState.Verified) {
             tellHook(header.id(), HookRun.UNDER_WAY);
@@ -319,16 +272,6 @@ public final class SimTransfers implements SimTransfer.Listener {
 
     private void tellHook(TransferId id, HookRun run) {
         tell((directory, now) -> directory.localState(now, id, new MemberState.Verified(Optional.of(run))));
-    }
-
-    @Override
-    public void measured(TransferHeader header, AccessRate rate) {
-        tell((directory, now) -> directory.measured(now, header.id(), rate));
-    }
-
-    @Override
-    public void slotWanted(TransferHeader header, SiteSlot.Request request) {
-        tell((directory, now) -> directory.slotWanted(now, header.id(), request));
     }
 
     // ---- actions that the GroupCore requests
@@ -350,9 +293,7 @@ public final class SimTransfers implements SimTransfer.Listener {
     }
 
     /**
-     * Returns the chunks of a transfer's file that this node already has. If the content comes from the origin server
-     * (see {@link #fetches()}), these are the chunks that earlier transfers left in the cache. Otherwise the simulated
-     * disk supplies them.
+     * Returns the chunks that this node already has: in its cache for content from the origin, otherwise on its disk.
      */
     private SimDisk.Leftover leftover(TransferHeader header) {
         return header.kind()

@@ -27,61 +27,31 @@ import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Connects a simulated node to the distribution tree. Runs the <em>tree builder</em>, which discovers candidate
- * parents, and manages the <em>tree links</em>, which are the connections to the node's parent and children. Also
- * executes the actions that the node's protocol state machine ({@code GroupCore}) requests.
+ * Runs a simulated node's builder, manages its tree links, and executes the actions that its {@code GroupCore}
+ * requests.
  */
 final class SimTree implements GroupActions, TransferActions, StateActions, SimLinks.Owner {
-    /**
-     * Delivers the heartbeats ("beacons") that the root sends down the tree, without simulating a message for each hop.
-     * Used only while the simulated network has no faults or rate limits; see {@link RootHeartbeatWave}.
-     */
-    interface Beacons {
-        /** Sends a heartbeat from a node to its child and the child's descendants. */
-        void carry(NodeId from, NodeId child, AttachMessage.RootHeartbeat beacon);
-
-        /**
-         * Makes the next heartbeat visit the children of the given node. A heartbeat normally skips the nodes whose
-         * state it would not change. Call this method when the node has a new child, or when the delay or the ping rate
-         * of one of its links has changed. The call has no effect if the node receives its own heartbeats as ordinary
-         * messages.
-         *
-         * @param node the node's index in the simulation
-         */
-        void tellChildren(int node);
-
-        /** Called when the node stops receiving its heartbeats through this interface. */
-        void left(SimNode node);
-    }
-
-    /** A visitor of the peers of tree links. */
+    /** A visitor of the peers of tree links, with their indices. */
     interface PeerVisitor {
-        /**
-         * Visits one peer.
-         *
-         * @param index the peer's index in the simulation
-         */
         void visit(NodeId peer, int index);
     }
 
     /** A tree link. The {@code GroupCore} identifies it by {@code number}, and the simulator by {@code link}. */
-    private final class At implements TreeBacklog.Wire {
+    private final class TreeLink implements TreeBacklog.Wire {
         final int number;
         final long link;
         final NodeId peer;
-        /** The peer's index in the simulation. */
         final int index;
 
         final TreeBacklog backlog = new TreeBacklog(this);
 
         boolean open;
         /**
-         * An estimate of the bytes in the link's send buffer. It grows with each message that the queue {@link
-         * #backlog} writes to the link, and is corrected when the simulator reports that the buffer has drained.
+         * An estimate of the send buffer's bytes. It grows with {@link #backlog}'s writes, and is corrected on a drain.
          */
         long unsentBytes;
 
-        At(int number, long link, NodeId peer) {
+        TreeLink(int number, long link, NodeId peer) {
             this.number = number;
             this.link = link;
             this.peer = peer;
@@ -113,7 +83,7 @@ final class SimTree implements GroupActions, TransferActions, StateActions, SimL
     private final SimNode node;
     private final BuilderCore builder;
     private final SimLinks simLinks;
-    private final Beacons beacons;
+    private final RootHeartbeatWave beacons;
     private final ToIntFunction<NodeId> addresses;
     /**
      * The number of unsent bytes up to which a link counts as writable. The simulator reports that a send buffer has
@@ -124,19 +94,17 @@ final class SimTree implements GroupActions, TransferActions, StateActions, SimL
     private final FromBuilder fromBuilder = new FromBuilder();
     private final TreeMap<NodeId, Long> offers = new TreeMap<>();
     /** The tree links. There are few, so each message uses a linear search. */
-    private final List<At> links = new ArrayList<>(4);
+    private final List<TreeLink> links = new ArrayList<>(4);
 
     /**
-     * Creates an instance without links.
-     *
-     * @param addresses maps the id of any current or former node to its index in the simulation
+     * @param addresses maps the id of any current or former node to its index
      */
     SimTree(
             SimShell shell,
             SimNode node,
             BuilderCore builder,
             SimLinks simLinks,
-            Beacons beacons,
+            RootHeartbeatWave beacons,
             ToIntFunction<NodeId> addresses,
             long lowWaterBytes) {
         this.lowWaterBytes = lowWaterBytes;
@@ -177,7 +145,7 @@ final class SimTree implements GroupActions, TransferActions, StateActions, SimL
 
     // ---- links
 
-    private @Nullable At at(long link) {
+    private @Nullable TreeLink at(long link) {
         for (int i = 0; i < links.size(); i++) {
             if (links.get(i).link == link) {
                 return links.get(i);
@@ -186,7 +154,7 @@ final class SimTree implements GroupActions, TransferActions, StateActions, SimL
         return null;
     }
 
-    private @Nullable At at(int number) {
+    private @Nullable TreeLink at(int number) {
         for (int i = 0; i < links.size(); i++) {
             if (links.get(i).number == number) {
                 return links.get(i);
@@ -195,21 +163,15 @@ final class SimTree implements GroupActions, TransferActions, StateActions, SimL
         return null;
     }
 
-    /**
-     * Maps the simulator's id of an open tree link to the {@code GroupCore}'s number for it; returns 0 for any other
-     * link.
-     */
+    /** Returns the {@code GroupCore}'s number of an open tree link; 0 for any other link. */
     int number(long link) {
-        At at = at(link);
+        TreeLink at = at(link);
         return at == null || !at.open ? 0 : at.number;
     }
 
-    /**
-     * Maps the {@code GroupCore}'s number of an open tree link to the simulator's id for it; returns 0 if there is no
-     * such link.
-     */
+    /** Returns the simulator's id of an open tree link; 0 if there is no such link. */
     long link(int number) {
-        At at = at(number);
+        TreeLink at = at(number);
         return at == null || !at.open ? 0 : at.link;
     }
 
@@ -231,13 +193,9 @@ final class SimTree implements GroupActions, TransferActions, StateActions, SimL
         node.group().linkOffered(shell.now(), from, kind.reservation(), hello.request());
     }
 
-    /**
-     * Handles the success of an outgoing connection attempt.
-     *
-     * @return whether the connection is a tree link
-     */
+    /** Handles a successful dial, and returns whether the connection is a tree link. */
     boolean opened(long link) {
-        At at = at(link);
+        TreeLink at = at(link);
         if (at != null) {
             open(at);
             node.group().linkOpened(shell.now(), at.number);
@@ -246,26 +204,22 @@ final class SimTree implements GroupActions, TransferActions, StateActions, SimL
     }
 
     void drained(long link, long unsentBytes) {
-        At at = at(link);
+        TreeLink at = at(link);
         if (at != null) {
             at.unsentBytes = unsentBytes;
             at.backlog.resume();
         }
     }
 
-    private void open(At at) {
+    private void open(TreeLink at) {
         at.open = true;
         simLinks.opened(at.link, this);
-        tellChildrenOfBeacons();
+        revisitChildren();
     }
 
-    /**
-     * Handles a closed link.
-     *
-     * @return whether it was a tree link
-     */
+    /** Handles a closed link, and returns whether it was a tree link. */
     boolean closed(long link, String cause, boolean processGone) {
-        At at = at(link);
+        TreeLink at = at(link);
         if (at == null) {
             return offers.values().removeIf(offer -> offer == link);
         }
@@ -278,12 +232,11 @@ final class SimTree implements GroupActions, TransferActions, StateActions, SimL
     @Override
     public void dial(int number, NodeId to, String dataAddress, long reservation, Optional<TreeMessage> request) {
         if (SimNames.index(to) == node.index() && !to.equals(shell.id)) {
-            // The target is this node itself, under the ID that it had before a restart. On a real node, the handshake
-            // would fail.
+            // The target is this node's own earlier incarnation. On a real node, the handshake would fail.
             shell.after(0, () -> node.group().linkClosed(shell.now(), number, "the peer has restarted", false));
             return;
         }
-        At at = new At(number, shell.newLink(), to);
+        TreeLink at = new TreeLink(number, shell.newLink(), to);
         links.add(at);
         shell.dial(at.link, at.index, new SimWire.Hello(shell.id, to, new LinkKind.Tree(reservation), request));
     }
@@ -295,7 +248,7 @@ final class SimTree implements GroupActions, TransferActions, StateActions, SimL
             shell.after(0, () -> node.group().linkClosed(shell.now(), number, "the peer is no longer waiting", false));
             return;
         }
-        At at = new At(number, link, peer);
+        TreeLink at = new TreeLink(number, link, peer);
         links.add(at);
         shell.welcome(link);
         open(at);
@@ -312,16 +265,16 @@ final class SimTree implements GroupActions, TransferActions, StateActions, SimL
 
     @Override
     public void pace(int number, long keepAliveNanos) {
-        At at = at(number);
+        TreeLink at = at(number);
         if (at != null) {
             simLinks.pace(at.link, keepAliveNanos);
-            tellChildrenOfBeacons();
+            revisitChildren();
         }
     }
 
     @Override
     public void close(int number, String reason) {
-        At at = at(number);
+        TreeLink at = at(number);
         if (at != null) {
             at.backlog.flush();
             links.remove(at);
@@ -331,31 +284,22 @@ final class SimTree implements GroupActions, TransferActions, StateActions, SimL
 
     @Override
     public void rtt(long link, long nanos) {
-        At at = at(link);
+        TreeLink at = at(link);
         if (at != null) {
             node.group().rtt(shell.now(), at.number, nanos);
         }
-        tellChildrenOfBeacons();
+        revisitChildren();
     }
 
-    private void tellChildrenOfBeacons() {
+    private void revisitChildren() {
         if (node.attachment().stream() != null) {
-            beacons.tellChildren(shell.index);
+            beacons.revisitChildren(shell.index);
         }
     }
 
     @Override
-    public void suspected(long link) {
-        suspected(link, true);
-    }
-
-    @Override
-    public void recovered(long link) {
-        suspected(link, false);
-    }
-
-    private void suspected(long link, boolean suspected) {
-        At at = at(link);
+    public void suspected(long link, boolean suspected) {
+        TreeLink at = at(link);
         if (at != null) {
             node.group().linkSuspected(shell.now(), at.number, suspected);
         }
@@ -376,7 +320,7 @@ final class SimTree implements GroupActions, TransferActions, StateActions, SimL
 
     @Override
     public void send(int number, TreeMessage message) {
-        At at = at(number);
+        TreeLink at = at(number);
         if (at == null) {
             return;
         }
@@ -389,7 +333,7 @@ final class SimTree implements GroupActions, TransferActions, StateActions, SimL
 
     @Override
     public void send(int number, TransferMessage message) {
-        At at = at(number);
+        TreeLink at = at(number);
         if (at != null) {
             at.backlog.send(message);
         }
@@ -397,7 +341,7 @@ final class SimTree implements GroupActions, TransferActions, StateActions, SimL
 
     @Override
     public void send(int number, StateMessage message) {
-        At at = at(number);
+        TreeLink at = at(number);
         if (at != null) {
             at.backlog.send(message);
         }
@@ -458,8 +402,7 @@ final class SimTree implements GroupActions, TransferActions, StateActions, SimL
     @Override
     public void refused(CoordinatorEffect.Refused effect) {
         node.transfers().fetches().refused(effect.id(), effect.reason());
-        // Only transfers of content that is downloaded from an external server need to handle a refusal. A test that
-        // starts a transfer itself inspects the outcome of that transfer.
+        // Only downloads need to handle a refusal. A test that starts a transfer inspects its outcome.
     }
 
     @Override
@@ -516,7 +459,7 @@ final class SimTree implements GroupActions, TransferActions, StateActions, SimL
 
     @Override
     public void lookInStore(CoordinatorEffect.LookInStore effect) {
-        node.transfers().fetches().look(effect.key());
+        node.transfers().fetches().lookUp(effect.key());
     }
 
     @Override

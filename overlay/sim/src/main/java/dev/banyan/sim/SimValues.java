@@ -6,14 +6,12 @@ import dev.banyan.tree.protocol.NodeId;
 import java.util.List;
 
 /**
- * Observes the shared state of simulated members, and the responses to their queries. The <em>shared state</em> is a
- * set of tables that all members replicate. An {@link Entry} is the value of one member, its <em>owner</em>, in one
- * table. A <em>query</em> is a request that one member sends to other members, each of which responds once. The
- * observer is called synchronously, within the simulation event that causes a change.
+ * Observes the shared state of simulated members, and the responses to their queries. It is called synchronously,
+ * within the simulation event that causes a change.
  */
 public interface SimValues {
     /** An observer that ignores all changes. */
-    SimValues UNSEEN = new SimValues() {
+    SimValues IGNORED = new SimValues() {
         @Override
         public void changed(long nowNanos, NodeId member, Entry entry, boolean alive) {}
 
@@ -21,11 +19,7 @@ public interface SimValues {
         public void forgotten(long nowNanos, NodeId member, Entry entry) {}
     };
 
-    /**
-     * Called when the member receives a new entry, or when the entry's owner has left or rejoined.
-     *
-     * @param alive whether the owner is currently a member
-     */
+    /** Called for a new entry, or when its owner has left or rejoined; {@code alive} if the owner is now a member. */
     void changed(long nowNanos, NodeId member, Entry entry, boolean alive);
 
     /** Called when the member has discarded the entry of an owner that has left. */

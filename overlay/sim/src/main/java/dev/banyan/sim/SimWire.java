@@ -16,13 +16,7 @@ import dev.banyan.tree.sim.SimCategories;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * The messages between simulated nodes. Most are envelopes for the messages of the real protocols.
- *
- * <p>A <em>link</em> is a simulated TCP connection. A <em>tree link</em> connects a parent and a child in the
- * distribution tree; a <em>bulk link</em> carries the data of one file transfer. <em>Live streams</em> carry the
- * messages of publish/subscribe.
- */
+/** The messages between simulated nodes. Most are envelopes for the messages of the real protocols. */
 sealed interface SimWire {
     /** Bytes of a frame's header on a link. */
     int FRAME_BYTES = Frame.HEADER_BYTES;
@@ -38,10 +32,7 @@ sealed interface SimWire {
             List.of("control", "payload"),
             message -> message instanceof Chunk || message instanceof LiveData ? PAYLOAD : CONTROL);
 
-    /**
-     * A control message of the tree protocols that is sent as a datagram instead of over a link. A node gets a new ID
-     * when it restarts, and then discards messages whose {@code to} is its old ID.
-     */
+    /** A tree protocol's message, sent as a datagram. A restarted node discards those addressed to its old ID. */
     record Mail(NodeId from, NodeId to, TreeMessage message) implements SimWire {
         /**
          * The overhead of Pekko Artery: a length of 4 bytes and a header of 28. This assumes that Artery has compressed
@@ -54,10 +45,7 @@ sealed interface SimWire {
         }
     }
 
-    /**
-     * A message to or from a <em>seed</em>, a cluster member through which nodes outside the cluster join. Unlike
-     * {@link Mail}, it has no recipient ID, so the recipient accepts it even after a restart.
-     */
+    /** A message to or from a seed. Unlike {@link Mail}, it has no recipient ID, so it survives a restart. */
     record Seed(NodeId from, SeedMessage message) implements SimWire {
         /** The estimated size of all fields of the message except its list of members. */
         private static final int OTHER_BYTES = 64;
@@ -73,9 +61,7 @@ sealed interface SimWire {
         }
     }
 
-    /**
-     * A connection with which a seed tests whether a node is reachable. It arrives only if the seed can dial the node.
-     */
+    /** A seed's test of whether a node is reachable. It arrives only if the seed can dial the node. */
     record DialBack(NodeId from) implements SimWire {
         static final int BYTES = FRAME_BYTES + 64;
     }
@@ -107,14 +93,10 @@ sealed interface SimWire {
     /** A control frame on a bulk link. */
     record Control(BulkFrame frame) implements SimWire {}
 
-    /** The digests of a range of chunks (a <em>page</em>), on a bulk link. */
+    /** A digest page on a bulk link. */
     record Page(int page, int bytes) implements SimWire {}
 
-    /**
-     * A chunk on a bulk link.
-     *
-     * @param corrupt whether the chunk will fail verification
-     */
+    /** A chunk on a bulk link; {@code corrupt} if it will fail verification. */
     record Chunk(int index, int bytes, boolean corrupt) implements SimWire {}
 
     /** A control frame of live streams, on a tree link. */
@@ -124,12 +106,7 @@ sealed interface SimWire {
         }
     }
 
-    /**
-     * Data of a live stream, on a tree link.
-     *
-     * @param alias the number that identifies the stream on this link
-     * @param from the offset of the first byte in the stream
-     */
+    /** Data of a live stream that begins at the offset {@code from}, on a tree link. */
     record LiveData(int alias, long from, int bytes) implements SimWire {
         int wireBytes() {
             return FRAME_BYTES + LiveCodec.DATA_HEADER_BYTES + bytes;

@@ -5,11 +5,7 @@ import dev.banyan.overlay.engine.live.core.StreamPosition;
 import java.util.Arrays;
 import java.util.TreeMap;
 
-/**
- * Records the message boundaries of all streams in a simulation. A <em>stream</em> is the byte sequence of one
- * publisher's messages, which each node buffers in a <em>log</em>. A real node reads the boundaries from the message
- * headers in its log, but simulated logs have no content.
- */
+/** Records the message boundaries of all streams, which a real node reads from its logs, but simulated logs lack. */
 final class StreamBook {
     /** The size of the header that precedes each message and contains its length. */
     static final int HEADER_BYTES = 12;

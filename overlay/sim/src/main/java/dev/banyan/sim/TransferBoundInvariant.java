@@ -4,10 +4,7 @@ import dev.banyan.tree.sim.SimInvariant;
 import dev.banyan.tree.sim.SimView;
 import java.util.Optional;
 
-/**
- * Checks that no node holds more bytes of a file transfer in memory than the transfer's flow-control window, the limit
- * on the bytes that are received but not yet stored.
- */
+/** Checks that no node holds more bytes of a transfer in memory than the transfer's window. */
 final class TransferBoundInvariant implements SimInvariant {
     private final SimGroup group;
 

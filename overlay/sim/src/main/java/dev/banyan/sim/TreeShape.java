@@ -45,8 +45,7 @@ final class TreeShape {
     }
 
     /**
-     * Compares the parent that the root has recorded for each member with the member's actual parent. Returns a
-     * description of both if they differ; empty if they match.
+     * Describes how the root's record of the members' parents differs from their actual parents; empty if it matches.
      */
     static Optional<String> wrongRoster(SimGroup group) {
         TreeMap<NodeId, NodeId> parents = new TreeMap<>();
@@ -67,8 +66,7 @@ final class TreeShape {
     }
 
     /**
-     * Returns the nodes of a cycle that is reachable from one of the start nodes by following parent pointers, if there
-     * is one.
+     * Returns the nodes of a cycle of parent pointers that is reachable from one of the start nodes, if there is one.
      */
     static Optional<List<NodeId>> cycle(SimGroup group, Collection<Integer> starts) {
         Map<NodeId, Integer> visitedIn = new TreeMap<>();

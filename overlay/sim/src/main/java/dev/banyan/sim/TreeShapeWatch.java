@@ -15,12 +15,12 @@ import org.jspecify.annotations.Nullable;
  * node are ignored, because that node cannot react.
  */
 final class TreeShapeWatch implements SimInvariant {
-    private static final long LOOK_EVERY_NANOS = 250_000_000;
+    private static final long CHECK_INTERVAL_NANOS = 250_000_000;
 
     private final SimGroup group;
     private final TreeSet<Integer> changed = new TreeSet<>();
     private boolean cycleSeen;
-    private long nextLookNanos;
+    private long nextCheckNanos;
     private @Nullable List<NodeId> cycle;
     private long sinceNanos;
 
@@ -33,7 +33,7 @@ final class TreeShapeWatch implements SimInvariant {
         changed.add(node);
     }
 
-    private Optional<List<NodeId>> look() {
+    private Optional<List<NodeId>> findCycle() {
         Optional<List<NodeId>> found = cycleSeen ? TreeShape.cycle(group) : TreeShape.cycle(group, changed);
         cycleSeen = found.isPresent();
         changed.clear();
@@ -42,11 +42,12 @@ final class TreeShapeWatch implements SimInvariant {
 
     @Override
     public Optional<String> violation(SimView view, int changedNode) {
-        if (view.nowNanos() < nextLookNanos) {
+        if (view.nowNanos() < nextCheckNanos) {
             return Optional.empty();
         }
-        nextLookNanos = view.nowNanos() + LOOK_EVERY_NANOS;
-        List<NodeId> found = look().filter(c -> c.stream().noneMatch(n -> view.isFrozen(SimNames.index(n))))
+        nextCheckNanos = view.nowNanos() + CHECK_INTERVAL_NANOS;
+        List<NodeId> found = findCycle()
+                .filter(c -> c.stream().noneMatch(n -> view.isFrozen(SimNames.index(n))))
                 .orElse(null);
         if (found == null || !found.equals(cycle)) {
             cycle = found;

@@ -7,15 +7,10 @@ import dev.banyan.overlay.net.link.frame.LinkKind;
 import dev.banyan.tree.protocol.NodeId;
 
 /**
- * Gives the simulator the encoded sizes of messages, where computing them requires the codecs that real nodes use. All
- * sizes are payload bytes, without the frame header. A <em>link</em> is a connection between two nodes; a <em>bulk
- * link</em> carries the data of one file transfer.
+ * The payload sizes of messages, in bytes without the frame header. Keeps the real codecs out of the simulated node.
  */
 public interface WireSizes {
-    /**
-     * The size of a control message about file transfers, such as the announcement of a transfer or a member's report
-     * of its progress.
-     */
+    /** The size of a control message about file transfers. */
     int directory(TransferMessage message);
 
     /** The size of a message about the tables that all members replicate. */
@@ -24,18 +19,10 @@ public interface WireSizes {
     /** The size of a control frame on a bulk link. */
     int bulk(BulkFrame frame);
 
-    /**
-     * The size of a digest page (the digests of a range of chunks) on a bulk link.
-     *
-     * @param digestBytes the size of the page's content
-     */
+    /** The size of a digest page with this many bytes of digests. */
     int page(int digestBytes);
 
-    /**
-     * The size of a chunk on a bulk link.
-     *
-     * @param fileBytes the size of the file data in the chunk
-     */
+    /** The size of a chunk with this many bytes of the file. */
     int chunk(int fileBytes);
 
     /** The size of the message that requests a new link. */

@@ -1,13 +1,26 @@
 /**
- * Runs the protocol state machines of a real node (tree membership, transfers, failure detection) as one process of the
- * discrete-event simulator. A simulated node differs from a real one only in its <em>shell</em>, the layer that
- * performs I/O. While the network has no faults or rate limits ({@link dev.banyan.tree.sim.Simulation#isCalm}), the
- * simulated shell reduces the number of events: it skips the pings on healthy connections, and delivers the root's
- * periodic heartbeats ("beacons") to the whole tree at once.
+ * Runs the protocol state machines of a real node as one process of the discrete-event simulator. A simulated node
+ * differs from a real one only in its shell, the layer that performs I/O. This package must not contain protocol rules,
+ * sockets or clocks.
  *
- * <p>The nodes receive events from the simulator, and commands from the code that drives the simulation (the
- * <em>scenario</em>). They return the actions for the simulator to execute, and expose their state to scenarios, tests
- * and {@code banyan simulate}. This package must not contain protocol rules, sockets or clocks.
+ * <h2>Glossary</h2>
+ * <p>The terms of {@link dev.banyan.overlay.net.link}, {@link dev.banyan.overlay.engine.live} and
+ * {@link dev.banyan.overlay.engine.bulk} also apply.
+ *
+ * <dl>
+ *   <dt>Scenario <dd>The code that drives a simulation, such as a test or {@code banyan simulate}.
+ *   <dt>Index <dd>A node's number in the simulation. Unlike its ID, it survives a restart.
+ *   <dt>Core node, edge node, seed <dd>Core nodes learn of each other from the stand-in for Pekko Cluster. Edge nodes
+ *       are outside that cluster, and join through core nodes, their seeds.
+ *   <dt>Contacts <dd>The members that a node knows, and may ask when it looks for a parent.
+ *   <dt>Builder <dd>The protocol that discovers nearby members as candidate parents.
+ *   <dt>Origin <dd>A server outside the group, from which members download content.
+ *   <dt>Quiescent, calm <dd>The state of a network without suspended nodes, loss, jitter, rate limits or links across a
+ *       partition. Routine pings and heartbeats are then counted, but not simulated.
+ *   <dt>Resting link <dd>A link of a quiescent network whose pings are skipped, because they would always succeed.
+ *   <dt>Beacon <dd>A heartbeat that the root sends down the tree. On a quiescent network, a node follows a shared
+ *       heartbeat stream: it reads the latest beacon from that object instead of receiving messages.
+ * </dl>
  */
 @NullMarked
 package dev.banyan.sim;
