@@ -45,9 +45,8 @@ public record AccessDirectory(Path path) {
 
     private record Stored(int format, Grant grant) {}
 
-    /** Work on the files. */
+    /** An operation on the files, for {@link #locked}. */
     public interface Change<T> {
-        /** Does the work. */
         T run() throws IOException;
     }
 

@@ -12,7 +12,7 @@ import java.util.concurrent.CompletionStage;
 
 /** Turns credentials into a {@link Caller}. Thread-safe; each call reads one small file. */
 public final class Authenticator {
-    /** The longest job on a hosted runner of GitHub. */
+    /** As long as the longest job on a hosted runner of GitHub. */
     static final Duration SESSION_LIFETIME = Duration.ofHours(6);
 
     private final AccessDirectory directory;

@@ -67,12 +67,10 @@ public record Caller(Grant grant, String subject, String job, long expiresMillis
         return Wildcards.anyMatches(grant.permissions().environments(), named(environment));
     }
 
-    /** Whether the grant includes every environment. */
     public boolean hasAllEnvironments() {
         return grant.permissions().environments().contains("*");
     }
 
-    /** Requires {@link #can(Verb)}. */
     public void require(Verb verb) {
         if (!can(verb)) {
             throw refusal("allow '" + verb + "'", grant.permissions().verbs());
@@ -108,7 +106,6 @@ public record Caller(Grant grant, String subject, String job, long expiresMillis
         }
     }
 
-    /** Requires {@link #hasEnvironment}. */
     public void requireEnvironment(String environment) {
         if (!hasEnvironment(environment)) {
             throw refusal(

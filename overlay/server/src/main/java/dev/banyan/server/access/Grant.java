@@ -35,7 +35,6 @@ public record Grant(
         return NAME.matcher(text).matches();
     }
 
-    /** Whether the grant has expired at that time. */
     public boolean isExpired(Instant now) {
         return expiresMillis != 0 && now.toEpochMilli() >= expiresMillis;
     }

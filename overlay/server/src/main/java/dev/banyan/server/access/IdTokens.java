@@ -115,7 +115,7 @@ record IdTokens(IssuerKeys keys, InstantSource clock) {
         DefaultJWTProcessor<SecurityContext> processor = new DefaultJWTProcessor<>();
         processor.setJWSKeySelector(new JWSVerificationKeySelector<>(ALGORITHMS, new ImmutableJWKSet<>(keys)));
         processor.setJWSTypeVerifier((type, context) -> {});
-        // They are checked afterwards, so that a refusal can name the claim.
+        // The claims are checked afterwards, so that a refusal can name the claim.
         processor.setJWTClaimsSetVerifier((claims, context) -> {});
         try {
             if (!EDWARDS.contains(token.getHeader().getAlgorithm())) {

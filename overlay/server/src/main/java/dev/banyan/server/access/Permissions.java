@@ -35,7 +35,6 @@ public record Permissions(
         }
     }
 
-    /** Permissions without a retention. */
     public Permissions(List<String> names, List<String> environments, String selector, List<Verb> verbs) {
         this(names, environments, selector, verbs, null);
     }

@@ -37,7 +37,7 @@ public final class RemoteTls {
     /** Guarded by this object. */
     private Inputs loaded;
 
-    /** The certificates are loaded again when this changes. The day renews the one for the advertised addresses. */
+    /** The certificates are loaded again when this changes. A new day renews the certificate for the advertised addresses. */
     private record Inputs(List<X509Certificate> node, List<String> suppliedHashes, LocalDate day) {}
 
     /** Loads the certificates. Blocks. */

@@ -29,7 +29,6 @@ import java.util.function.UnaryOperator;
  * the network or for long disk operations.
  */
 public interface AdminBackend {
-    /** Returns the node's status. */
     CompletionStage<NodeStatus> status();
 
     /** Queries all members and returns the group's tree. */
@@ -38,7 +37,6 @@ public interface AdminBackend {
     /** Asks a member why it chose its parent; empty if the member is unknown. */
     Optional<CompletionStage<WhyReport>> why(String member);
 
-    /** Returns the node's bandwidth limits. */
     NodeLimits limits();
 
     /** Changes the node's bandwidth limits atomically, and returns the new ones. */
@@ -62,7 +60,6 @@ public interface AdminBackend {
     /** Returns the limit on transfers into and out of the node's site, in bits per second; 0 for none. */
     long crossSiteLimit();
 
-    /** Changes that limit. */
     void crossSiteLimit(long bitsPerSecond);
 
     /** Returns the live members whose labels the node has received. */
@@ -94,7 +91,6 @@ public interface AdminBackend {
     /** Completes when the node has left its group. */
     CompletionStage<?> left();
 
-    /** Returns the result of the health check. */
     CompletionStage<Health> health();
 
     /** Completes when the node's actors have responded, whether or not the node is in its cluster. */
@@ -119,18 +115,13 @@ public interface AdminBackend {
     /** Starts a graceful shutdown and returns immediately. Idempotent. */
     void leave();
 
-    /** The transfers of the node's group. */
     TransferBackend transfers();
 
-    /** The topics of the node's group. */
     TopicBackend topics();
 
-    /** The deployments of the node's group. */
     Deployments deployments();
 
-    /** The pushed images of the node's group. */
     ImageBackend images();
 
-    /** The disk space of the node and its group. */
     StorageBackend storage();
 }

@@ -33,30 +33,6 @@ public record AdminSettings(
     private static final int KIB = 1 << 10;
     private static final int MIB = 1 << 20;
 
-    /** Creates settings without a read-only token. */
-    public AdminSettings(String host, int port, int requestLimitBytes, Duration requestTimeout, int streamLimit) {
-        this(host, port, requestLimitBytes, requestTimeout, streamLimit, Optional.empty());
-    }
-
-    /** Creates settings without topic tokens, and with the default limit on subscribers. */
-    public AdminSettings(
-            String host,
-            int port,
-            int requestLimitBytes,
-            Duration requestTimeout,
-            int streamLimit,
-            Optional<AdminToken> readToken) {
-        this(
-                host,
-                port,
-                requestLimitBytes,
-                requestTimeout,
-                streamLimit,
-                readToken,
-                TopicSettings.HTTP_SUBSCRIBER_LIMIT,
-                List.of());
-    }
-
     /** Reads and checks the section {@code banyan.admin}. */
     public static AdminSettings from(Section section) {
         return new AdminSettings(

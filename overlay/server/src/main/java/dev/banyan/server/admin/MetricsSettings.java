@@ -8,7 +8,6 @@ import dev.banyan.tree.config.Section;
  * @param port 0 if the port is disabled
  */
 public record MetricsSettings(String host, int port) {
-    /** Reads the section {@code banyan.metrics}. */
     public static MetricsSettings from(Section section) {
         return new MetricsSettings(section.text("host"), section.intBetween(0, 65_535, "port"));
     }

@@ -25,18 +25,10 @@ public record TopicToken(
         origins = List.copyOf(origins);
     }
 
-    /** Creates a token that is not for web pages. */
-    public TopicToken(
-            String name, AdminToken secret, List<TopicFilter> publish, List<TopicFilter> subscribe, boolean mayBlock) {
-        this(name, secret, publish, subscribe, mayBlock, List.of());
-    }
-
-    /** Returns whether the token may publish to a topic. */
     public boolean mayPublish(String topic) {
         return publish.stream().anyMatch(allowed -> allowed.matches(topic));
     }
 
-    /** Returns whether the token may subscribe to a topic. */
     public boolean maySubscribe(String topic) {
         return subscribe.stream().anyMatch(allowed -> allowed.matches(topic));
     }

@@ -14,7 +14,6 @@ import dev.banyan.server.access.IssuerKeys;
 import dev.banyan.server.access.RemoteCertificates;
 import dev.banyan.server.access.RemoteSettings;
 import dev.banyan.server.access.RemoteTls;
-import dev.banyan.server.access.http.RemoteRoute;
 import dev.banyan.server.admin.AdminSettings;
 import dev.banyan.server.admin.registry.PushRegistry;
 import dev.banyan.server.admin.routes.AdminServer;
@@ -24,8 +23,6 @@ import dev.banyan.tree.config.Section;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -44,7 +41,6 @@ final class RemotePort {
     private final AdminSettings admin;
     private final NodeAdmin backend;
     private final RemoteGateway gateway;
-    private final PushRegistry registry;
 
     // Guarded by this object.
     private final WarningBackoff warnings = new WarningBackoff();
@@ -62,7 +58,7 @@ final class RemotePort {
                 directory,
                 () -> new RemoteCertificates.NodeIdentity(
                         node.name(), own.signer(), own.trust().trusted()));
-        this.registry = new PushRegistry(
+        PushRegistry registry = new PushRegistry(
                 node.member(node.settings().mainGroup()).deploymentService().imageCommands(),
                 node.settings().stateDirectory().orElseThrow().resolve(DeploymentService.REGISTRY_UPLOADS),
                 node.storage().budget(),
@@ -77,14 +73,7 @@ final class RemotePort {
                         InstantSource.system()),
                 new AuditLog(directory),
                 NodeUploads.start(node, backend, new UploadLimits(settings.uploadBytesMax()), settings.addresses()),
-                this::features);
-    }
-
-    /** The routes of other packages. Each needs a sample in {@code RemoteSamples} of the tests. */
-    private List<RemoteRoute> features(ActorSystem<?> system) {
-        List<RemoteRoute> routes = new ArrayList<>();
-        routes.addAll(registry.routes());
-        return routes;
+                registry);
     }
 
     /** Checks what can be checked before the node joins its cluster. */

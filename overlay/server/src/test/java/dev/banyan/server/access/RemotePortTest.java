@@ -174,11 +174,18 @@ class RemotePortTest {
         String token = cluster.grant("everything", "--names=*", "--all-members", ALL_VERBS);
         String file = "{\"name\":\"local\",\"file\":\"" + Files.writeString(root.resolve("local"), "local") + "\"}";
 
-        for (String path : List.of("/v1/deploy", "/v1/send", "/v1/fetch", "/v1/preload", "/v1/reload", "/v1/leave")) {
+        for (String path : List.of("/v1/deploy", "/v1/send")) {
+            Response response = cluster.call(token, "POST " + path, file);
+            assertThat(response.status()).as(path).isEqualTo(400);
+            assertThat(response.body()).as(path).contains("unknown field");
+        }
+        for (String path : List.of("/v1/fetch", "/v1/preload", "/v1/reload", "/v1/leave")) {
             assertThat(cluster.call(token, "POST " + path, file).status())
                     .as(path)
-                    .isIn(400, 404, 405);
+                    .isEqualTo(404);
         }
+        assertThat(cluster.call(token, "PUT /v1/send?name=local", file).status())
+                .isEqualTo(405);
     }
 
     @Test

@@ -19,7 +19,7 @@ class AdminSettingsTest {
 
     @Test
     void listensOnLoopbackUnlessToldOtherwise() {
-        assertThat(settings("")).isEqualTo(new AdminSettings("127.0.0.1", 0, 65_536, Duration.ofSeconds(10), 32));
+        assertThat(settings("")).isEqualTo(TestAdminSettings.of("127.0.0.1", 0, 65_536, Duration.ofSeconds(10), 32));
     }
 
     @Test

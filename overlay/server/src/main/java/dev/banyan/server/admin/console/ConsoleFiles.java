@@ -16,14 +16,14 @@ import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 import org.apache.pekko.http.javadsl.server.AllDirectives;
 import org.apache.pekko.http.javadsl.server.Route;
 
-/** The files of the console's page and the libraries that it uses, from the class path. They hold nothing of the node. */
+/** Serves the console's files and its JavaScript libraries from the class path. They contain no data of the node. */
 public final class ConsoleFiles extends AllDirectives {
     private static final String DIRECTORY = "dev/banyan/server/admin/console/";
     private static final ContentType HTML = ContentTypes.TEXT_HTML_UTF8;
     private static final ContentType CSS = MediaTypes.TEXT_CSS.toContentType(HttpCharsets.UTF_8);
     private static final ContentType SCRIPT = MediaTypes.APPLICATION_JAVASCRIPT.toContentType(HttpCharsets.UTF_8);
 
-    /** What the page may load and do: only what comes from here, and no script or style within the page itself. */
+    /** The Content Security Policy: only resources of this origin, and no inline scripts or styles. */
     private static final String POLICY = "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self';"
             + " img-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
 
@@ -34,7 +34,7 @@ public final class ConsoleFiles extends AllDirectives {
             RawHeader.create("Referrer-Policy", "no-referrer"),
             RawHeader.create("Cross-Origin-Opener-Policy", "same-origin"),
             RawHeader.create("Cross-Origin-Resource-Policy", "same-origin"),
-            // A node of another version may be there the next time.
+            // The node may have been upgraded by the next request.
             RawHeader.create("Cache-Control", "no-cache"));
 
     private static final List<String> SCRIPTS = List.of(
@@ -72,7 +72,7 @@ public final class ConsoleFiles extends AllDirectives {
         library("uplot", "dist/uPlot.min.css", CSS);
     }
 
-    /** Nothing where the library is not on the class path, as in an application that starts such a node itself. */
+    /** Adds a file of a WebJar. An application that embeds the node may not have the WebJar on its class path. */
     private void library(String name, String file, ContentType type) {
         version(name)
                 .ifPresent(version -> files.put(
@@ -94,12 +94,12 @@ public final class ConsoleFiles extends AllDirectives {
         }
     }
 
-    /** Whether the page cannot work, since the class path has not all that it uses. */
+    /** Whether a library that the console needs is missing from the class path. */
     public boolean lacksLibraries() {
         return !files.keySet().containsAll(LIBRARIES);
     }
 
-    /** A file of the page; rejected if there is none of that name. */
+    /** Serves a file, or rejects the request if the name is unknown. */
     public Route file(String name) {
         Entry entry = files.get(name);
         return entry == null

@@ -1,49 +1,45 @@
 package dev.banyan.server.admin.console;
 
 import dev.banyan.overlay.base.digest.Sha256;
-import java.security.SecureRandom;
+import dev.banyan.server.admin.AdminToken;
 import java.time.Duration;
-import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 
 /**
- * Codes that open the console once, and the sessions that they open. Their secrets are 256 random bits in hexadecimal digits, of which only digests are
- * kept. They last as long as the node runs, at most. Any thread.
+ * The single-use login codes and the sessions of the console. Secrets have 256 random bits, and only their digests are
+ * kept, in memory. Thread-safe.
  */
 public final class ConsoleSessions {
-    /** How long a code can be used. */
     public static final Duration CODE_LIFETIME = Duration.ofMinutes(5);
-    /** How long a session lasts, used or not. */
+    /** Use does not extend a session. */
     public static final Duration SESSION_LIFETIME = Duration.ofHours(12);
 
-    /** The oldest one ends when there are more. */
+    /** Beyond these limits, the oldest code or session is evicted. */
     static final int CODES_MAX = 16;
-    /** The oldest one ends when there are more. */
+
     static final int SESSIONS_MAX = 32;
 
-    private static final int RANDOM_BYTES = 32;
     private static final int COOKIE_DIGITS = 8;
 
     private final LongSupplier nanoClock;
-    private final SecureRandom random = new SecureRandom();
     private final String cookieName;
     private final Map<String, Grant> codes = new LinkedHashMap<>();
     private final Map<String, Grant> sessions = new LinkedHashMap<>();
 
-    /** What somebody with a session may do. */
+    /** The permissions of a session. */
     public enum Scope {
-        /** What the node's own token opens. */
+        /** As the admin token. */
         ALL,
-        /** What the token of banyan.admin.read-token-file opens. */
+        /** As the read-only token. */
         READING
     }
 
-    private record Grant(Scope scope, long endsNanos) {}
+    private record Grant(Scope scope, long expiresNanos) {}
 
-    /** A request of a session shows its cookie and the key of {@link SessionKey}. One of them alone opens nothing. */
+    /** The cookie and the {@link SessionKey} of a session. A request needs both. */
     public record Proof(String cookie, String key) {
         private String secret() {
             return cookie + " " + key;
@@ -64,19 +60,19 @@ public final class ConsoleSessions {
         this.cookieName = "banyan-" + secret().substring(0, COOKIE_DIGITS);
     }
 
-    /** Name of the cookie; another one for each start of a node. */
+    /** Returns the name of the session cookie, which changes with each start of the node. */
     public String cookieName() {
         return cookieName;
     }
 
-    /** A code that opens one session of that scope within {@link #CODE_LIFETIME}. */
+    /** Returns a code that opens one session with this scope within {@link #CODE_LIFETIME}. */
     public synchronized String newCode(Scope scope) {
         String code = secret();
         grant(codes, CODES_MAX, code, scope, CODE_LIFETIME);
         return code;
     }
 
-    /** Begins a session. Empty if there is no such code, or it was used already, or is too old. */
+    /** Begins a session; empty if the code is unknown, used or expired. */
     public synchronized Optional<Opened> open(String code) {
         Optional<Scope> scope = scope(codes, code);
         codes.remove(digest(code));
@@ -87,7 +83,7 @@ public final class ConsoleSessions {
         });
     }
 
-    /** The scope of a session; empty if there is none with that proof, or it is over. */
+    /** Returns the scope of a session; empty if it is unknown or has expired. */
     public synchronized Optional<Scope> scope(Proof proof) {
         return scope(sessions, proof.secret());
     }
@@ -97,9 +93,9 @@ public final class ConsoleSessions {
         sessions.remove(digest(proof.secret()));
     }
 
-    private void grant(Map<String, Grant> grants, int most, String secret, Scope scope, Duration lifetime) {
-        grants.values().removeIf(grant -> grant.endsNanos() - nanoClock.getAsLong() <= 0);
-        if (grants.size() >= most) {
+    private void grant(Map<String, Grant> grants, int countMax, String secret, Scope scope, Duration lifetime) {
+        grants.values().removeIf(grant -> grant.expiresNanos() - nanoClock.getAsLong() <= 0);
+        if (grants.size() >= countMax) {
             grants.remove(grants.keySet().iterator().next());
         }
         grants.put(digest(secret), new Grant(scope, nanoClock.getAsLong() + lifetime.toNanos()));
@@ -107,17 +103,15 @@ public final class ConsoleSessions {
 
     private Optional<Scope> scope(Map<String, Grant> grants, String secret) {
         return Optional.ofNullable(grants.get(digest(secret)))
-                .filter(grant -> grant.endsNanos() - nanoClock.getAsLong() > 0)
+                .filter(grant -> grant.expiresNanos() - nanoClock.getAsLong() > 0)
                 .map(Grant::scope);
     }
 
-    private String secret() {
-        byte[] bits = new byte[RANDOM_BYTES];
-        random.nextBytes(bits);
-        return HexFormat.of().formatHex(bits);
+    private static String secret() {
+        return AdminToken.random().digits();
     }
 
-    /** Looked up instead of the secret, so that the time of a look-up tells nothing of it. */
+    /** Look-ups use the digest, so that their timing does not reveal the secret. */
     private static String digest(String secret) {
         return Sha256.hex(secret);
     }

@@ -1,6 +1,6 @@
 /**
- * The console: the files of its page, and the sessions by which a browser uses the admin interface. Codes and cookies come in, who may do what
- * goes out. What the page shows and does goes over the paths of the admin interface, which knows this package, not the other way round.
+ * The web console's static files, login codes and sessions. The page gets all its data from the admin API, whose routes
+ * use this package.
  */
 @NullMarked
 package dev.banyan.server.admin.console;

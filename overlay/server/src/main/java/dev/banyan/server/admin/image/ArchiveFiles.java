@@ -44,7 +44,7 @@ final class ArchiveFiles {
     /** The tar library reads long names and extended headers into memory, and recurses for each. */
     private static final int HEADER_BYTES_MAX = 64 * 1024;
 
-    /** It also accumulates the attributes of global headers. */
+    /** The tar library also accumulates the attributes of global headers. */
     private static final int ATTRIBUTES_MAX = 64;
 
     /** A tree of tiny values takes many times the memory of its text. A manifest with only the shortest annotations stays below this. */
@@ -168,7 +168,7 @@ final class ArchiveFiles {
         }
     }
 
-    /** As in a file system whose root is the archive. */
+    /** Resolves dot segments as in a file system whose root is the archive. */
     private static String normalized(String name) throws IOException {
         if (name.length() > NAME_CHARS_MAX) {
             throw new IOException("it has a name of more than " + NAME_CHARS_MAX + " characters");

@@ -16,7 +16,7 @@ final class ManifestReader {
 
     private static final int DEPTH_MAX = 8;
 
-    /** For all that one reader reads, because indexes can refer to the same manifest any number of times. */
+    /** Applies to all images of one reader together, because indexes can refer to the same manifest any number of times. */
     private static final int MANIFESTS_MAX = 4096;
 
     /** Finds a blob by the digest that it is said to have. */

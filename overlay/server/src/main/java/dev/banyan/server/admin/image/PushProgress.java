@@ -13,8 +13,8 @@ import java.util.TreeMap;
 
 /** Decides from the members' states when a push has ended, and how. A pure state machine; not thread-safe. */
 public final class PushProgress {
-    /** How long a member may be silent or lack the record. */
-    static final Duration PATIENCE = Duration.ofSeconds(30);
+    /** The time for which a member may be silent or lack the record. */
+    static final Duration STALL_TIMEOUT = Duration.ofSeconds(30);
 
     private final SortedMap<String, PushReport.Member> members = new TreeMap<>();
     private final Map<String, Long> stalledSinceNanos = new HashMap<>();
@@ -25,11 +25,11 @@ public final class PushProgress {
         Map<String, PushReport.Member> next = new TreeMap<>();
         members.keySet().forEach(name -> next.put(name, new PushReport.Member(name, "OFFLINE", "")));
         reported.forEach(member -> next.put(member.name(), member));
-        next.forEach((name, member) -> members.put(name, judged(nowNanos, member)));
+        next.forEach((name, member) -> members.put(name, withTimeouts(nowNanos, member)));
     }
 
     /** A member that is lost during its download has failed; one that has never responded is offline, and catches up. */
-    private PushReport.Member judged(long nowNanos, PushReport.Member member) {
+    private PushReport.Member withTimeouts(long nowNanos, PushReport.Member member) {
         String name = member.name();
         boolean isAbsent = is(member, "SILENT", "OFFLINE");
         PushReport.Member last = members.getOrDefault(name, member);
@@ -42,7 +42,7 @@ public final class PushProgress {
             stalledSinceNanos.remove(name);
             return member;
         }
-        if (nowNanos - stalledSinceNanos.computeIfAbsent(name, key -> nowNanos) < PATIENCE.toNanos()) {
+        if (nowNanos - stalledSinceNanos.computeIfAbsent(name, key -> nowNanos) < STALL_TIMEOUT.toNanos()) {
             return isAbsent ? new PushReport.Member(name, "SILENT", "") : member;
         }
         return responded.contains(name)

@@ -13,7 +13,6 @@ public record BottleneckReport(@Nullable Finding bottleneck) {
     /** The components and the description of a {@link Bottleneck}. */
     public record Finding(String member, String cause, String node, String peer, String limit, String description) {}
 
-    /** Returns the report for the result of a search. */
     public static BottleneckReport of(Optional<Bottleneck> result) {
         return new BottleneckReport(result.map(found -> new Finding(
                         found.member(),

@@ -25,7 +25,6 @@ public record Reachability(
         return !kind.equals(DIRECT);
     }
 
-    /** Returns a copy with this relay. */
     public Reachability through(@Nullable String member) {
         return new Reachability(kind, publicAddress, metered, member);
     }

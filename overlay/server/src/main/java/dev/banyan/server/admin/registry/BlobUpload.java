@@ -15,7 +15,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.LongSupplier;
 
-/** One blob on its way into a file. One request writes at a time; any thread may ask for its state or end it. Blocking. */
+/** The upload of one blob into a file. One request writes at a time; any thread may ask for its state or end it. Blocking. */
 final class BlobUpload {
     private final StagingArea.Owner owner;
     private final Path file;

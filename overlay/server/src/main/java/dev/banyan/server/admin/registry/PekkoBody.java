@@ -81,7 +81,7 @@ final class PekkoBody implements RequestBody {
                 bytes += next().map(part -> part.length).orElse(0);
             }
         } catch (RegistryException e) {
-            // The response is about the request, not about the body that nobody needs.
+            // The failure of a discarded body must not replace the response.
         }
     }
 

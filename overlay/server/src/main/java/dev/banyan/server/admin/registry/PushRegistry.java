@@ -4,10 +4,6 @@ import dev.banyan.overlay.base.storage.DiskBudget;
 import dev.banyan.overlay.base.storage.NoSpaceException;
 import dev.banyan.overlay.deploy.image.ImageCommands;
 import dev.banyan.server.access.Caller;
-import dev.banyan.server.access.Verb;
-import dev.banyan.server.access.http.RemoteRequest;
-import dev.banyan.server.access.http.RemoteRoute;
-import dev.banyan.server.access.http.Rule;
 import dev.banyan.server.admin.registry.RegistryException.Code;
 import dev.banyan.server.admin.upload.UploadLimits;
 import dev.banyan.server.http.Exchange;
@@ -18,10 +14,8 @@ import dev.banyan.server.mirror.pushed.PushedName;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
-import org.apache.pekko.http.javadsl.model.HttpMethod;
-import org.apache.pekko.http.javadsl.model.HttpMethods;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 import org.apache.pekko.http.javadsl.server.Directives;
@@ -29,7 +23,7 @@ import org.apache.pekko.http.javadsl.server.Route;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The routes of the OCI distribution API on the remote port. It lives as long as the node. Thread-safe. */
+/** Serves the OCI distribution API on the remote port. It lives as long as the node. Thread-safe. */
 public final class PushRegistry implements AutoCloseable {
     /** A request ends if its client sends nothing for this long. */
     static final Duration STALL_TIMEOUT = Duration.ofMinutes(1);
@@ -37,89 +31,84 @@ public final class PushRegistry implements AutoCloseable {
     private static final Duration EXPIRY_INTERVAL = Duration.ofSeconds(30);
     private static final Logger LOG = LoggerFactory.getLogger(PushRegistry.class);
     private static final String API_VERSION = "Docker-Distribution-Api-Version";
-    private static final String REFERENCE = "reference";
 
     @FunctionalInterface
     private interface Handler {
         void handle(RegistryCall call) throws IOException, InterruptedException;
     }
 
+    /** A request of the API. */
+    public enum Operation {
+        START_UPLOAD,
+        UPLOAD_STATUS,
+        APPEND_TO_UPLOAD,
+        COMPLETE_UPLOAD,
+        CANCEL_UPLOAD,
+        PULL_BLOB,
+        DELETE_BLOB,
+        PULL_MANIFEST,
+        PUSH_MANIFEST,
+        DELETE_MANIFEST,
+        LIST_TAGS,
+        LIST_REFERRERS
+    }
+
     private final ImageCommands commands;
-    private final DiskBudget budget;
     private final StagingArea staging;
-    private final Delivery delivery;
+    private final BlobRequests blobs;
+    private final ImageRequests images;
+    private final ManifestPush push;
     private final RequestThreads threads = new RequestThreads();
 
     /** Deletes the uploads that an earlier run has left in their directory. */
     public PushRegistry(ImageCommands commands, Path uploads, DiskBudget budget, UploadLimits limits) {
         this.commands = commands;
-        this.budget = budget;
         this.staging = new StagingArea(uploads, limits, budget, System::nanoTime);
-        this.delivery = new Delivery(commands);
+        this.blobs = new BlobRequests(staging);
+        this.images = new ImageRequests(commands);
+        this.push = new ManifestPush(commands, staging, new Delivery(commands), budget);
         threads.repeat(EXPIRY_INTERVAL, staging::expire);
     }
 
-    /** Returns the routes. A repository name may contain {@code blobs} or {@code manifests}, so the end of a path decides. */
-    public List<RemoteRoute> routes() {
-        BlobRequests blobs = new BlobRequests(staging);
-        ImageRequests images = new ImageRequests(commands);
-        ManifestPush push = new ManifestPush(commands, staging, delivery, budget);
-        return List.of(
-                RemoteRoute.of(HttpMethods.GET, "/v2/", Rule.can(Verb.READ), PushRegistry::ping)
-                        .withAnyParameters(),
-                RemoteRoute.of(HttpMethods.GET, "/v2", Rule.can(Verb.READ), PushRegistry::ping)
-                        .withAnyParameters(),
-                route(HttpMethods.POST, "blobs/uploads/", Verb.PUSH, blobs::start),
-                route(HttpMethods.POST, "blobs/uploads", Verb.PUSH, blobs::start),
-                route(HttpMethods.GET, "blobs/uploads/{reference}", Verb.PUSH, blobs::status),
-                route(HttpMethods.PATCH, "blobs/uploads/{reference}", Verb.PUSH, blobs::append),
-                route(HttpMethods.PUT, "blobs/uploads/{reference}", Verb.PUSH, blobs::complete),
-                route(HttpMethods.DELETE, "blobs/uploads/{reference}", Verb.PUSH, blobs::cancel),
-                route(HttpMethods.GET, "blobs/{reference}", Verb.READ, blobs::pull),
-                route(HttpMethods.DELETE, "blobs/{reference}", Verb.REMOVE, blobs::delete)
-                        .audited("remove"),
-                route(HttpMethods.GET, "manifests/{reference}", Verb.READ, images::pull),
-                route(HttpMethods.PUT, "manifests/{reference}", Verb.PUSH, push::handle)
-                        .audited("push"),
-                route(HttpMethods.DELETE, "manifests/{reference}", Verb.REMOVE, images::delete)
-                        .audited("remove"),
-                route(HttpMethods.GET, "tags/{reference}", Verb.READ, images::tags),
-                route(HttpMethods.GET, "referrers/{reference}", Verb.READ, images::referrers));
+    private Handler handler(Operation operation) {
+        return switch (operation) {
+            case START_UPLOAD -> blobs::start;
+            case UPLOAD_STATUS -> blobs::status;
+            case APPEND_TO_UPLOAD -> blobs::append;
+            case COMPLETE_UPLOAD -> blobs::complete;
+            case CANCEL_UPLOAD -> blobs::cancel;
+            case PULL_BLOB -> blobs::pull;
+            case DELETE_BLOB -> blobs::delete;
+            case PULL_MANIFEST -> images::pull;
+            case PUSH_MANIFEST -> push::handle;
+            case DELETE_MANIFEST -> images::delete;
+            case LIST_TAGS -> images::tags;
+            case LIST_REFERRERS -> images::referrers;
+        };
     }
 
-    private static Route ping(RemoteRequest request) {
+    /** Responds to the version check, with which clients test their credentials. */
+    public static Route ping() {
         return Directives.complete(HttpResponse.create()
                 .addHeader(RawHeader.create(API_VERSION, "registry/2.0"))
                 .withEntity(ContentTypes.APPLICATION_JSON, "{}"));
     }
 
-    private RemoteRoute route(HttpMethod method, String end, Verb verb, Handler handler) {
-
-        return RemoteRoute.of(
-                        method,
-                        "/v2/{name...}/" + end,
-                        Rule.named(verb, PushRegistry::repository),
-                        request -> start(request, end.contains(REFERENCE) ? request.variable(REFERENCE) : "", handler))
-                .withAnyParameters()
-                .streamed();
-    }
-
-    private static String repository(RemoteRequest request) {
-        return PushedName.repositoryOf(request.variable(Rule.NAME));
-    }
-
-    private Route start(RemoteRequest request, String reference, Handler handler) {
-        Caller caller = request.caller();
+    /**
+     * Serves an authorized request on a thread of the registry.
+     *
+     * @param reference the tag, digest or upload ID at the end of the path; empty if it has none
+     */
+    public Route serve(Operation operation, HttpRequest http, Caller caller, String name, String reference) {
         return Directives.extractMaterializer(materializer -> {
-            PekkoExchange exchange = new PekkoExchange(request.http(), materializer, STALL_TIMEOUT);
+            PekkoExchange exchange = new PekkoExchange(http, materializer, STALL_TIMEOUT);
             exchange.responseHeaders().set(API_VERSION, "registry/2.0");
-            VisibleContent content = new VisibleContent(commands, staging, caller, repository(request));
-            RegistryCall call =
-                    new RegistryCall(exchange, exchange.body(), content, request.variable(Rule.NAME), reference);
+            VisibleContent content = new VisibleContent(commands, staging, caller, PushedName.repositoryOf(name));
+            RegistryCall call = new RegistryCall(exchange, exchange.body(), content, name, reference);
 
             boolean isAdmitted = threads.tryRun(caller.grant().name(), () -> {
                 try {
-                    handle(call, handler);
+                    handle(call, handler(operation));
                 } catch (IOException e) {
                     LOG.debug("cannot respond to {}", exchange.uri().getPath(), e);
                 } finally {

@@ -1,9 +1,8 @@
 package dev.banyan.server.admin.registry;
 
+import dev.banyan.server.access.GrantShares;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.time.Duration;
-import java.util.HashMap;
-import java.util.Map;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -20,30 +19,21 @@ final class RequestThreads implements AutoCloseable {
     private final ThreadFactory threads = new DefaultThreadFactory("banyan-registry", true);
     private final ExecutorService workers = Executors.newCachedThreadPool(threads);
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(threads);
-
-    /** By grant. Guarded by this object. */
-    private final Map<String, Integer> running = new HashMap<>();
+    private final GrantShares running = new GrantShares(PER_GRANT_MAX, TOTAL_MAX);
 
     /** Returns false, and does not run the request, at a limit or after {@link #close}. */
     synchronized boolean tryRun(String grant, Runnable request) {
-        if (workers.isShutdown()
-                || running.getOrDefault(grant, 0) >= PER_GRANT_MAX
-                || running.values().stream().mapToInt(Integer::intValue).sum() >= TOTAL_MAX) {
+        if (workers.isShutdown() || !running.tryAdd(grant, 1)) {
             return false;
         }
-        running.merge(grant, 1, Integer::sum);
         workers.execute(() -> {
             try {
                 request.run();
             } finally {
-                ended(grant);
+                running.release(grant, 1);
             }
         });
         return true;
-    }
-
-    private synchronized void ended(String grant) {
-        running.computeIfPresent(grant, (key, count) -> count == 1 ? null : count - 1);
     }
 
     /** Runs a task, which must not fail, at an interval until {@link #close}. */

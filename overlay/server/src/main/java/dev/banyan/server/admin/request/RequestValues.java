@@ -6,7 +6,6 @@ import dev.banyan.tree.config.BitRate;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /** Parses values that occur in several bodies or query parameters. Invalid ones cause a {@link BadRequestException}. */
@@ -16,12 +15,8 @@ public final class RequestValues {
 
     private RequestValues() {}
 
-    /** Returns the selector in the query parameter {@code where}, if there is one. */
-    public static Optional<Selector> selector(Map<String, List<String>> parameters) {
-        return Optional.ofNullable(parameters.get(WHERE)).map(values -> selector(values.get(0)));
-    }
-
-    static Selector selector(String text) {
+    /** Parses the value of {@link #WHERE}. */
+    public static Selector selector(String text) {
         try {
             return Selector.parse(text);
         } catch (IllegalArgumentException e) {

@@ -157,7 +157,7 @@ final class AdminHttp {
     CompletionStage<Done> terminate(Duration timeout) {
         // Pekko HTTP does not wait for connections that have become WebSockets.
         CompletableFuture<Void> webSocketsClosed =
-                routes.webSocketsClosed().completeOnTimeout(null, timeout.toMillis(), TimeUnit.MILLISECONDS);
+                routes.streams.webSocketsClosed().completeOnTimeout(null, timeout.toMillis(), TimeUnit.MILLISECONDS);
         return FutureConverters.asJava(
                         terminators.terminate(DurationConverters.toScala(timeout), system.executionContext()))
                 .thenCombine(webSocketsClosed, (terminated, gone) -> Done.getInstance());

@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The server of the admin port or the remote port. It listens from the start, but loads Pekko HTTP and the routes only for its first connection, because most nodes of a
- * fleet are rarely asked. Runs on the threads of its ActorSystem.
+ * fleet rarely get a request. Runs on the threads of its ActorSystem.
  */
 public final class AdminServer {
     private static final Logger LOG = LoggerFactory.getLogger(AdminServer.class);
@@ -125,20 +125,9 @@ public final class AdminServer {
      * Binds the port and starts serving. The stage fails with an {@link OverlayException} if the port cannot be bound.
      *
      * @param system runs the server, which stops with it
+     * @param sessions may be those of a previous server of the node, like {@code topics}
      * @param backend its stages must complete within {@code banyan.admin.request-timeout}
      */
-    public static CompletionStage<AdminServer> start(
-            ActorSystem<?> system, AdminSettings settings, AdminToken token, AdminBackend backend) {
-        return start(
-                system,
-                settings,
-                token,
-                new ConsoleSessions(),
-                new TopicGateway(backend, new TopicTokens(settings.topicTokens()), Optional.empty()),
-                backend);
-    }
-
-    /** Starts a server that continues the console sessions and the publishers of a previous server of the node. */
     public static CompletionStage<AdminServer> start(
             ActorSystem<?> system,
             AdminSettings settings,

@@ -1,8 +1,9 @@
 package dev.banyan.server.admin.routes;
 
+import static dev.banyan.server.admin.routes.ApiRoute.LocalRule.TOPIC_TOKEN;
+
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.Pattern;
 import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.HttpMethods;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
@@ -17,7 +18,6 @@ import org.apache.pekko.http.javadsl.model.headers.RawHeader;
  */
 final class BrowserAccess {
     private static final String TOKEN = "access_token";
-    private static final Pattern TOPIC_PATH = Pattern.compile("/v1/topics/[^/]+/(messages|batch|ack)");
     private static final String PREFLIGHT_SECONDS = "600";
 
     private final TopicTokens tokens;
@@ -42,9 +42,9 @@ final class BrowserAccess {
 
     static boolean hasUrlToken(HttpRequest request) {
         return request.method().equals(HttpMethods.GET)
+                && request.getUri().rawQueryString().orElse("").contains(TOKEN + "=")
                 && isForTopic(request)
-                && AdminRoutes.bearer(request).isEmpty()
-                && request.getUri().rawQueryString().orElse("").contains(TOKEN + "=");
+                && AdminRoutes.bearer(request).isEmpty();
     }
 
     /** Removes the token before anything can quote the URL. */
@@ -113,6 +113,7 @@ final class BrowserAccess {
     }
 
     private static boolean isForTopic(HttpRequest request) {
-        return TOPIC_PATH.matcher(request.getUri().getPathString()).matches();
+        String path = request.getUri().getPathString();
+        return RouteTable.local(TOPIC_TOKEN).anyMatch(route -> route.match(path).isPresent());
     }
 }

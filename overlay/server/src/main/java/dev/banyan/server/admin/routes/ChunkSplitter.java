@@ -13,7 +13,7 @@ final class ChunkSplitter {
     /** The largest chunk that Pekko receives. */
     static final int CHUNK_BYTES_MAX = 256 * 1024;
 
-    /** Above Pekko's own limits. */
+    /** Higher than Pekko's own limits on the length of a line. */
     private static final int LINE_BYTES_MAX = 16 * 1024;
 
     private static final Pattern SIZE = Pattern.compile("0*(\\p{XDigit}{1,15})[ \\t]*(?:;.*)?\r\n");

@@ -1,5 +1,11 @@
 package dev.banyan.server.admin.routes;
 
+import static dev.banyan.server.admin.routes.Responses.notFound;
+import static dev.banyan.server.admin.routes.Responses.ok;
+import static org.apache.pekko.http.javadsl.server.Directives.complete;
+import static org.apache.pekko.http.javadsl.server.Directives.extractRequest;
+import static org.apache.pekko.http.javadsl.server.Directives.optionalCookie;
+
 import dev.banyan.server.admin.console.ConsoleFiles;
 import dev.banyan.server.admin.console.ConsoleSessions;
 import dev.banyan.server.admin.console.ConsoleSessions.Proof;
@@ -8,61 +14,50 @@ import dev.banyan.server.admin.console.SessionKey;
 import dev.banyan.server.admin.json.ConsoleCode;
 import dev.banyan.server.admin.request.ConsoleCodeRequest;
 import dev.banyan.server.admin.request.ConsoleLoginRequest;
-import dev.banyan.server.admin.request.RequestReader;
 import dev.banyan.tree.config.Durations;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Function;
-import java.util.function.Supplier;
-import org.apache.pekko.http.javadsl.model.HttpResponse;
+import java.util.function.BiFunction;
 import org.apache.pekko.http.javadsl.model.StatusCodes;
 import org.apache.pekko.http.javadsl.model.headers.HttpCookie;
 import org.apache.pekko.http.javadsl.model.headers.SameSite;
 import org.apache.pekko.http.javadsl.model.headers.SetCookie;
-import org.apache.pekko.http.javadsl.server.AllDirectives;
 import org.apache.pekko.http.javadsl.server.Route;
 
-/** Serves the console's files, login codes and sessions. */
-final class ConsoleRoutes extends AllDirectives {
-    private static final String READ_ONLY = "readOnly";
-
-    private final ConsoleFiles files = new ConsoleFiles();
-    private final ConsoleSessions sessions;
+/** Serves the console's files, and its login codes and sessions on the admin port. */
+final class ConsoleRoutes {
+    static final ConsoleFiles FILES = new ConsoleFiles();
 
     /** The response to a successful login. */
     record SessionStarted(boolean readOnly, String key) {}
 
-    ConsoleRoutes(ConsoleSessions sessions) {
-        this.sessions = sessions;
+    private ConsoleRoutes() {}
+
+    static Route page(LocalRequest request) {
+        return FILES.lacksLibraries() ? librariesMissing() : FILES.file("index.html");
     }
 
-    Route page() {
-        return files.lacksLibraries() ? complete(librariesMissing()) : files.file("index.html");
-    }
-
-    Route file(String name) {
-        return files.file(name);
+    static Route file(ApiRequest request) {
+        return FILES.file(request.variable("file"));
     }
 
     /** Creates a login code with at most the rights of the token that requested it. */
-    Route newCode(Scope tokenScope, byte[] body) {
-        ConsoleCodeRequest request = RequestReader.read(body, ConsoleCodeRequest.class);
-        Scope scope = request.readOnly().orElse(false) ? Scope.READING : tokenScope;
-        return complete(
-                files.lacksLibraries()
-                        ? librariesMissing()
-                        : Responses.json(
-                                StatusCodes.OK,
-                                new ConsoleCode(
-                                        "/console#" + sessions.newCode(scope),
-                                        ConsoleSessions.CODE_LIFETIME.toSeconds(),
-                                        scope == Scope.READING)));
+    static Route newCode(LocalRequest request) {
+        Scope scope = request.body(ConsoleCodeRequest.class).readOnly().orElse(false)
+                ? Scope.READING
+                : request.port().bearerScope(request.http).orElseThrow();
+        if (FILES.lacksLibraries()) {
+            return librariesMissing();
+        }
+        String path = "/console#" + request.port().sessions.newCode(scope);
+        return ok(new ConsoleCode(path, ConsoleSessions.CODE_LIFETIME.toSeconds(), scope == Scope.READING));
     }
 
     /** Exchanges a login code for a session. */
-    Route open(byte[] body) {
-        Optional<ConsoleSessions.Opened> opened = sessions.open(
-                RequestReader.read(body, ConsoleLoginRequest.class).code());
+    static Route open(LocalRequest request) {
+        ConsoleSessions sessions = request.port().sessions;
+        Optional<ConsoleSessions.Opened> opened =
+                sessions.open(request.body(ConsoleLoginRequest.class).code());
         if (opened.isEmpty()) {
             return complete(Responses.error(
                     StatusCodes.UNAUTHORIZED,
@@ -80,39 +75,29 @@ final class ConsoleRoutes extends AllDirectives {
     }
 
     /** Reports whether the session is valid, and whether it is read-only. */
-    Route session() {
-        return authorized(scope -> complete(about(scope)), () -> complete(ErrorResponses.unauthorized()));
+    static Route session(LocalRequest request) {
+        return withSession(request.port().sessions, (scope, proof) -> ok(Map.of("readOnly", scope == Scope.READING)));
     }
 
-    /** Ends the session of the request. */
-    Route end() {
-        return authorized(
-                scope -> proof(presented -> {
-                    presented.ifPresent(sessions::end);
-                    return complete(Responses.json(StatusCodes.OK, Map.of()));
-                }),
-                () -> complete(ErrorResponses.unauthorized()));
+    static Route end(LocalRequest request) {
+        request.requireEmptyBody();
+        return withSession(request.port().sessions, (scope, proof) -> {
+            request.port().sessions.end(proof);
+            return ok(Map.of());
+        });
     }
 
-    /** Calls {@code known} with the session's scope if the request has a valid cookie and key, else {@code unknown}. */
-    Route authorized(Function<Scope, Route> known, Supplier<Route> unknown) {
-        return proof(presented -> presented.flatMap(sessions::scope).map(known).orElseGet(unknown));
-    }
-
-    private Route proof(Function<Optional<Proof>, Route> inner) {
+    /** Calls the handler if the request has the cookie and the key of a session. Otherwise responds with status 401. */
+    static Route withSession(ConsoleSessions sessions, BiFunction<Scope, Proof, Route> handler) {
         return extractRequest(request -> optionalCookie(
                 sessions.cookieName(),
-                cookie -> inner.apply(cookie.flatMap(
-                        pair -> SessionKey.key(request).map(key -> new Proof(pair.value(), key))))));
+                cookie -> cookie.flatMap(pair -> SessionKey.key(request).map(key -> new Proof(pair.value(), key)))
+                        .flatMap(proof -> sessions.scope(proof).map(scope -> handler.apply(scope, proof)))
+                        .orElseGet(() -> complete(ErrorResponses.unauthorized()))));
     }
 
-    private static HttpResponse about(Scope scope) {
-        return Responses.json(StatusCodes.OK, Map.of(READ_ONLY, scope == Scope.READING));
-    }
-
-    private static HttpResponse librariesMissing() {
-        return Responses.error(
-                StatusCodes.NOT_FOUND,
+    private static Route librariesMissing() {
+        return notFound(
                 "the console's libraries are missing; add org.webjars.npm:d3-hierarchy and org.webjars.npm:uplot to the node's class"
                         + " path");
     }

@@ -1,16 +1,21 @@
 package dev.banyan.server.admin.routes;
 
+import static org.apache.pekko.http.javadsl.server.Directives.completeWithFuture;
+import static org.apache.pekko.http.javadsl.server.Directives.withoutRequestTimeout;
+
 import dev.banyan.server.admin.AdminSettings;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
 import org.apache.pekko.http.javadsl.model.HttpEntities;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.StatusCode;
 import org.apache.pekko.http.javadsl.model.StatusCodes;
+import org.apache.pekko.http.javadsl.server.Route;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
@@ -28,17 +33,24 @@ final class DeferredResponses {
         this.keepAliveInterval = keepAlive.compareTo(KEEP_ALIVE_MAX) < 0 ? keepAlive : KEEP_ALIVE_MAX;
     }
 
+    /** Starts the work unless the limit on streams is reached, and responds as {@link #of} does, without a request timeout. */
+    Route start(Supplier<CompletionStage<?>> work, StatusCode status, Function<Throwable, HttpResponse> errorResponse) {
+        return streams.ifBelowLimit(
+                () -> withoutRequestTimeout(() -> completeWithFuture(of(work.get(), status, errorResponse))));
+    }
+
+    /** Starts a command, whose response has status 202. */
+    Route start(Supplier<CompletionStage<?>> command) {
+        return start(command, StatusCodes.ACCEPTED, ErrorResponses::ofFailure);
+    }
+
     /**
      * Returns an ordinary response if the result arrives soon. Otherwise the response has status 202, starts with empty
      * lines and ends with the result or an error.
      *
+     * @param status for an early result
      * @param errorResponse maps an early failure to a response
      */
-    CompletionStage<HttpResponse> of(CompletionStage<?> report, Function<Throwable, HttpResponse> errorResponse) {
-        return of(report, StatusCodes.ACCEPTED, errorResponse);
-    }
-
-    /** As above, with another status for a result that arrives soon. */
     CompletionStage<HttpResponse> of(
             CompletionStage<?> report, StatusCode status, Function<Throwable, HttpResponse> errorResponse) {
         return report.toCompletableFuture()

@@ -1,13 +1,17 @@
 package dev.banyan.server.admin.routes;
 
+import static dev.banyan.server.admin.routes.Responses.ok;
+import static dev.banyan.server.admin.routes.Responses.report;
+
 import dev.banyan.overlay.DeployOptions;
 import dev.banyan.overlay.DeployedApplication;
+import dev.banyan.overlay.DeploymentGeneration;
 import dev.banyan.overlay.DeploymentState;
 import dev.banyan.overlay.DeploymentStatus;
 import dev.banyan.overlay.Deployments;
 import dev.banyan.overlay.Requester;
+import dev.banyan.overlay.RollbackOptions;
 import dev.banyan.overlay.deploy.core.Environments;
-import dev.banyan.server.admin.AdminBackend;
 import dev.banyan.server.admin.OptionalSavings;
 import dev.banyan.server.admin.json.DeploymentEnvironments;
 import dev.banyan.server.admin.json.DeploymentHistory;
@@ -18,59 +22,60 @@ import dev.banyan.server.admin.request.DeployRequest;
 import dev.banyan.server.admin.request.DeploymentRollbackRequest;
 import dev.banyan.server.admin.request.PromoteRequest;
 import dev.banyan.server.admin.request.RemoveDeploymentRequest;
-import dev.banyan.server.admin.request.RequestReader;
 import dev.banyan.server.admin.request.ResumeRequest;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
-import java.util.function.Supplier;
-import org.apache.pekko.http.javadsl.model.StatusCodes;
-import org.apache.pekko.http.javadsl.server.AllDirectives;
 import org.apache.pekko.http.javadsl.server.Route;
 
 /** Handles the requests about deployments. */
-final class DeploymentRoutes extends AllDirectives {
+final class DeploymentRoutes {
     static final String GENERATION = "generation";
     static final String ENVIRONMENT = "environment";
 
-    private final AdminBackend backend;
-    private final DeferredResponses deferred;
-    private final OpenStreams streams;
-
-    DeploymentRoutes(AdminBackend backend, DeferredResponses deferred, OpenStreams streams) {
-        this.backend = backend;
-        this.deferred = deferred;
-        this.streams = streams;
+    /** Starts a command on the deployment in the request's path. The same commands serve both ports. */
+    @FunctionalInterface
+    interface Command {
+        CompletionStage<?> start(Deployments view, ApiRequest request);
     }
 
-    /** The deployments of the environment that the query parameters name. */
-    Deployments view(Map<String, List<String>> parameters) {
+    private DeploymentRoutes() {}
+
+    /** Returns the deployments of the environment in the query, or the node's unrestricted view if it names none. */
+    static Deployments view(ApiRequest request) {
+        return request.query()
+                .text(ENVIRONMENT)
+                .map(environment -> view(request, environment))
+                .orElseGet(request.backend()::deployments);
+    }
+
+    static Deployments view(ApiRequest request, String environment) {
         try {
-            return Optional.ofNullable(parameters.get(ENVIRONMENT))
-                    .map(values -> backend.deployments().environment(values.get(0)))
-                    .orElseGet(backend::deployments);
+            return request.backend().deployments().environment(environment);
         } catch (IllegalArgumentException e) {
             throw new BadRequestException(String.valueOf(e.getMessage()));
         }
     }
 
-    CompletionStage<?> list(Deployments deployments) {
-        return deployments
+    static Route list(LocalRequest request) {
+        return report(view(request)
                 .list()
                 .thenApply(all -> Map.of(
-                        "deployments", all.stream().map(DeploymentReport::of).toList()));
+                        "deployments", all.stream().map(DeploymentReport::of).toList())));
     }
 
-    CompletionStage<?> status(String name, Map<String, List<String>> parameters) {
-        Deployments deployments = view(parameters);
-        return Optional.ofNullable(parameters.get(GENERATION))
-                .map(ids -> deployments.status(name, ids.get(0)))
-                .orElseGet(() -> deployments.status(name))
-                .thenCompose(status -> detailed(deployments, status));
+    static Route status(LocalRequest request) {
+        Deployments view = view(request);
+        return report(status(view, request).thenCompose(status -> detailed(view, status)));
+    }
+
+    static CompletionStage<DeploymentStatus> status(Deployments view, ApiRequest request) {
+        return request.query()
+                .text(GENERATION)
+                .map(id -> view.status(request.name(), id))
+                .orElseGet(() -> view.status(request.name()));
     }
 
     static CompletionStage<DeploymentReport> detailed(Deployments deployments, DeploymentStatus status) {
@@ -88,84 +93,78 @@ final class DeploymentRoutes extends AllDirectives {
                 plain);
     }
 
-    Route environments(String name) {
-        Deployments deployments = backend.deployments();
-        return complete(Responses.json(
-                StatusCodes.OK,
-                new DeploymentEnvironments(name, deployments.isDeployed(name), deployments.environments(name))));
+    static Route environments(LocalRequest request) {
+        String name = request.name();
+        Deployments deployments = request.backend().deployments();
+        return ok(new DeploymentEnvironments(name, deployments.isDeployed(name), deployments.environments(name)));
     }
 
-    Route history(Deployments deployments, String name) {
-        return complete(Responses.json(
-                StatusCodes.OK,
-                new DeploymentHistory(
-                        name,
-                        deployments.isDeployed(name),
-                        GenerationLine.history(deployments.history(name), deployments.requesters(name)))));
+    static Route history(LocalRequest request) {
+        Deployments view = view(request);
+        return history(view, request.name(), view.history(request.name()));
     }
 
-    Route deploy(Deployments view, byte[] body) {
-        DeployRequest request = RequestReader.read(body, DeployRequest.class);
-        Path file = request.path();
-        DeployOptions options = request.options();
-        return whenDone(() -> request.dryRun()
-                ? view.plan(file, request.name(), options)
-                : view.deploy(file, request.name(), options).thenApply(DeploymentReport::of));
+    static Route history(Deployments view, String name, List<DeploymentGeneration> shown) {
+        return ok(new DeploymentHistory(
+                name, view.isDeployed(name), GenerationLine.history(shown, view.requesters(name))));
     }
 
-    private static Supplier<CompletionStage<?>> promotion(Deployments view, String name, PromoteRequest request) {
-        DeployOptions options = request.options();
-        return () -> request.dryRun()
-                ? view.planPromotion(name, request.from(), request.version(), options)
-                : view.promote(name, request.from(), request.version(), options).thenApply(DeploymentReport::of);
+    static Route deploy(LocalRequest request) {
+        Deployments view = view(request);
+        DeployRequest body = request.body(DeployRequest.class);
+        Path file = body.path();
+        DeployOptions options = body.options();
+        return request.port()
+                .deferred
+                .start(() -> body.dryRun()
+                        ? view.plan(file, body.name(), options)
+                        : view.deploy(file, body.name(), options).thenApply(DeploymentReport::of));
     }
 
-    Route command(Deployments view, String name, String verb, byte[] body) {
-        return work(view, name, verb, body).map(this::whenDone).orElseGet(this::reject);
+    /** Defers the response, because copying or verifying a large version takes longer than a request may. */
+    static Route execute(LocalRequest request, Command command) {
+        Deployments view = view(request);
+        return request.port().deferred.start(() -> command.start(view, request));
     }
 
-    /** Returns the command that a verb in a path names, ready to start; empty if there is none. */
-    static Optional<Supplier<CompletionStage<?>>> work(Deployments view, String name, String verb, byte[] body) {
-        if (verb.equals("promote")) {
-            return Optional.of(promotion(view, name, RequestReader.read(body, PromoteRequest.class)));
-        }
-        Function<Deployments, CompletionStage<DeploymentStatus>> command = switch (verb) {
-            case "pause" -> withoutBody(body, deployments -> deployments.pause(name));
-            case "verify" -> withoutBody(body, deployments -> deployments.verify(name));
-            case "repair" -> withoutBody(body, deployments -> deployments.repair(name));
-            case "resume" -> deployments -> resume(deployments, name, body);
-            case "remove" -> deployments -> remove(deployments, name, body);
-            case "rollback" -> deployments -> rollback(deployments, name, body);
-            default -> null;
-        };
-        return Optional.ofNullable(command).map(known -> () -> known.apply(view).thenApply(DeploymentReport::of));
+    static CompletionStage<?> promote(Deployments view, ApiRequest request) {
+        PromoteRequest body = request.body(PromoteRequest.class);
+        return body.dryRun()
+                ? view.planPromotion(request.name(), body.from(), body.version(), body.options())
+                : view.promote(request.name(), body.from(), body.version(), body.options())
+                        .thenApply(DeploymentReport::of);
     }
 
-    private static <T> T withoutBody(byte[] body, T command) {
-        RequestReader.requireEmpty(body);
-        return command;
+    static CompletionStage<?> pause(Deployments view, ApiRequest request) {
+        request.requireEmptyBody();
+        return view.pause(request.name()).thenApply(DeploymentReport::of);
     }
 
-    private static CompletionStage<DeploymentStatus> resume(Deployments deployments, String name, byte[] body) {
-        ResumeRequest request = RequestReader.read(body, ResumeRequest.class);
-        return request.decision()
-                .map(decision -> deployments.resume(name, request.ignoreOffline(), decision))
-                .orElseGet(() -> deployments.resume(name, request.ignoreOffline()));
+    static CompletionStage<?> verify(Deployments view, ApiRequest request) {
+        request.requireEmptyBody();
+        return view.verify(request.name()).thenApply(DeploymentReport::of);
     }
 
-    private static CompletionStage<DeploymentStatus> remove(Deployments deployments, String name, byte[] body) {
-        RemoveDeploymentRequest request = RequestReader.read(body, RemoveDeploymentRequest.class);
-        return deployments.remove(name, request.deleteFiles());
+    static CompletionStage<?> repair(Deployments view, ApiRequest request) {
+        request.requireEmptyBody();
+        return view.repair(request.name()).thenApply(DeploymentReport::of);
     }
 
-    private static CompletionStage<DeploymentStatus> rollback(Deployments deployments, String name, byte[] body) {
-        DeploymentRollbackRequest request = RequestReader.read(body, DeploymentRollbackRequest.class);
-        return deployments.rollback(name, request.options());
+    static CompletionStage<?> resume(Deployments view, ApiRequest request) {
+        ResumeRequest body = request.body(ResumeRequest.class);
+        return body.decision()
+                .map(decision -> view.resume(request.name(), body.ignoreOffline(), decision))
+                .orElseGet(() -> view.resume(request.name(), body.ignoreOffline()))
+                .thenApply(DeploymentReport::of);
     }
 
-    /** Copying or verifying a large version takes longer than a request may. */
-    Route whenDone(Supplier<CompletionStage<?>> work) {
-        return streams.ifBelowLimit(() ->
-                withoutRequestTimeout(() -> completeWithFuture(deferred.of(work.get(), ErrorResponses::ofFailure))));
+    static CompletionStage<?> remove(Deployments view, ApiRequest request) {
+        boolean deleteFiles = request.body(RemoveDeploymentRequest.class).deleteFiles();
+        return view.remove(request.name(), deleteFiles).thenApply(DeploymentReport::of);
+    }
+
+    static CompletionStage<?> rollback(Deployments view, ApiRequest request) {
+        RollbackOptions options = request.body(DeploymentRollbackRequest.class).options();
+        return view.rollback(request.name(), options).thenApply(DeploymentReport::of);
     }
 }

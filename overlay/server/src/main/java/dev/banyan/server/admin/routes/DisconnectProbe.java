@@ -19,7 +19,7 @@ import org.apache.pekko.util.ByteString;
 
 /**
  * Ends the streamed response of one connection soon after its client has gone. Until then, a subscriber would count in
- * acknowledgements, and a responder would be asked.
+ * acknowledgements, and a responder would get queries.
  *
  * <p>The end of the client's input is no proof, because a client that has half-closed its connection still reads. Only
  * writing tells the two apart: the first write to a closed socket causes a reset, and the next one fails. This class

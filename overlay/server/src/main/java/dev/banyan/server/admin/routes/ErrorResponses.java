@@ -1,5 +1,12 @@
 package dev.banyan.server.admin.routes;
 
+import static dev.banyan.server.admin.routes.ApiRoute.LocalRule.READ_TOKEN;
+import static org.apache.pekko.http.javadsl.model.HttpMethods.GET;
+import static org.apache.pekko.http.javadsl.model.HttpMethods.POST;
+import static org.apache.pekko.http.javadsl.model.HttpMethods.PUT;
+import static org.apache.pekko.http.javadsl.server.Directives.complete;
+import static org.apache.pekko.http.javadsl.server.Directives.extractUri;
+
 import dev.banyan.overlay.DeploymentBusyException;
 import dev.banyan.overlay.OutsideLimitException;
 import dev.banyan.overlay.OverlayException;
@@ -7,6 +14,7 @@ import dev.banyan.server.access.ForbiddenException;
 import dev.banyan.server.admin.AdminFiles;
 import dev.banyan.server.admin.AdminSettings;
 import dev.banyan.server.admin.request.BadRequestException;
+import dev.banyan.server.admin.routes.ApiRoute.LocalRule;
 import dev.banyan.server.admin.upload.UploadException;
 import dev.banyan.tree.config.Durations;
 import java.util.Map;
@@ -14,11 +22,11 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeoutException;
 import java.util.regex.Pattern;
+import org.apache.pekko.http.javadsl.model.HttpMethod;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.StatusCodes;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
-import org.apache.pekko.http.javadsl.server.AllDirectives;
 import org.apache.pekko.http.javadsl.server.ExceptionHandler;
 import org.apache.pekko.http.javadsl.server.RejectionHandler;
 import org.apache.pekko.http.scaladsl.model.EntityStreamSizeException;
@@ -28,7 +36,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The error responses of the admin API: a status and a one-line message. */
-final class ErrorResponses extends AllDirectives {
+final class ErrorResponses {
     private static final Logger LOG = LoggerFactory.getLogger(AdminServer.class);
 
     static final String RESTARTING = "the node is stopping or rebuilding its control plane; retry later";
@@ -37,11 +45,7 @@ final class ErrorResponses extends AllDirectives {
     private static final Pattern TERMINATING =
             Pattern.compile("while terminating|materializer has been shutdown|after timer shutdown");
 
-    private final AdminSettings settings;
-
-    ErrorResponses(AdminSettings settings) {
-        this.settings = settings;
-    }
+    private ErrorResponses() {}
 
     static HttpResponse foreignHost(HttpRequest request) {
         return Responses.error(
@@ -64,7 +68,7 @@ final class ErrorResponses extends AllDirectives {
     static HttpResponse readOnly() {
         return Responses.error(
                 StatusCodes.FORBIDDEN,
-                "the read-only token (banyan.admin.read-token-file) allows only GET " + AdminPaths.readOnly()
+                "the read-only token (banyan.admin.read-token-file) allows only GET " + paths(GET, READ_TOKEN)
                         + "; for other requests, use " + AdminFiles.TOKEN + " in the node's state directory");
     }
 
@@ -122,7 +126,7 @@ final class ErrorResponses extends AllDirectives {
         return failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
     }
 
-    private HttpResponse tooLong() {
+    private static HttpResponse tooLong(AdminSettings settings) {
         return Responses.error(
                 StatusCodes.PAYLOAD_TOO_LARGE,
                 "the body exceeds " + settings.requestLimitBytes() + " bytes (banyan.admin.request-limit)");
@@ -156,26 +160,31 @@ final class ErrorResponses extends AllDirectives {
     }
 
     /** Handles requests that match no route. */
-    RejectionHandler ofRejections() {
+    static RejectionHandler ofRejections() {
+        LocalRule[] all = LocalRule.values();
         return RejectionHandler.newBuilder()
                 .handleNotFound(extractUri(uri -> complete(Responses.error(
                         StatusCodes.NOT_FOUND,
-                        "unknown path " + BadRequestException.quoted(uri.path()) + "; the API has "
-                                + AdminPaths.all()))))
+                        "unknown path " + BadRequestException.quoted(uri.path()) + "; the API has GET "
+                                + paths(GET, all) + ", PUT " + paths(PUT, all) + " and POST " + paths(POST, all)))))
                 .build()
                 .withFallback(RejectionHandler.defaultHandler())
                 .mapRejectionResponse(Responses::asJson);
     }
 
+    private static String paths(HttpMethod method, LocalRule... rules) {
+        return String.join(", ", RouteTable.documentedPaths(method, rules));
+    }
+
     /** Handles exceptions thrown by routes. */
-    ExceptionHandler ofExceptions() {
+    static ExceptionHandler ofExceptions(AdminSettings settings) {
         return ExceptionHandler.newBuilder()
                 .match(
                         BadRequestException.class,
                         e -> complete(Responses.error(StatusCodes.BAD_REQUEST, String.valueOf(e.getMessage()))))
                 .match(RefusedException.class, e -> complete(e.response()))
                 .match(OverlayException.class, e -> complete(conflict(e)))
-                .match(EntityStreamSizeException.class, e -> complete(tooLong()))
+                .match(EntityStreamSizeException.class, e -> complete(tooLong(settings)))
                 .match(
                         TimeoutException.class,
                         e -> complete(Responses.error(

@@ -1,5 +1,8 @@
 package dev.banyan.server.admin.routes;
 
+import static org.apache.pekko.http.javadsl.server.Directives.completeWithFuture;
+import static org.apache.pekko.http.javadsl.server.Directives.withoutRequestTimeout;
+
 import dev.banyan.overlay.FetchOptions;
 import dev.banyan.overlay.FetchedContent;
 import dev.banyan.overlay.SendOptions;
@@ -8,13 +11,12 @@ import dev.banyan.overlay.files.fetch.FetchResult;
 import dev.banyan.overlay.files.fetch.NotSharedException;
 import dev.banyan.overlay.files.fetch.origin.OriginException;
 import dev.banyan.overlay.net.url.HttpUrl;
-import dev.banyan.server.admin.AdminBackend;
+import dev.banyan.server.admin.TransferBackend;
 import dev.banyan.server.admin.json.FetchHeaders;
 import dev.banyan.server.admin.json.UploadReport;
 import dev.banyan.server.admin.request.BadRequestException;
 import dev.banyan.server.admin.request.FetchRequest;
 import dev.banyan.server.admin.request.PreloadRequest;
-import dev.banyan.server.admin.request.RequestReader;
 import java.net.URI;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
@@ -25,16 +27,13 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.regex.Pattern;
 import org.apache.pekko.NotUsed;
-import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
 import org.apache.pekko.http.javadsl.model.HttpEntities;
 import org.apache.pekko.http.javadsl.model.HttpHeader;
-import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.ResponseEntity;
 import org.apache.pekko.http.javadsl.model.StatusCodes;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
-import org.apache.pekko.http.javadsl.server.AllDirectives;
 import org.apache.pekko.http.javadsl.server.Route;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
@@ -43,48 +42,39 @@ import org.apache.pekko.util.ByteString;
 /**
  * Streams downloads to the client. A download whose source stalls is closed like any idle connection; the client then resumes it.
  */
-final class FetchRoutes extends AllDirectives {
+final class FetchRoutes {
     /** Below this size, sending the bytes is as fast as having the client find them in the cache. */
     private static final long DIRECT_BYTES_MIN = 8 << 20;
 
     private static final Pattern OUTPUT_FILE = Pattern.compile("(?s)/(.*/)?\\.banyan-[0-9a-f]+\\.part");
 
-    private final ActorSystem<?> system;
-    private final AdminBackend backend;
-    private final OpenStreams streams;
-    private final DeferredResponses deferred;
-    private final WaitingFetches waiting = new WaitingFetches();
-
-    FetchRoutes(ActorSystem<?> system, DeferredResponses deferred, AdminBackend backend, OpenStreams streams) {
-        this.system = system;
-        this.backend = backend;
-        this.streams = streams;
-        this.deferred = deferred;
-    }
+    private FetchRoutes() {}
 
     /** Responds once the first bytes have arrived, so that an earlier failure gets a proper status. */
-    Route content(byte[] body) {
-        FetchRequest request = RequestReader.read(body, FetchRequest.class);
-        long position = request.offset();
-        FetchOptions options = request.options();
-        URI uri = request.uri();
-        return streams.ifBelowLimit(() -> withoutRequestTimeout(() -> extractRequest(http -> {
-            String id =
-                    http.getHeader(FetchHeaders.REQUEST).map(HttpHeader::value).orElse("");
-            Optional<Path> output = http.getHeader(FetchHeaders.OUTPUT).flatMap(FetchRoutes::outputFile);
-            CompletionStage<HttpResponse> response = waiting.join(
-                    id,
-                    request,
-                    () -> backend.transfers().fetch(uri, options, output),
-                    content -> afterFirstBytes(content, position, http));
-            return completeWithFuture(response.exceptionally(FetchRoutes::errorResponse));
-        })));
+    static Route content(LocalRequest request) {
+        FetchRequest body = request.body(FetchRequest.class);
+        long position = body.offset();
+        FetchOptions options = body.options();
+        URI uri = body.uri();
+        return request.port()
+                .streams
+                .ifBelowLimit(() -> withoutRequestTimeout(() -> {
+                    Optional<Path> output = request.header(FetchHeaders.OUTPUT).flatMap(FetchRoutes::outputFile);
+                    CompletionStage<HttpResponse> response = request.port()
+                            .fetches
+                            .join(
+                                    request.header(FetchHeaders.REQUEST).orElse(""),
+                                    body,
+                                    () -> request.backend().transfers().fetch(uri, options, output),
+                                    content -> afterFirstBytes(request, content, position));
+                    return completeWithFuture(response.exceptionally(FetchRoutes::errorResponse));
+                }));
     }
 
     /** The header is a hint, so a path that is invalid on this node does not fail the download. */
-    private static Optional<Path> outputFile(HttpHeader header) {
+    private static Optional<Path> outputFile(String header) {
         try {
-            return Optional.of(URLDecoder.decode(header.value(), StandardCharsets.UTF_8))
+            return Optional.of(URLDecoder.decode(header, StandardCharsets.UTF_8))
                     .filter(OUTPUT_FILE.asMatchPredicate())
                     .map(Path::of);
         } catch (IllegalArgumentException e) {
@@ -93,16 +83,20 @@ final class FetchRoutes extends AllDirectives {
     }
 
     /** Responds once the transfer has started, which can take as long as a download by another member. */
-    Route preload(byte[] body) {
-        PreloadRequest request = RequestReader.read(body, PreloadRequest.class);
-        FetchOptions options = request.options();
-        URI uri = request.uri();
-        SendOptions to = request.sendOptions();
-        return streams.ifBelowLimit(() -> withoutRequestTimeout(() -> completeWithFuture(deferred.of(
-                backend.transfers()
-                        .preload(uri, options, to, request.memberCount())
-                        .thenApply(UploadReport::sent),
-                FetchRoutes::errorResponse))));
+    static Route preload(LocalRequest request) {
+        PreloadRequest body = request.body(PreloadRequest.class);
+        FetchOptions options = body.options();
+        URI uri = body.uri();
+        SendOptions to = body.sendOptions();
+        TransferBackend transfers = request.backend().transfers();
+        return request.port()
+                .deferred
+                .start(
+                        () -> transfers
+                                .preload(uri, options, to, body.memberCount())
+                                .thenApply(UploadReport::sent),
+                        StatusCodes.ACCEPTED,
+                        FetchRoutes::errorResponse);
     }
 
     /** 411 tells the client to download the content itself, and 502 that it may try again. */
@@ -140,36 +134,42 @@ final class FetchRoutes extends AllDirectives {
         return failure.isTimeout() ? FetchHeaders.TIMEOUT : FetchHeaders.NO_RESPONSE;
     }
 
-    private CompletionStage<HttpResponse> afterFirstBytes(FetchedContent content, long position, HttpRequest http) {
+    private static CompletionStage<HttpResponse> afterFirstBytes(
+            LocalRequest request, FetchedContent content, long position) {
         if (position > content.bytes()) {
             throw new BadRequestException(
                     "'position' is " + position + ", but the content has only " + content.bytes() + " bytes");
         }
-        if (http.getHeader(FetchHeaders.VERIFIES_DIGEST).isPresent() && content instanceof FetchResult result) {
+        if (request.header(FetchHeaders.VERIFIES_DIGEST).isPresent() && content instanceof FetchResult result) {
             result.leaveDigestToClient();
         }
-        boolean readsCache = http.getHeader(FetchHeaders.READS_CACHE).isPresent();
+        boolean readsCache = request.header(FetchHeaders.READS_CACHE).isPresent();
         long length = content.bytes() - position;
         if (readsCache && length >= DIRECT_BYTES_MIN && content instanceof FetchResult result) {
             Optional<String> entry = result.cacheEntry();
             if (entry.isPresent()) {
-                return afterFirstPart(content, BlockChecksums.lengthFor(length), result.checksums(position))
+                return afterFirstPart(
+                                request.port(), content, BlockChecksums.lengthFor(length), result.checksums(position))
                         .thenApply(response ->
                                 response.addHeader(RawHeader.create(FetchHeaders.CACHE_ENTRY, entry.get())));
             }
         }
-        return afterFirstPart(content, length, content.content(position));
+        return afterFirstPart(request.port(), content, length, content.content(position));
     }
 
-    private CompletionStage<HttpResponse> afterFirstPart(
-            FetchedContent content, long length, Source<ByteString, NotUsed> body) {
+    private static CompletionStage<HttpResponse> afterFirstPart(
+            PortRoutes port, FetchedContent content, long length, Source<ByteString, NotUsed> body) {
         return body.prefixAndTail(1)
-                .runWith(Sink.head(), system)
-                .thenApply(parts ->
-                        response(content, length, Source.from(parts.first()).concat(parts.second())));
+                .runWith(Sink.head(), port.system)
+                .thenApply(parts -> response(
+                        port.streams,
+                        content,
+                        length,
+                        Source.from(parts.first()).concat(parts.second())));
     }
 
-    private HttpResponse response(FetchedContent content, long length, Source<ByteString, ?> bytes) {
+    private static HttpResponse response(
+            OpenStreams streams, FetchedContent content, long length, Source<ByteString, ?> bytes) {
         ResponseEntity entity = length == 0
                 ? HttpEntities.EMPTY
                 : HttpEntities.create(

@@ -14,8 +14,8 @@ final class HostRule {
     private final InetAddress bound;
 
     /**
-     * @param configured host that the settings name
-     * @param bound what it resolves to
+     * @param configured the value of {@code banyan.admin.host}
+     * @param bound the address to which that host resolves
      */
     HostRule(String configured, InetAddress bound) {
         this.configured = configured.toLowerCase(Locale.ROOT);
@@ -30,12 +30,12 @@ final class HostRule {
         return !name.isEmpty() && (name.equals("localhost") || name.equals(configured));
     }
 
-    /** Whether other machines reach the interface. They may then probe its health under any name, as they may by address. */
+    /** Whether other machines can reach the port. They may then probe its health under any name, as they may by address. */
     boolean isOpenToNetwork() {
         return !bound.isLoopbackAddress();
     }
 
-    /** No page is served from an address, so with all addresses bound any will do. */
+    /** An IP address cannot be rebound, so a port that listens on all addresses accepts any of them. */
     private boolean allows(InetAddress address) {
         return address.isLoopbackAddress() || address.equals(bound) || bound.isAnyLocalAddress();
     }

@@ -43,10 +43,10 @@ final class HttpSettings {
                         "parsing.illegal-header-warnings",
                         "off"))
                 .atPath("pekko.http.server")
-                // Browsers send the cookies of all ports of a host, and one that is odd would hide the others.
+                // Browsers send the cookies of all ports of a host, and one that is malformed would hide the others.
                 .withValue("pekko.http.server.parsing.cookie-parsing-mode", ConfigValueFactory.fromAnyRef("raw"));
         return ServerSettings.create(ours.withFallback(config))
-                // Monitors ask by HEAD as well.
+                // Some monitoring tools use HEAD.
                 .withTransparentHeadRequests(true)
                 .withRemoteAddressAttribute(true)
                 .withTerminationDeadlineExceededResponse(Responses.error(
@@ -72,7 +72,7 @@ final class HttpSettings {
         return settings.requestTimeout().dividedBy(2);
     }
 
-    /** Pekko reads durations as Scala does, not as the configuration library. */
+    /** Pekko parses these durations in Scala's syntax, not in that of HOCON. */
     private static String millis(Duration duration) {
         return duration.toMillis() + " ms";
     }

@@ -1,16 +1,17 @@
 package dev.banyan.server.admin.routes;
 
+import static dev.banyan.server.admin.routes.Responses.ok;
+
 import dev.banyan.overlay.DeployOptions;
 import dev.banyan.overlay.Selector;
 import dev.banyan.overlay.base.threads.ListenerThreads;
 import dev.banyan.overlay.deploy.core.ImageCatalog;
-import dev.banyan.server.admin.AdminBackend;
 import dev.banyan.server.admin.ImageBackend;
+import dev.banyan.server.admin.json.ImageLine;
 import dev.banyan.server.admin.json.ImageRequest;
 import dev.banyan.server.admin.json.PushReport;
 import dev.banyan.server.admin.request.BadRequestException;
 import dev.banyan.server.admin.request.RemoveImageRequest;
-import dev.banyan.server.admin.request.RequestReader;
 import dev.banyan.server.admin.request.RequestValues;
 import java.io.InputStream;
 import java.time.Duration;
@@ -22,11 +23,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.UnaryOperator;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.http.javadsl.model.StatusCodes;
-import org.apache.pekko.http.javadsl.server.AllDirectives;
 import org.apache.pekko.http.javadsl.server.Route;
 import org.apache.pekko.japi.pf.PFBuilder;
 import org.apache.pekko.stream.javadsl.Flow;
@@ -35,53 +34,52 @@ import org.apache.pekko.stream.javadsl.StreamConverters;
 import org.apache.pekko.util.ByteString;
 
 /** Handles the requests about pushed images. Archives arrive as a request body or over a WebSocket, as in {@link SendRoutes}. */
-final class ImageRoutes extends AllDirectives {
+final class ImageRoutes {
     static final List<String> PARAMETERS =
             List.of("tags", "image", RequestValues.WHERE, "allMembers", "keep", "pin", "maxFailures");
 
     private static final Duration PAUSE_MAX = Duration.ofDays(1);
 
-    private final ActorSystem<?> system;
-    private final AdminBackend backend;
-    private final DeferredResponses deferred;
-    private final OpenStreams streams;
+    private ImageRoutes() {}
 
-    ImageRoutes(ActorSystem<?> system, AdminBackend backend, DeferredResponses deferred, OpenStreams streams) {
-        this.system = system;
-        this.backend = backend;
-        this.deferred = deferred;
-        this.streams = streams;
+    static Route list(ApiRequest request) {
+        List<ImageLine> images = request.backend().images().list().stream()
+                .filter(image -> request.passes(caller -> RemoteImages.isWithin(caller, image)))
+                .toList();
+        return ok(Map.of("images", images));
     }
 
-    Route push(Map<String, List<String>> parameters) {
-        return push(unrestricted(parameters), UnaryOperator.identity());
+    static Route pushBody(LocalRequest request) {
+        return request.port().streams.bodyUpload(unrestrictedPush(request), StatusCodes.OK);
     }
 
-    /** Pushes the archive in the body of the request. */
-    Route pushBody(Map<String, List<String>> parameters) {
-        return streams.bodyUpload(pushing(unrestricted(parameters)), StatusCodes.OK);
+    static Route pushSocket(LocalRequest request) {
+        return socket(request, unrestrictedPush(request));
     }
 
-    private Function<InputStream, PushReport> unrestricted(Map<String, List<String>> parameters) {
-        ImageRequest request = request(new QueryParameters(parameters));
-        return archive -> backend.images().push(archive, Long.MAX_VALUE, List.of(), request, "", repository -> {});
+    private static Flow<ByteString, PushReport, NotUsed> unrestrictedPush(LocalRequest request) {
+        ImageRequest options = options(request.query());
+        return pushing(
+                request,
+                archive -> request.backend()
+                        .images()
+                        .push(archive, Long.MAX_VALUE, List.of(), options, "", repository -> {}));
     }
 
-    private Flow<ByteString, PushReport, NotUsed> pushing(Function<InputStream, PushReport> push) {
-        return Flow.<ByteString>create().prefixAndTail(0).mapAsync(1, parts -> pushed(parts.second(), push));
+    static Route socket(ApiRequest request, Flow<ByteString, PushReport, NotUsed> push) {
+        return request.port().streams.socketUpload(push.map(report -> Map.of("pushed", report)));
     }
 
-    /**
-     * @param push blocks while it reads the archive
-     * @param wrapper applied to the flow from the parts of the archive to the result
-     */
-    Route push(Function<InputStream, PushReport> push, UnaryOperator<Flow<ByteString, PushReport, NotUsed>> wrapper) {
-        return streams.socketUpload(wrapper.apply(pushing(push)).map(report -> Map.of("pushed", report)));
+    /** @param push blocks while it reads the archive */
+    static Flow<ByteString, PushReport, NotUsed> pushing(ApiRequest request, Function<InputStream, PushReport> push) {
+        return Flow.<ByteString>create()
+                .prefixAndTail(0)
+                .mapAsync(1, parts -> pushOnOwnThread(request.port().system, parts.second(), push));
     }
 
     /** A pipe may pause for hours, so each push has its own thread. The limit on streams bounds them. */
-    private CompletionStage<PushReport> pushed(
-            Source<ByteString, NotUsed> parts, Function<InputStream, PushReport> push) {
+    private static CompletionStage<PushReport> pushOnOwnThread(
+            ActorSystem<?> system, Source<ByteString, NotUsed> parts, Function<InputStream, PushReport> push) {
         CompletableFuture<PushReport> result = new CompletableFuture<>();
         InputStream archive = parts.mapError(new PFBuilder<Throwable, Throwable>()
                         .matchAny(failure -> {
@@ -94,7 +92,7 @@ final class ImageRoutes extends AllDirectives {
         return result.completeAsync(() -> push.apply(archive), ListenerThreads.POOL);
     }
 
-    static ImageRequest request(QueryParameters given) {
+    static ImageRequest options(QueryParameters given) {
         Optional<Integer> keep = given.text("keep").equals(Optional.of(String.valueOf(ImageRequest.KEEP_ALL)))
                 ? Optional.of(ImageRequest.KEEP_ALL)
                 : given.positive("keep");
@@ -102,14 +100,12 @@ final class ImageRoutes extends AllDirectives {
             throw new BadRequestException("the parameter 'keep' must be at most " + ImageCatalog.KEEP_MAX);
         }
         return new ImageRequest(
-                given.text("tags").map(tags -> List.of(tags.split(",", -1))).orElse(List.of()),
+                given.list("tags").orElse(List.of()),
                 given.text("image").orElse(""),
-                RequestValues.selector(given.values())
-                        .map(ImageRoutes::recordable)
-                        .orElse(""),
-                Boolean.parseBoolean(given.choice("allMembers", "false", "true")),
+                given.selector().map(ImageRoutes::recordable).orElse(""),
+                given.flag("allMembers"),
                 keep.map(OptionalInt::of).orElseGet(OptionalInt::empty),
-                Boolean.parseBoolean(given.choice("pin", "false", "true")),
+                given.flag("pin"),
                 given.positive("maxFailures").orElse(0));
     }
 
@@ -125,28 +121,24 @@ final class ImageRoutes extends AllDirectives {
         }
     }
 
-    CompletionStage<PushReport> status(String push, Map<String, List<String>> parameters) {
-        String by = new QueryParameters(parameters).choice("by", "tag", "digest");
-        return backend.images().status(push, by.equals("digest"));
-    }
-
-    Route remove(byte[] body) {
-        return remove(body, "", removal -> {});
+    static CompletionStage<PushReport> status(ApiRequest request) {
+        String by = request.query().choice("by", "tag", "digest");
+        return request.backend().images().status(request.variable("push"), by.equals("digest"));
     }
 
     /** @param limit as in {@link ImageBackend#remove} */
-    Route remove(byte[] body, String limit, Consumer<CompletionStage<?>> onStart) {
-        RemoveImageRequest request = RequestReader.read(body, RemoveImageRequest.class);
-        String image = request.image();
-        boolean allTags = request.allTags();
-        if (allTags && image.matches(".*:[^/]*")) {
+    static Route remove(ApiRequest request, String limit, Consumer<CompletionStage<?>> onStart) {
+        RemoveImageRequest body = request.body(RemoveImageRequest.class);
+        if (body.allTags() && body.image().matches(".*:[^/]*")) {
             throw new BadRequestException("to remove all tags, name the repository without a tag or digest");
         }
-        return streams.ifBelowLimit(() -> {
-            CompletionStage<?> removal =
-                    backend.images().remove(image, allTags, limit).thenApply(removed -> Map.of("images", removed));
+        return request.port().deferred.start(() -> {
+            CompletionStage<?> removal = request.backend()
+                    .images()
+                    .remove(body.image(), body.allTags(), limit)
+                    .thenApply(removed -> Map.of("images", removed));
             onStart.accept(removal);
-            return withoutRequestTimeout(() -> completeWithFuture(deferred.of(removal, ErrorResponses::ofFailure)));
+            return removal;
         });
     }
 }

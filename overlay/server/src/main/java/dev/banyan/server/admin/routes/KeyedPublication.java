@@ -34,7 +34,7 @@ import org.apache.pekko.stream.javadsl.Source;
  * journalled, so that after a restart the journal has the receipt, or a replay shows what was published.
  */
 final class KeyedPublication {
-    /** Its value is a hash of the key and the content, a dot, and the index of the message in its request. */
+    /** The value of this header is a hash of the key and the content, a dot, and the index of the message in its request. */
     static final String HEADER = DurableTopics.KEY_HEADER;
 
     private static final int HASH_BYTES = 16;
@@ -102,11 +102,12 @@ final class KeyedPublication {
     CompletionStage<HttpResponse> run() {
         return journal.map(kept -> kept.earlier(hash))
                 .orElseGet(() -> CompletableFuture.completedStage(Optional.empty()))
-                .thenComposeAsync(entry -> entry.map(this::repeat).orElseGet(this::first), system.executionContext());
+                .thenComposeAsync(
+                        entry -> entry.map(this::repeat).orElseGet(this::publishFirst), system.executionContext());
     }
 
     /** Stores may have synced the messages since their acknowledgement failed. A client that cannot learn this has to publish a duplicate. */
-    CompletionStage<HttpResponse> reconsider(Result first) {
+    CompletionStage<HttpResponse> confirmIfTimedOut(Result first) {
         if (!first.isRepeated()
                 || !first.response().status().equals(StatusCodes.GATEWAY_TIMEOUT)
                 || target.durableCopies() == 0
@@ -121,22 +122,22 @@ final class KeyedPublication {
                 .exceptionally(unconfirmed -> first.response());
     }
 
-    private CompletionStage<HttpResponse> first() {
+    private CompletionStage<HttpResponse> publishFirst() {
         return target.copies() > 0
-                ? claimed()
+                ? publishIfClaimed()
                 : backend.isStored(target.topic())
                         .thenComposeAsync(
-                                stored -> stored ? claimed() : publish.apply(request.messages()),
+                                stored -> stored ? publishIfClaimed() : publish.apply(request.messages()),
                                 system.executionContext());
     }
 
     /** Publishes, unless the stores know that some node has. */
-    private CompletionStage<HttpResponse> claimed() {
+    private CompletionStage<HttpResponse> publishIfClaimed() {
         CompletableFuture<Boolean> ended = new CompletableFuture<>();
         return unlessFound(
                         backend.claim(
                                 target.topic(), storedKey, request.messages().size(), timeout(), ended),
-                        this::journalled)
+                        this::publishJournalled)
                 .whenComplete((response, failure) -> ended.complete(true));
     }
 
@@ -152,7 +153,7 @@ final class KeyedPublication {
                         system.executionContext());
     }
 
-    private CompletionStage<HttpResponse> journalled() {
+    private CompletionStage<HttpResponse> publishJournalled() {
         List<PostedMessage> tagged = IntStream.range(0, request.messages().size())
                 .mapToObj(index -> request.messages().get(index).withOwnHeader(HEADER, storedKey + "." + index))
                 .toList();
@@ -188,7 +189,7 @@ final class KeyedPublication {
             return replayed(PublishRoutes.unacknowledged(
                     "the node restarted before the first request with this key was acknowledged", 0));
         }
-        return unlessFound(find(Instant.ofEpochMilli(entry.beganMillis()).minus(CLOCK_MARGIN)), this::claimed);
+        return unlessFound(find(Instant.ofEpochMilli(entry.beganMillis()).minus(CLOCK_MARGIN)), this::publishIfClaimed);
     }
 
     /** Returns receipts for the messages of the first request that exist, in order. */
@@ -204,7 +205,7 @@ final class KeyedPublication {
                 .runWith(Sink.seq(), system);
     }
 
-    /** Only this node's messages count, because they must be of one publisher. {@link #claimed} finds those of other nodes. */
+    /** Only this node's messages count, because they must be of one publisher. {@link #publishIfClaimed} finds those of other nodes. */
     private Optional<Receipt> receiptOf(Delivery<byte[]> delivery) {
         return delivery instanceof Delivery.Message<byte[]> message
                         && message.publisher().node().equals(backend.nodeName())

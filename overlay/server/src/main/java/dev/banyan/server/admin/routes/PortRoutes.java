@@ -1,34 +1,63 @@
 package dev.banyan.server.admin.routes;
 
+import dev.banyan.overlay.net.admission.PortGate;
+import dev.banyan.server.admin.AdminBackend;
+import dev.banyan.server.admin.AdminSettings;
+import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.apache.pekko.Done;
 import org.apache.pekko.NotUsed;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.http.javadsl.model.AttributeKeys;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.http.javadsl.server.AllDirectives;
 import org.apache.pekko.http.javadsl.server.Route;
 import org.apache.pekko.stream.javadsl.Flow;
 import org.apache.pekko.stream.javadsl.Tcp;
 import org.apache.pekko.util.ByteString;
 
-/** The routes behind an {@link AdminServer}. */
-interface PortRoutes {
+/** Serves the {@link RouteTable} on one port of an {@link AdminServer}, and holds the state that its handlers share. */
+abstract class PortRoutes extends AllDirectives {
+    final ActorSystem<?> system;
+    final AdminSettings settings;
+    final AdminBackend backend;
+    final PortGate gate;
+    final OpenStreams streams;
+    final DeferredResponses deferred;
+
+    PortRoutes(
+            ActorSystem<?> system, AdminSettings settings, AdminBackend backend, PortGate gate, OpenStreams streams) {
+        this.system = system;
+        this.settings = settings;
+        this.backend = backend;
+        this.gate = gate;
+        this.streams = streams;
+        this.deferred = new DeferredResponses(settings, streams);
+    }
+
     /** Returns the complete route, which turns all rejections and exceptions into responses. */
-    Route sealed();
+    abstract Route sealed();
 
     /** Adapts a response to its client. It also gets those that the server creates while it stops. */
-    default HttpResponse finished(HttpRequest request, HttpResponse response) {
+    HttpResponse finished(HttpRequest request, HttpResponse response) {
         return response;
     }
 
     /** Returns the bytes of a new connection, through which the routes may abort it. */
-    default Flow<ByteString, ByteString, NotUsed> supervised(Tcp.IncomingConnection connection) {
+    Flow<ByteString, ByteString, NotUsed> supervised(Tcp.IncomingConnection connection) {
         return connection.flow();
     }
 
-    /** As {@link OpenStreams#webSocketsClosed}. */
-    CompletableFuture<Void> webSocketsClosed();
-
     /** See {@link OpenStreams#drained}. */
-    CompletableFuture<Done> streamsDrained(Duration timeout);
+    CompletableFuture<Done> streamsDrained(Duration timeout) {
+        return streams.drained(timeout);
+    }
+
+    static Optional<InetSocketAddress> peer(HttpRequest request) {
+        return request.getAttribute(AttributeKeys.remoteAddress)
+                .flatMap(remote -> remote.getAddress().map(host -> new InetSocketAddress(host, remote.getPort())));
+    }
 }

@@ -45,7 +45,7 @@ final class PublishQueue {
     /**
      * Creates an empty queue.
      *
-     * @param overheadBytes what the publisher may add to each message
+     * @param overheadBytes the most bytes that the publisher adds to a message
      * @param callbacks must not run a task on the calling thread
      */
     PublishQueue(

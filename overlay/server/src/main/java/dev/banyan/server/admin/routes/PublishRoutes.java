@@ -71,7 +71,10 @@ final class PublishRoutes extends AllDirectives {
     }
 
     /** Publishes the body of a request, and responds with the receipt. */
-    Route post(HttpRequest request, TopicAccess access, PublishTarget target, boolean batch) {
+    Route post(LocalRequest posted, boolean batch) {
+        HttpRequest request = posted.http;
+        TopicAccess access = posted.topicAccess();
+        PublishTarget target = PublishTarget.of(posted.variable("topic"), posted.query());
         access.checkPublish(target.topic(), backend);
         int max = backend.messageBytesMax();
         long bytes = request.entity().getContentLengthOption().orElse(max);
@@ -126,7 +129,7 @@ final class PublishRoutes extends AllDirectives {
                                 .run()
                                 .thenApply(response -> new KeyedPublication.Result(response, began, false)),
                         KeyedPublication.Result::repeated)
-                .thenCompose(publication::reconsider);
+                .thenCompose(publication::confirmIfTimedOut);
     }
 
     private static String digest(List<Object> fields, ByteString body) {
@@ -186,8 +189,9 @@ final class PublishRoutes extends AllDirectives {
     }
 
     /** Publishes each binary message of a WebSocket until the end marker. */
-    Route socket(PublishTarget target) {
-        TopicAccess.ADMIN.checkPublish(target.topic(), backend);
+    Route socket(LocalRequest request) {
+        PublishTarget target = PublishTarget.of(request.variable("topic"), request.query());
+        request.topicAccess().checkPublish(target.topic(), backend);
         Flow<byte[], Receipt, NotUsed> publisher =
                 backend.publish(target.topic(), target.options(), target.requirement());
         AtomicLong published = new AtomicLong();

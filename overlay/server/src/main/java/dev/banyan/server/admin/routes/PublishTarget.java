@@ -36,16 +36,11 @@ record PublishTarget(String topic, PublisherOptions options, int minMembers, int
                         text -> StartPositions.duration(text)
                                 .filter(time -> !time.isZero() && time.compareTo(TIMEOUT_MAX) <= 0)));
         try {
-            options = query.text("to")
-                    .map(names -> List.of(names.split(",", -1)))
-                    .map(options::withReceivers)
-                    .orElse(options);
+            options = query.list("to").map(options::withReceivers).orElse(options);
         } catch (IllegalArgumentException e) {
             throw new BadRequestException("the parameter 'to' is invalid: " + e.getMessage());
         }
-        options = RequestValues.selector(query.values())
-                .map(options::withSelector)
-                .orElse(options);
+        options = query.selector().map(options::withSelector).orElse(options);
         if (minMembers > 0 && stored) {
             throw new BadRequestException("the parameter 'minMembers' cannot be combined with ack=stored");
         }

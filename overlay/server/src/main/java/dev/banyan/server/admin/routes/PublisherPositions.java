@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 
 /**
- * How far a subscriber has read each publisher, in a text of bounded length. Consecutive closed publishers of one node share an entry. When there is no room, the
+ * A subscriber's position in each publisher's messages, as bounded text. Consecutive closed publishers of one node share an entry. When there is no room, the
  * entry that has been unchanged for longest is dropped. Not thread-safe.
  */
 final class PublisherPositions {
@@ -28,7 +28,7 @@ final class PublisherPositions {
     /** The cursor travels as the entry of a node with this prefix, which no node has. Nodes of release 0.2.0 accept such an ID, and pass the entry on. */
     private static final String CURSOR = "\0";
 
-    private record Incarnation(String node, long life) {}
+    private record Incarnation(String node, long number) {}
 
     /** The publishers {@code first} to {@code last} of one incarnation. */
     private record Range(Incarnation owner, int first, int last, long position) {
@@ -36,7 +36,7 @@ final class PublisherPositions {
             long number = (long) publisher.number() + offset;
             return first <= number
                     && number <= last
-                    && owner.life() == publisher.life()
+                    && owner.number() == publisher.life()
                     && owner.node().equals(publisher.node());
         }
     }
@@ -112,7 +112,7 @@ final class PublisherPositions {
             }
             IntStream.rangeClosed(range.first(), range.last())
                     .forEach(number -> processed.putIfAbsent(
-                            new PublisherId(range.owner().node(), range.owner().life(), number),
+                            new PublisherId(range.owner().node(), range.owner().number(), number),
                             range.position() == CLOSED ? BEYOND_ANY_MESSAGE : range.position()));
         }
         return processed;
@@ -120,7 +120,7 @@ final class PublisherPositions {
 
     /**
      * Drops the entries that do not fit, and encodes the rest. After a flag for dropped entries, each is {@code ~FIRST.FURTHER.POSITION.OWNER}. An owner is {@code
-     * LIFE.NODE} the first time, and its index afterwards.
+     * INCARNATION.NODE} the first time, and its index afterwards.
      */
     String encode() {
         StringBuilder text = new StringBuilder();
@@ -148,7 +148,7 @@ final class PublisherPositions {
             return digits(index);
         }
         known.add(owner);
-        return digits(owner.life()) + "."
+        return digits(owner.number()) + "."
                 + Base64.getUrlEncoder()
                         .withoutPadding()
                         .encodeToString(owner.node().getBytes(StandardCharsets.UTF_8));

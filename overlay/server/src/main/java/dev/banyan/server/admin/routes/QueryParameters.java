@@ -1,6 +1,8 @@
 package dev.banyan.server.admin.routes;
 
+import dev.banyan.overlay.Selector;
 import dev.banyan.server.admin.request.BadRequestException;
+import dev.banyan.server.admin.request.RequestValues;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -10,6 +12,32 @@ import java.util.function.Function;
 record QueryParameters(Map<String, List<String>> values) {
     Optional<String> text(String name) {
         return Optional.ofNullable(values.get(name)).map(given -> given.get(0));
+    }
+
+    void requireKnown(List<String> known) {
+        values.forEach((name, given) -> {
+            if (!known.contains(name)) {
+                throw new BadRequestException("unknown parameter " + BadRequestException.quoted(name)
+                        + (known.isEmpty() ? "; this path accepts no parameters" : "; this path accepts " + known));
+            }
+            if (given.size() > 1) {
+                throw new BadRequestException("the parameter '" + name + "' is given " + given.size() + " times");
+            }
+        });
+    }
+
+    /** Splits the value at its commas. */
+    Optional<List<String>> list(String name) {
+        return text(name).map(items -> List.of(items.split(",", -1)));
+    }
+
+    /** Returns the value of a parameter that is {@code true} or {@code false}, which is the default. */
+    boolean flag(String name) {
+        return Boolean.parseBoolean(choice(name, "false", "true"));
+    }
+
+    Optional<Selector> selector() {
+        return text(RequestValues.WHERE).map(RequestValues::selector);
     }
 
     /** Returns one of the known values; the first is the default. */

@@ -1,5 +1,8 @@
 package dev.banyan.server.admin.routes;
 
+import static dev.banyan.server.admin.routes.Responses.notFound;
+import static dev.banyan.server.admin.routes.Responses.ok;
+
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.server.admin.AdminBackend;
 import dev.banyan.server.admin.AdminSettings;
@@ -8,7 +11,6 @@ import dev.banyan.server.admin.json.QuestionLine;
 import dev.banyan.server.admin.request.AnswerRequest;
 import dev.banyan.server.admin.request.BadRequestException;
 import dev.banyan.server.admin.request.QueryRequest;
-import dev.banyan.server.admin.request.RequestReader;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Comparator;
@@ -22,7 +24,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.http.javadsl.model.StatusCodes;
 import org.apache.pekko.http.javadsl.server.AllDirectives;
 import org.apache.pekko.http.javadsl.server.Route;
 import org.apache.pekko.stream.BoundedSourceQueue;
@@ -66,12 +67,12 @@ final class QuestionRoutes extends AllDirectives {
     }
 
     /** Sends a query. The result is the only non-empty line of the response. */
-    Route ask(String topic, byte[] body) {
-        QueryRequest request = RequestReader.read(body, QueryRequest.class);
-        List<String> to = request.to();
+    Route ask(LocalRequest request) {
+        QueryRequest body = request.body(QueryRequest.class);
+        List<String> to = body.to();
         return streams.ifBelowLimit(() -> {
-            CompletionStage<AnswersReport> report = backend.questions(topic)
-                    .query(request.question().getBytes(StandardCharsets.UTF_8), request.timeout(), to)
+            CompletionStage<AnswersReport> report = backend.questions(request.variable("topic"))
+                    .query(body.question().getBytes(StandardCharsets.UTF_8), body.timeout(), to)
                     .thenApply(AnswersReport::of);
             Source<AnswersReport, NotUsed> line = Source.completionStage(report)
                     .watchTermination(streams::counted)
@@ -82,17 +83,17 @@ final class QuestionRoutes extends AllDirectives {
 
     /** Registers the client as the responder for the topic until it disconnects. */
     Route questions(String topic, QueryParameters parameters) {
-        Optional<List<String>> from = parameters.text(FROM).map(names -> List.of(names.split(",", -1)));
+        Optional<List<String>> from = parameters.list(FROM);
         return streams.ifBelowLimit(() -> {
             var running = Source.<QuestionLine>queue(WAITING_MAX)
                     .watchTermination(Keep.both())
                     .preMaterialize(system);
             BoundedSourceQueue<QuestionLine> queue = running.first().first();
             Map<String, Pending> own = new ConcurrentHashMap<>();
-            Function<byte[], CompletionStage<byte[]>> how = question -> asked(question, queue, own);
+            Function<byte[], CompletionStage<byte[]>> responder = question -> enqueue(question, queue, own);
             AutoCloseable answering = from.isPresent()
-                    ? backend.questions(topic).answerLater(from.get(), how)
-                    : backend.questions(topic).answerLater(how);
+                    ? backend.questions(topic).answerLater(from.get(), responder)
+                    : backend.questions(topic).answerLater(responder);
             // The queue also ends if the response is never sent, at its subscription timeout or with the ActorSystem.
             running.first().second().whenComplete((done, failure) -> end(answering, own));
             Source<QuestionLine, NotUsed> lines =
@@ -102,13 +103,13 @@ final class QuestionRoutes extends AllDirectives {
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // the caller observes the future itself; the callback only cleans up
-    private CompletionStage<byte[]> asked(
+    private CompletionStage<byte[]> enqueue(
             byte[] question, BoundedSourceQueue<QuestionLine> to, Map<String, Pending> own) {
         String id = UUID.randomUUID().toString();
         CompletableFuture<byte[]> answer = new CompletableFuture<>();
         long nowNanos = System.nanoTime();
         if (own.size() >= WAITING_MAX) {
-            // Skipped queries and lost responses would otherwise occupy their places until the responder reconnects.
+            // Skipped queries and lost responses would otherwise occupy their slots until the responder reconnects.
             own.values().stream()
                     .max(Comparator.comparingLong(pending -> nowNanos - pending.askedNanos()))
                     .filter(oldest -> nowNanos - oldest.askedNanos() >= overdueAfter.toNanos())
@@ -144,19 +145,17 @@ final class QuestionRoutes extends AllDirectives {
     }
 
     /** Completes a pending query. */
-    Route answer(byte[] body) {
-        AnswerRequest request = RequestReader.read(body, AnswerRequest.class);
-        CompletableFuture<byte[]> waiting = open.get(request.id());
+    Route answer(LocalRequest request) {
+        AnswerRequest body = request.body(AnswerRequest.class);
+        CompletableFuture<byte[]> waiting = open.get(body.id());
         if (waiting == null) {
-            return complete(Responses.error(
-                    StatusCodes.NOT_FOUND, "no pending query has the ID " + BadRequestException.quoted(request.id())));
+            return notFound("no pending query has the ID " + BadRequestException.quoted(body.id()));
         }
-        if (request.answer().isEmpty()) {
-            waiting.completeExceptionally(
-                    new OverlayException(request.error().orElse("the responder sent no response")));
+        if (body.answer().isEmpty()) {
+            waiting.completeExceptionally(new OverlayException(body.error().orElse("the responder sent no response")));
         } else {
-            waiting.complete(request.answer().get().getBytes(StandardCharsets.UTF_8));
+            waiting.complete(body.answer().get().getBytes(StandardCharsets.UTF_8));
         }
-        return complete(Responses.json(StatusCodes.OK, Map.of()));
+        return ok(Map.of());
     }
 }

@@ -64,12 +64,12 @@ final class RemoteConnections {
                         .scheduleWithFixedDelay(
                                 CHECK_INTERVAL,
                                 CHECK_INTERVAL,
-                                () -> run(caller),
+                                () -> abortIfInvalid(caller),
                                 system.dispatchers().lookup(DispatcherSelector.blocking()));
             }
         }
 
-        private void run(Caller caller) {
+        private void abortIfInvalid(Caller caller) {
             try {
                 authenticator.confirm(caller);
             } catch (UnauthenticatedException | UncheckedIOException e) {

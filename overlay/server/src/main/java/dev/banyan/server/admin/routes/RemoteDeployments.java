@@ -1,47 +1,35 @@
 package dev.banyan.server.admin.routes;
 
+import static dev.banyan.server.admin.routes.DeploymentRoutes.ENVIRONMENT;
+import static dev.banyan.server.admin.routes.DeploymentRoutes.GENERATION;
+import static dev.banyan.server.admin.routes.Responses.ok;
+import static org.apache.pekko.http.javadsl.server.Directives.onSuccess;
+
 import dev.banyan.overlay.DeploymentGeneration;
-import dev.banyan.overlay.DeploymentStatus;
 import dev.banyan.overlay.Deployments;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.server.access.Caller;
 import dev.banyan.server.access.ForbiddenException;
 import dev.banyan.server.access.Permissions;
 import dev.banyan.server.access.Verb;
-import dev.banyan.server.access.http.RemoteRequest;
-import dev.banyan.server.access.http.Rule;
-import dev.banyan.server.admin.AdminBackend;
 import dev.banyan.server.admin.json.DeploymentEnvironments;
-import dev.banyan.server.admin.json.DeploymentHistory;
 import dev.banyan.server.admin.json.DeploymentReport;
-import dev.banyan.server.admin.json.GenerationLine;
 import dev.banyan.server.admin.request.PromoteRequest;
-import dev.banyan.server.admin.request.RequestReader;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
-import java.util.concurrent.CompletionStage;
-import java.util.function.Supplier;
-import org.apache.pekko.http.javadsl.model.StatusCodes;
-import org.apache.pekko.http.javadsl.server.AllDirectives;
+import java.util.function.UnaryOperator;
 import org.apache.pekko.http.javadsl.server.Route;
 
 /** Handles the requests about deployments on the remote port. A deployment is within a grant if its name, environment and selector are. */
-final class RemoteDeployments extends AllDirectives {
-    private final AdminBackend backend;
-    private final DeploymentRoutes local;
+final class RemoteDeployments {
+    private RemoteDeployments() {}
 
-    RemoteDeployments(AdminBackend backend, DeploymentRoutes local) {
-        this.backend = backend;
-        this.local = local;
-    }
-
-    Route list(RemoteRequest request) {
+    static Route list(RemoteRequest request) {
         Caller caller = request.caller();
         return onSuccess(
-                local.view(request.parameters()).list(),
-                all -> json(Map.of(
+                DeploymentRoutes.view(request).list(),
+                all -> ok(Map.of(
                         "deployments",
                         all.stream()
                                 .filter(status -> caller.can(Verb.READ, status.plainName())
@@ -51,34 +39,28 @@ final class RemoteDeployments extends AllDirectives {
                                 .toList())));
     }
 
-    Route status(RemoteRequest request) {
-        String name = request.variable(Rule.NAME);
+    static Route status(RemoteRequest request) {
+        String name = request.name();
         Caller caller = request.caller();
-        Optional<String> generation = request.parameter(DeploymentRoutes.GENERATION);
         // A generation identifies its environment, even one that has been removed.
-        Deployments view = generation.isPresent() ? local.view(request.parameters()) : view(request, true);
-        CompletionStage<DeploymentStatus> status =
-                generation.isPresent() ? view.status(name, generation.get()) : view.status(name);
+        Deployments view =
+                request.query().text(GENERATION).isPresent() ? DeploymentRoutes.view(request) : view(request, true);
         return onSuccess(
-                status.thenCompose(found -> {
+                DeploymentRoutes.status(view, request).thenCompose(found -> {
                     caller.requireEnvironment(found.environment());
                     caller.requireCovered(name, found.generation().selector());
                     return DeploymentRoutes.detailed(view, found);
                 }),
-                this::json);
+                Responses::ok);
     }
 
-    Route history(RemoteRequest request) {
-        String name = request.variable(Rule.NAME);
+    static Route history(RemoteRequest request) {
         Deployments view = view(request, true);
-        return json(new DeploymentHistory(
-                name,
-                view.isDeployed(name),
-                GenerationLine.history(coveredHistory(request, view), view.requesters(name))));
+        return DeploymentRoutes.history(view, request.name(), coveredHistory(request, view));
     }
 
     private static List<DeploymentGeneration> coveredHistory(RemoteRequest request, Deployments view) {
-        String name = request.variable(Rule.NAME);
+        String name = request.name();
         List<DeploymentGeneration> history = view.history(name);
         if (view.isDeployed(name) && !history.isEmpty()) {
             request.caller().requireCovered(name, history.get(0).selector());
@@ -88,62 +70,60 @@ final class RemoteDeployments extends AllDirectives {
                 .toList();
     }
 
-    Route environments(RemoteRequest request) {
-        String name = request.variable(Rule.NAME);
+    static Route environments(RemoteRequest request) {
+        String name = request.name();
         List<String> own = ownEnvironments(request);
         boolean isDeployed = own.stream()
-                .anyMatch(one -> backend.deployments().environment(one).isDeployed(name));
-        return json(new DeploymentEnvironments(name, isDeployed, own));
+                .anyMatch(
+                        one -> request.backend().deployments().environment(one).isDeployed(name));
+        return ok(new DeploymentEnvironments(name, isDeployed, own));
     }
 
-    private List<String> ownEnvironments(RemoteRequest request) {
-        return backend.deployments().environments(request.variable(Rule.NAME)).stream()
+    private static List<String> ownEnvironments(RemoteRequest request) {
+        return request.backend().deployments().environments(request.name()).stream()
                 .filter(request.caller()::hasEnvironment)
                 .toList();
     }
 
     /** The environment of the query or, without one, the only one within the grant. A query prefers the default environment. */
-    private Deployments view(RemoteRequest request, boolean isQuery) {
-        if (request.parameter(Rule.ENVIRONMENT).isPresent() || request.caller().hasAllEnvironments()) {
-            return local.view(request.parameters());
+    private static Deployments view(RemoteRequest request, boolean isQuery) {
+        if (request.query().text(ENVIRONMENT).isPresent() || request.caller().hasAllEnvironments()) {
+            return DeploymentRoutes.view(request);
         }
         List<String> own = ownEnvironments(request);
         if (own.size() == 1) {
-            return backend.deployments().environment(own.get(0));
+            return request.backend().deployments().environment(own.get(0));
         }
         if (own.isEmpty() || (isQuery && own.contains(Permissions.DEFAULT_ENVIRONMENT))) {
             request.caller().requireEnvironment("");
-            return backend.deployments().environment(Permissions.DEFAULT_ENVIRONMENT);
+            return request.backend().deployments().environment(Permissions.DEFAULT_ENVIRONMENT);
         }
-        throw new OverlayException(request.variable(Rule.NAME) + " is deployed in environments ("
-                + String.join(", ", own) + "); name one with --environment");
+        throw new OverlayException(request.name() + " is deployed in environments (" + String.join(", ", own)
+                + "); name one with --environment");
     }
 
-    Route verify(RemoteRequest request) {
+    static Deployments verificationView(RemoteRequest request) {
         Deployments view = view(request, true);
         coveredHistory(request, view);
-        return execute(request, view, "verify");
+        return view;
     }
 
-    Route promote(RemoteRequest request) {
-        return execute(request, local.view(request.parameters()).onBehalfOf(request.requester()), "promote");
+    static Deployments promotionView(RemoteRequest request) {
+        return DeploymentRoutes.view(request).onBehalfOf(request.requester(UnaryOperator.identity()));
     }
 
-    /** Executes a command on an existing deployment, which checks the selector itself. */
-    Route command(RemoteRequest request, String verb) {
-        return execute(request, view(request, false).onBehalfOf(request.requester()), verb);
+    /** For a command on an existing deployment, which checks the selector itself. */
+    static Deployments commandView(RemoteRequest request) {
+        return view(request, false).onBehalfOf(request.requester(UnaryOperator.identity()));
     }
 
-    private Route execute(RemoteRequest request, Deployments view, String verb) {
-        Supplier<CompletionStage<?>> work = DeploymentRoutes.work(
-                        view, request.variable(Rule.NAME), verb, request.body())
-                .orElseThrow();
-        return local.whenDone(() -> RemoteWork.start(request, work));
+    static Route execute(RemoteRequest request, Deployments view, DeploymentRoutes.Command command) {
+        return RemoteWork.start(request, () -> command.start(view, request));
     }
 
     /** A promotion reads its source, and may name other images. */
-    void requireSource(RemoteRequest request) {
-        PromoteRequest promotion = RequestReader.read(request.body(), PromoteRequest.class);
+    static void requireSource(RemoteRequest request) {
+        PromoteRequest promotion = request.body(PromoteRequest.class);
         request.caller().requireEnvironment(promotion.from());
         request.caller().requireImages(promotion.options());
         // A grant that lists its environments may promote between them, although each has its own members.
@@ -152,9 +132,9 @@ final class RemoteDeployments extends AllDirectives {
         }
     }
 
-    private void requireCoveredSource(RemoteRequest request, PromoteRequest promotion) {
-        String name = request.variable(Rule.NAME);
-        Deployments source = local.view(Map.of(Rule.ENVIRONMENT, List.of(promotion.from())));
+    private static void requireCoveredSource(RemoteRequest request, PromoteRequest promotion) {
+        String name = request.name();
+        Deployments source = DeploymentRoutes.view(request, promotion.from());
         if (request.caller().limit().isEmpty() || !source.isDeployed(name)) {
             return;
         }
@@ -171,9 +151,5 @@ final class RemoteDeployments extends AllDirectives {
                             + "' includes no such version of " + name + " in " + promotion.from()
                             + "; to promote from other members, it must list both environments in --environments");
         }
-    }
-
-    private Route json(Object report) {
-        return complete(Responses.json(StatusCodes.OK, report));
     }
 }

@@ -1,38 +1,39 @@
 package dev.banyan.server.admin.routes;
 
+import static org.apache.pekko.http.javadsl.model.HttpMethods.DELETE;
+import static org.apache.pekko.http.javadsl.model.HttpMethods.GET;
+import static org.apache.pekko.http.javadsl.model.HttpMethods.HEAD;
+import static org.apache.pekko.http.javadsl.model.HttpMethods.PATCH;
+import static org.apache.pekko.http.javadsl.model.HttpMethods.POST;
+import static org.apache.pekko.http.javadsl.model.HttpMethods.PUT;
+
 import dev.banyan.overlay.base.storage.NoSpaceException;
 import dev.banyan.overlay.net.admission.PortGate;
 import dev.banyan.server.access.Caller;
+import dev.banyan.server.access.GrantShares;
 import dev.banyan.server.access.PlainText;
 import dev.banyan.server.access.UnauthenticatedException;
 import dev.banyan.server.access.Verb;
-import dev.banyan.server.access.http.RemoteRoute;
-import dev.banyan.server.access.http.Rule;
 import dev.banyan.server.admin.AdminBackend;
 import dev.banyan.server.admin.AdminSettings;
 import dev.banyan.server.admin.request.BadRequestException;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import org.apache.pekko.Done;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
 import org.apache.pekko.http.javadsl.model.HttpEntity;
 import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.HttpMethod;
-import org.apache.pekko.http.javadsl.model.HttpMethods;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.StatusCode;
 import org.apache.pekko.http.javadsl.model.StatusCodes;
 import org.apache.pekko.http.javadsl.model.headers.Allow;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
-import org.apache.pekko.http.javadsl.server.AllDirectives;
 import org.apache.pekko.http.javadsl.server.ExceptionHandler;
 import org.apache.pekko.http.javadsl.server.RejectionHandler;
 import org.apache.pekko.http.javadsl.server.Route;
@@ -40,8 +41,8 @@ import org.apache.pekko.stream.javadsl.Flow;
 import org.apache.pekko.stream.javadsl.Tcp;
 import org.apache.pekko.util.ByteString;
 
-/** Serves the {@link RemoteTable}: authenticates a request, checks its rule, calls its handler, and audits the result. */
-final class RemoteRoutes extends AllDirectives implements PortRoutes {
+/** Serves the remote port: authenticates a request, checks its rule, calls its handler, and audits the result. */
+final class RemoteRoutes extends PortRoutes {
     /** Authenticated connections. Further ones are treated like unauthenticated ones, and may be closed to make room. */
     static final int CONNECTIONS_MAX = 256;
 
@@ -50,22 +51,17 @@ final class RemoteRoutes extends AllDirectives implements PortRoutes {
 
     private static final int STREAMS_MAX = 64;
     private static final String REGISTRY = "/v2/";
-    private static final List<HttpMethod> METHODS = List.of(
-            HttpMethods.GET,
-            HttpMethods.HEAD,
-            HttpMethods.POST,
-            HttpMethods.PUT,
-            HttpMethods.PATCH,
-            HttpMethods.DELETE);
+    private static final List<HttpMethod> METHODS = List.of(GET, HEAD, POST, PUT, PATCH, DELETE);
+    private static final ApiRoute UNKNOWN = new ApiRoute(GET, "(unknown path)")
+            .acceptsAny()
+            .streamed()
+            .remote(RemoteRule.can(Verb.READ), request -> request.port().notFound(request.http));
 
-    private final ActorSystem<?> system;
-    private final AdminSettings settings;
-    private final RemoteGateway remote;
-    private final PortGate gate;
-    private final OpenStreams streams;
+    final RemoteGateway gateway;
+    final GrantShares uploadBuffers =
+            new GrantShares(UploadRoutes.BUFFERED_BYTES_MAX / 2, UploadRoutes.BUFFERED_BYTES_MAX);
+
     private final RemoteConnections connections;
-    private final List<RemoteRoute> table;
-    private final RemoteRoute unknown;
     private final ExceptionHandler exceptions;
     private final RejectionHandler rejections =
             RejectionHandler.defaultHandler().mapRejectionResponse(Responses::asJson);
@@ -73,37 +69,34 @@ final class RemoteRoutes extends AllDirectives implements PortRoutes {
     private record UnknownPath(String error, List<String> routes) {}
 
     RemoteRoutes(
-            ActorSystem<?> system, AdminSettings settings, RemoteGateway remote, AdminBackend backend, PortGate gate) {
-        this.system = system;
-        this.settings = settings;
-        this.remote = remote;
-        this.gate = gate;
-        this.streams = new OpenStreams(system, settings, STREAMS_MAX, "remote operations is reached; retry later");
-        this.connections = new RemoteConnections(system, remote.authenticator());
-        this.table = new RemoteTable(system, settings, remote, backend, streams).routes();
-        this.unknown = RemoteRoute.of(
-                        HttpMethods.GET, "(unknown path)", Rule.can(Verb.READ), request -> notFound(request.http()))
-                .withAnyParameters()
-                .streamed();
-        this.exceptions = new ErrorResponses(settings).ofExceptions();
+            ActorSystem<?> system, AdminSettings settings, RemoteGateway gateway, AdminBackend backend, PortGate gate) {
+        super(
+                system,
+                settings,
+                backend,
+                gate,
+                new OpenStreams(system, settings, STREAMS_MAX, "remote operations is reached; retry later"));
+        this.gateway = gateway;
+        this.connections = new RemoteConnections(system, gateway.authenticator);
+        this.exceptions = ErrorResponses.ofExceptions(settings);
     }
 
     @Override
-    public Route sealed() {
+    Route sealed() {
         return withRequestTimeoutResponse(
                 request -> ErrorResponses.timeout(request, settings),
                 () -> extractRequest(this::serve).seal(rejections, exceptions));
     }
 
     private Route serve(HttpRequest http) {
-        AdminRoutes.peer(http).ifPresent(gate::requested);
-        RemoteExchange exchange = exchange(http);
+        peer(http).ifPresent(gate::requested);
+        RemoteRequest request = match(http);
         ExceptionHandler refusals = ExceptionHandler.newBuilder()
-                .matchAny(failure -> refuse(exchange, ErrorResponses.cause(failure)))
+                .matchAny(failure -> refuse(request, ErrorResponses.cause(failure)))
                 .build();
         return mapResponse(
-                response -> withoutOtherNames(http, exchange.responded(response)),
-                () -> handleExceptions(refusals, () -> extractRequest(same -> admit(exchange)))
+                response -> withoutOtherNames(http, request.responded(response)),
+                () -> handleExceptions(refusals, () -> extractRequest(same -> admit(request)))
                         .seal(rejections, exceptions));
     }
 
@@ -122,65 +115,58 @@ final class RemoteRoutes extends AllDirectives implements PortRoutes {
         return ByteString.fromString(NoSpaceException.withoutUsage(json.utf8String()));
     }
 
-    private RemoteExchange exchange(HttpRequest http) {
+    private RemoteRequest match(HttpRequest http) {
         String path = http.getUri().getPathString();
-        for (RemoteRoute route : table) {
-            Optional<Map<String, String>> variables =
-                    route.serves(http.method()) ? route.match(path) : Optional.empty();
-            if (variables.isPresent()) {
-                return new RemoteExchange(http, route, variables.get(), remote);
-            }
-        }
-        return new RemoteExchange(http, unknown, Map.of(), remote);
+        return RouteTable.remote()
+                .filter(route -> route.serves(http.method()))
+                .flatMap(route ->
+                        route.match(path).stream().map(variables -> new RemoteRequest(this, http, route, variables)))
+                .findFirst()
+                .orElseGet(() -> new RemoteRequest(this, http, UNKNOWN, Map.of()));
     }
 
-    private Route admit(RemoteExchange exchange) {
-        RemoteRoute route = exchange.route();
-        if (!route.rule().isOpen()) {
-            authenticate(exchange);
+    private Route admit(RemoteRequest request) {
+        ApiRoute.Remote remote = request.route.remote.orElseThrow();
+        if (!remote.rule().isOpen()) {
+            authenticate(request);
         }
-        route.parameters().ifPresent(known -> AdminRoutes.requireKnown(exchange.parameters(), known));
-        if (route.isStreamed()) {
-            route.rule().check(exchange);
+        request.checkParameters();
+        if (request.route.isStreamed) {
+            remote.rule().condition().accept(request);
             return withoutSizeLimit(
-                    () -> withoutRequestTimeout(() -> route.handler().apply(exchange)));
+                    () -> withoutRequestTimeout(() -> remote.handler().apply(request)));
         }
-        return onSuccess(
-                exchange.http().entity().toStrict(settings.requestTimeout().toMillis(), Long.MAX_VALUE, system),
-                strict -> {
-                    exchange.received(strict.getData().toArray());
-                    route.rule().check(exchange);
-                    return hasRoom(exchange)
-                            ? route.handler().apply(exchange)
-                            : complete(Responses.error(
-                                    StatusCodes.TOO_MANY_REQUESTS,
-                                    "the grant has " + OPERATIONS_PER_GRANT_MAX
-                                            + " operations in progress, which is the limit; retry later"));
-                });
+        return request.afterBody(() -> {
+            remote.rule().condition().accept(request);
+            return remote.rule().isOpen() || hasRoom(request)
+                    ? remote.handler().apply(request)
+                    : complete(Responses.error(
+                            StatusCodes.TOO_MANY_REQUESTS,
+                            "the grant has " + OPERATIONS_PER_GRANT_MAX
+                                    + " operations in progress, which is the limit; retry later"));
+        });
     }
 
     /** The audited routes are those that start an operation. The registry's are streamed, and have their own limit. */
-    private boolean hasRoom(RemoteExchange exchange) {
-        RemoteRoute route = exchange.route();
-        return route.rule().isOpen()
-                || route.action().isEmpty()
-                || remote.operations().hasRoom(exchange.caller().grant().name(), 1);
+    private boolean hasRoom(RemoteRequest request) {
+        return request.route.action.isEmpty()
+                || gateway.operations.hasRoom(request.caller().grant().name(), 1);
     }
 
-    private void authenticate(RemoteExchange exchange) {
-        HttpRequest http = exchange.http();
+    private void authenticate(RemoteRequest request) {
+        HttpRequest http = request.http;
         Caller caller = token(http)
-                .map(remote.authenticator()::authenticate)
-                .or(() -> remote.consoles().caller(http).map(remote.authenticator()::confirm))
+                .map(gateway.authenticator::authenticate)
+                .or(() -> gateway.consoles.caller(http).map(gateway.authenticator::confirm))
                 .orElseThrow(() -> new UnauthenticatedException(
                         null,
                         isRegistry(http)
                                 ? "log in with any user name, and a token from 'banyan access create' as the password"
                                 : "missing token; send the header 'Authorization: Bearer TOKEN' with a token from"
                                         + " 'banyan access create'"));
-        String job = http.getHeader("Banyan-Job").map(HttpHeader::value).orElse("");
-        exchange.loggedIn(caller.withStatedJob(PlainText.of(job)));
-        AdminRoutes.peer(http).ifPresent(peer -> {
+        String job = request.header("Banyan-Job").orElse("");
+        request.loggedIn(caller.withStatedJob(PlainText.of(job)));
+        peer(http).ifPresent(peer -> {
             gate.authenticatedWithin(peer, CONNECTIONS_MAX);
             connections.authenticated(peer, caller);
         });
@@ -209,9 +195,9 @@ final class RemoteRoutes extends AllDirectives implements PortRoutes {
         return Optional.empty();
     }
 
-    private Route refuse(RemoteExchange exchange, Throwable cause) {
-        exchange.failed(cause);
-        HttpRequest http = exchange.http();
+    private Route refuse(RemoteRequest request, Throwable cause) {
+        request.failed(cause);
+        HttpRequest http = request.http;
         String message = String.valueOf(cause.getMessage());
         if (cause instanceof UnauthenticatedException) {
             return complete(error(http, StatusCodes.UNAUTHORIZED, "UNAUTHORIZED", message)
@@ -227,7 +213,7 @@ final class RemoteRoutes extends AllDirectives implements PortRoutes {
         String message = "the remote port does not serve " + http.method().value() + " "
                 + BadRequestException.quoted(http.getUri().path());
         List<HttpMethod> allowed = METHODS.stream()
-                .filter(method -> table.stream()
+                .filter(method -> RouteTable.remote()
                         .anyMatch(route -> route.serves(method)
                                 && route.match(http.getUri().getPathString()).isPresent()))
                 .toList();
@@ -238,7 +224,7 @@ final class RemoteRoutes extends AllDirectives implements PortRoutes {
                         status,
                         new UnknownPath(
                                 message + "; run this on the node itself, or upgrade the node",
-                                table.stream().map(RemoteRoute::toString).toList()));
+                                RouteTable.remote().map(ApiRoute::toString).toList()));
         return complete(
                 allowed.isEmpty() ? response : response.addHeader(Allow.create(allowed.toArray(HttpMethod[]::new))));
     }
@@ -256,17 +242,7 @@ final class RemoteRoutes extends AllDirectives implements PortRoutes {
     }
 
     @Override
-    public Flow<ByteString, ByteString, NotUsed> supervised(Tcp.IncomingConnection connection) {
+    Flow<ByteString, ByteString, NotUsed> supervised(Tcp.IncomingConnection connection) {
         return connections.supervised(connection);
-    }
-
-    @Override
-    public CompletableFuture<Void> webSocketsClosed() {
-        return streams.webSocketsClosed();
-    }
-
-    @Override
-    public CompletableFuture<Done> streamsDrained(Duration timeout) {
-        return streams.drained(timeout);
     }
 }

@@ -2,13 +2,13 @@ package dev.banyan.server.admin.routes;
 
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.base.storage.NoSpaceException;
-import dev.banyan.server.access.http.RemoteRequest;
 import dev.banyan.server.admin.upload.UploadLimits;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.apache.pekko.NotUsed;
+import org.apache.pekko.http.javadsl.server.Route;
 import org.apache.pekko.japi.pf.PFBuilder;
 import org.apache.pekko.stream.StreamLimitReachedException;
 import org.apache.pekko.stream.javadsl.Flow;
@@ -26,11 +26,13 @@ final class RemoteWork {
     private RemoteWork() {}
 
     /** Starts a command, and takes its result for the audit log. */
-    static CompletionStage<?> start(RemoteRequest request, Supplier<CompletionStage<?>> command) {
-        CompletionStage<?> result = command.get()
-                .exceptionallyCompose(failure -> CompletableFuture.failedStage(withoutOtherNames(failure)));
-        request.resultFrom(result);
-        return result;
+    static Route start(RemoteRequest request, Supplier<CompletionStage<?>> command) {
+        return request.port().deferred.start(() -> {
+            CompletionStage<?> result = command.get()
+                    .exceptionallyCompose(failure -> CompletableFuture.failedStage(withoutOtherNames(failure)));
+            request.resultFrom(result);
+            return result;
+        });
     }
 
     /** The message about a full disk names the largest content on the node. */
@@ -45,8 +47,8 @@ final class RemoteWork {
     }
 
     /** Fails the upload if it stalls or exceeds its size, and takes the result for the audit log from its only report. */
-    static <T> Flow<ByteString, T, NotUsed> supervised(
-            RemoteRequest request, long bytesMax, Flow<ByteString, T, NotUsed> upload) {
+    static <T> Flow<ByteString, T, NotUsed> supervised(RemoteRequest request, Flow<ByteString, T, NotUsed> upload) {
+        long bytesMax = request.gateway().settings().uploadBytesMax();
         CompletableFuture<T> result = new CompletableFuture<>();
         return Flow.<ByteString>create()
                 .limitWeighted(bytesMax, part -> (long) part.size())

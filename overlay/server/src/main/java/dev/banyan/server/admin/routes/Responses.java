@@ -1,11 +1,17 @@
 package dev.banyan.server.admin.routes;
 
+import static org.apache.pekko.http.javadsl.server.Directives.complete;
+import static org.apache.pekko.http.javadsl.server.Directives.completeWithFuture;
+import static org.apache.pekko.http.javadsl.server.Directives.extractExecutionContext;
+
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.http.javadsl.model.ContentType;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
@@ -15,8 +21,10 @@ import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.MediaTypes;
 import org.apache.pekko.http.javadsl.model.StatusCode;
+import org.apache.pekko.http.javadsl.model.StatusCodes;
 import org.apache.pekko.http.javadsl.model.headers.CacheControl;
 import org.apache.pekko.http.javadsl.model.headers.CacheDirectives;
+import org.apache.pekko.http.javadsl.server.Route;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
@@ -33,6 +41,27 @@ final class Responses {
     /** @param report a record or an ordered map */
     static HttpResponse json(StatusCode status, Object report) {
         return of(status, ContentTypes.APPLICATION_JSON, bytes(report));
+    }
+
+    /** Responds with status 200 and a report. */
+    static Route ok(Object report) {
+        return complete(json(StatusCodes.OK, report));
+    }
+
+    static Route notFound(String message) {
+        return complete(error(StatusCodes.NOT_FOUND, message));
+    }
+
+    /** Responds with status 200 and the result of the stage, or as {@link ErrorResponses#ofFailure} does. */
+    static Route report(CompletionStage<?> report) {
+        return respond(report, value -> json(StatusCodes.OK, value));
+    }
+
+    /** As {@link #report}, with any response. It is built on Pekko's dispatcher, not on the thread that completes the stage. */
+    static <T> Route respond(CompletionStage<T> stage, Function<T, HttpResponse> form) {
+        return extractExecutionContext(dispatcher -> completeWithFuture(stage.handleAsync(
+                (value, failure) -> failure == null ? form.apply(value) : ErrorResponses.ofFailure(failure),
+                dispatcher)));
     }
 
     /** Builds a response of any content type. */

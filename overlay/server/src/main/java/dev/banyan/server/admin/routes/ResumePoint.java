@@ -28,7 +28,7 @@ final class ResumePoint {
 
     private static final Duration LATE = Duration.ofSeconds(10);
 
-    /** Where the publishers start that have no position. */
+    /** The start time for publishers that have no position. */
     private final Instant start;
 
     private final PublisherPositions positions;
@@ -37,7 +37,7 @@ final class ResumePoint {
     /** When the subscriber last had no backlog. */
     private Instant caughtUp;
 
-    /** When it subscribed, or was last told of an interruption on resuming. */
+    /** When the subscriber subscribed, or was last notified of an interruption on resuming. */
     private Instant opened;
 
     /** Null until the subscription is ready. */

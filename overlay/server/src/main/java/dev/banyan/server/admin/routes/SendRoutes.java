@@ -1,24 +1,31 @@
 package dev.banyan.server.admin.routes;
 
+import static org.apache.pekko.http.javadsl.server.Directives.completeWithFuture;
+
 import dev.banyan.overlay.SendOptions;
-import dev.banyan.server.admin.AdminBackend;
 import dev.banyan.server.admin.json.SendReport;
 import dev.banyan.server.admin.json.UploadReport;
 import dev.banyan.server.admin.request.AllowField;
 import dev.banyan.server.admin.request.BadRequestException;
 import dev.banyan.server.admin.request.RequestValues;
+import dev.banyan.server.admin.request.SendRequest;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import org.apache.pekko.NotUsed;
+import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.http.javadsl.model.StatusCodes;
 import org.apache.pekko.http.javadsl.server.Route;
 import org.apache.pekko.stream.javadsl.Flow;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Accepts uploads, so that the node needs no access to the file. They have no time limit, because piped input can pause for
- * hours. A request body takes a fraction of the CPU time of a WebSocket, but browsers cannot stream one.
+ * Starts transfers. With an upload, the node needs no access to the file. Uploads have no time limit, because piped input
+ * can pause for hours. A request body takes a fraction of the CPU time of a WebSocket, but browsers cannot stream one.
  */
 final class SendRoutes {
     static final String NAME = "name";
@@ -28,63 +35,60 @@ final class SendRoutes {
     private static final String MODE = "mode";
     static final List<String> PARAMETERS = List.of(NAME, LIMIT, TO, RequestValues.WHERE, ALLOW, MODE);
 
-    private final AdminBackend backend;
-    private final OpenStreams streams;
+    private SendRoutes() {}
 
-    SendRoutes(AdminBackend backend, OpenStreams streams) {
-        this.backend = backend;
-        this.streams = streams;
-    }
-
-    /** Sends the concatenated binary messages as a file. */
-    Route content(Map<String, List<String>> parameters) {
-        return socket(backend.transfers().send(name(parameters), options(parameters)));
+    /**
+     * Sends a file on the node. Any send can wait for the node to attach. Scanning a large directory takes longer, so its
+     * response is deferred.
+     */
+    static Route file(LocalRequest request) {
+        SendRequest body = request.body(SendRequest.class);
+        Path file = body.path();
+        SendOptions options = body.options();
+        Supplier<CompletionStage<?>> begin = () -> CompletableFuture.supplyAsync(
+                () -> request.backend().transfers().send(file, body.name(), options),
+                request.port().system.dispatchers().lookup(DispatcherSelector.blocking()));
+        return Files.isDirectory(file)
+                ? request.port().deferred.start(begin)
+                : completeWithFuture(begin.get().thenApply(begun -> Responses.json(StatusCodes.ACCEPTED, begun)));
     }
 
     /** Sends the body of the request as a file. */
-    Route body(Map<String, List<String>> parameters) {
-        return streams.bodyUpload(
-                backend.transfers().send(name(parameters), options(parameters)), StatusCodes.ACCEPTED);
+    static Route body(LocalRequest request) {
+        return request.port().streams.bodyUpload(transfer(request), StatusCodes.ACCEPTED);
     }
 
-    static String name(Map<String, List<String>> parameters) {
-        if (!parameters.containsKey(NAME)) {
-            throw new BadRequestException("the parameter '" + NAME
-                    + "' is missing; set it to the file name under which recipients store the content");
-        }
-        return parameters.get(NAME).get(0);
+    /** Sends the concatenated binary messages of a WebSocket as a file. */
+    static Route socket(LocalRequest request) {
+        return request.port().streams.socketUpload(transfer(request).map(UploadReport::sent));
     }
 
-    static SendOptions options(Map<String, List<String>> parameters) {
-        long limit = parameters.containsKey(LIMIT)
-                ? RequestValues.rate(LIMIT, parameters.get(LIMIT).get(0))
-                : 0;
-        SendOptions limited = AllowField.apply(
-                Optional.ofNullable(parameters.get(ALLOW))
-                        .map(values -> List.of(values.get(0).split(",", -1))),
-                withMode(parameters).withLimit(limit));
-        SendOptions toAll =
-                RequestValues.selector(parameters).map(limited::withSelector).orElse(limited);
-        return parameters.containsKey(TO)
-                ? toAll.withReceivers(RequestValues.receivers(
-                        List.of(parameters.get(TO).get(0).split(",", -1))))
-                : toAll;
+    private static Flow<ByteString, SendReport, NotUsed> transfer(LocalRequest request) {
+        return request.backend().transfers().send(name(request), options(request.query()));
     }
 
-    private static SendOptions withMode(Map<String, List<String>> parameters) {
-        if (!parameters.containsKey(MODE)) {
-            return SendOptions.defaults();
-        }
-        String mode = parameters.get(MODE).get(0);
-        if (!mode.matches("0?[0-7]{1,3}")) {
-            throw new BadRequestException("the parameter '" + MODE + "' must be octal permissions such as 600, was "
-                    + BadRequestException.quoted(mode));
-        }
-        return SendOptions.defaults().withStreamMode(Integer.parseInt(mode, 8));
+    static String name(ApiRequest request) {
+        return request.query()
+                .text(NAME)
+                .orElseThrow(() -> new BadRequestException("the parameter '" + NAME
+                        + "' is missing; set it to the file name under which recipients store the content"));
     }
 
-    /** Upgrades to a WebSocket whose messages are the input of a transfer. */
-    Route socket(Flow<ByteString, SendReport, NotUsed> transfer) {
-        return streams.socketUpload(transfer.<Object>map(UploadReport::sent));
+    static SendOptions options(QueryParameters query) {
+        long limit =
+                query.text(LIMIT).map(rate -> RequestValues.rate(LIMIT, rate)).orElse(0L);
+        SendOptions options = query.parsed(MODE, "octal permissions such as 600", SendRoutes::mode)
+                .map(SendOptions.defaults()::withStreamMode)
+                .orElse(SendOptions.defaults());
+        options = AllowField.apply(query.list(ALLOW), options.withLimit(limit));
+        options = query.selector().map(options::withSelector).orElse(options);
+        return query.list(TO)
+                .map(RequestValues::receivers)
+                .map(options::withReceivers)
+                .orElse(options);
+    }
+
+    private static Optional<Integer> mode(String text) {
+        return text.matches("0?[0-7]{1,3}") ? Optional.of(Integer.parseInt(text, 8)) : Optional.empty();
     }
 }

@@ -2,78 +2,62 @@ package dev.banyan.server.admin.routes;
 
 import dev.banyan.overlay.Selector;
 import dev.banyan.overlay.base.storage.StorageKind;
-import dev.banyan.server.admin.AdminBackend;
 import dev.banyan.server.admin.request.BackupRequest;
 import dev.banyan.server.admin.request.PinRequest;
 import dev.banyan.server.admin.request.PruneRequest;
-import dev.banyan.server.admin.request.RequestReader;
-import dev.banyan.server.admin.request.RequestValues;
 import dev.banyan.server.admin.request.UnpinRequest;
 import java.nio.file.Path;
-import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.apache.pekko.http.javadsl.model.StatusCodes;
-import org.apache.pekko.http.javadsl.server.AllDirectives;
 import org.apache.pekko.http.javadsl.server.Route;
 
 /** Handles the requests about disk space and backups. Their responses are deferred, because they walk or copy files. */
-final class StorageRoutes extends AllDirectives {
-    static final List<String> PARAMETERS = List.of("all", RequestValues.WHERE);
-    static final String PREFIX = "prefix";
-
+final class StorageRoutes {
     /** A pin lists all its files, with their URLs and headers. */
     static final long PIN_BYTES_MAX = 32 << 20;
 
-    private final AdminBackend backend;
-    private final DeferredResponses deferred;
-    private final OpenStreams streams;
+    private StorageRoutes() {}
 
-    StorageRoutes(AdminBackend backend, DeferredResponses deferred, OpenStreams streams) {
-        this.backend = backend;
-        this.deferred = deferred;
-        this.streams = streams;
+    static Route usage(LocalRequest request) {
+        Optional<Selector> selector = request.query().selector();
+        boolean isAll = request.query().flag("all");
+        return defer(
+                request,
+                () -> isAll || selector.isPresent()
+                        ? request.backend().storage().ofMembers(selector)
+                        : request.backend().storage().own());
     }
 
-    Route usage(Map<String, List<String>> parameters) {
-        Optional<Selector> selector = RequestValues.selector(parameters);
-        boolean isAll = Boolean.parseBoolean(new QueryParameters(parameters).choice("all", "false", "true"));
-        return later(() -> isAll || selector.isPresent()
-                ? backend.storage().ofMembers(selector)
-                : backend.storage().own());
+    static Route prune(LocalRequest request) {
+        PruneRequest body = request.body(PruneRequest.class);
+        Set<StorageKind> kinds = body.selected();
+        return defer(request, () -> request.backend().storage().prune(kinds, body.dryRun()));
     }
 
-    Route prune(byte[] body) {
-        PruneRequest request = RequestReader.read(body, PruneRequest.class);
-        Set<StorageKind> kinds = request.selected();
-        return later(() -> backend.storage().prune(kinds, request.dryRun()));
+    static Route pin(LocalRequest request) {
+        PinRequest body = request.body(PinRequest.class);
+        return defer(request, () -> request.backend().storage().pin(body.pin(), body.items(), body.to()));
     }
 
-    Route pin(byte[] body) {
-        PinRequest request = RequestReader.read(body, PinRequest.class);
-        return later(() -> backend.storage().pin(request.pin(), request.items(), request.to()));
+    static Route unpin(LocalRequest request) {
+        UnpinRequest body = request.body(UnpinRequest.class);
+        return defer(request, () -> request.backend().storage().unpin(body.name(), body.to()));
     }
 
-    Route unpin(byte[] body) {
-        UnpinRequest request = RequestReader.read(body, UnpinRequest.class);
-        return later(() -> backend.storage().unpin(request.name(), request.to()));
+    static Route pins(LocalRequest request) {
+        String prefix = request.query().text("prefix").orElse("");
+        return defer(request, () -> request.backend().storage().pins(prefix));
     }
 
-    Route pins(Map<String, List<String>> parameters) {
-        return later(() -> backend.storage()
-                .pins(new QueryParameters(parameters).text(PREFIX).orElse("")));
+    static Route backUp(LocalRequest request) {
+        Path file = request.body(BackupRequest.class).path();
+        return defer(request, () -> request.backend().topics().backUpStore(file));
     }
 
-    Route backUp(byte[] body) {
-        Path file = RequestReader.read(body, BackupRequest.class).path();
-        return later(() -> backend.topics().backUpStore(file));
-    }
-
-    private Route later(Supplier<CompletionStage<?>> report) {
-        return streams.ifBelowLimit(() -> withoutRequestTimeout(
-                () -> completeWithFuture(deferred.of(report.get(), StatusCodes.OK, ErrorResponses::ofFailure))));
+    private static Route defer(LocalRequest request, Supplier<CompletionStage<?>> work) {
+        return request.port().deferred.start(work, StatusCodes.OK, ErrorResponses::ofFailure);
     }
 }

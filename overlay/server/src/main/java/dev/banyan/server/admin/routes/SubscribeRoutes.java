@@ -1,5 +1,7 @@
 package dev.banyan.server.admin.routes;
 
+import static dev.banyan.server.admin.routes.Responses.ok;
+
 import dev.banyan.overlay.ListenOptions;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.SlowPolicy;
@@ -11,7 +13,6 @@ import dev.banyan.server.admin.TopicBackend;
 import dev.banyan.server.admin.json.TopicLine;
 import dev.banyan.server.admin.request.AckRequest;
 import dev.banyan.server.admin.request.BadRequestException;
-import dev.banyan.server.admin.request.RequestReader;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -94,7 +95,11 @@ final class SubscribeRoutes extends AllDirectives {
     }
 
     /** Subscribes and streams the deliveries. */
-    Route messages(HttpRequest request, TopicAccess access, String topic, QueryParameters query) {
+    Route messages(LocalRequest request) {
+        return messages(request.http, request.topicAccess(), request.variable("topic"), request.query());
+    }
+
+    private Route messages(HttpRequest request, TopicAccess access, String topic, QueryParameters query) {
         ListenOptions requested = options(access, query);
         Optional<EventStream> sse = EventStream.isRequested(request)
                 ? Optional.of(new EventStream(
@@ -108,8 +113,8 @@ final class SubscribeRoutes extends AllDirectives {
                 .orElseGet(() -> source(access, topic, query, requested));
         OpenStreams limit = sse.isEmpty() && access.isAdmin() ? adminStreams : subscribers;
         return onSuccess(
-                vacate(request, requested, topic),
-                vacant -> limit.ifBelowLimit(() -> {
+                endPreviousSession(request, requested, topic),
+                ended -> limit.ifBelowLimit(() -> {
                     Source<SubscriptionEvent, NotUsed> events = withReady(
                             requested
                                     .durableName()
@@ -125,12 +130,14 @@ final class SubscribeRoutes extends AllDirectives {
     }
 
     /** Advances the position of a durable subscription. */
-    Route acknowledge(TopicAccess access, String topic, QueryParameters query, byte[] body) {
-        String name =
-                query.text(DURABLE).orElseThrow(() -> new BadRequestException("the parameter 'durable' is missing"));
-        AckRequest request = RequestReader.read(body, AckRequest.class);
-        String ack = request.checkedAck().orElse(null);
-        String fullName = access.namespace() + name;
+    Route acknowledge(LocalRequest request) {
+        String topic = request.variable("topic");
+        String name = request.query()
+                .text(DURABLE)
+                .orElseThrow(() -> new BadRequestException("the parameter 'durable' is missing"));
+        AckRequest body = request.body(AckRequest.class);
+        String ack = body.checkedAck().orElse(null);
+        String fullName = request.topicAccess().namespace() + name;
         DurableSession session =
                 (ack == null ? sessions.current(fullName, topic) : sessions.find(fullName, topic, ack)).orElse(null);
         if (session == null || (ack != null && !session.acknowledge(ack))) {
@@ -138,8 +145,8 @@ final class SubscribeRoutes extends AllDirectives {
                     + " to this topic " + (ack == null ? "can be ended" : "has sent " + BadRequestException.quoted(ack))
                     + "; unacknowledged messages will be delivered again");
         }
-        Route done = complete(Responses.json(StatusCodes.OK, Map.of()));
-        if (!request.end()) {
+        Route done = ok(Map.of());
+        if (!body.end()) {
             return done;
         }
         // The session may have saved its position before this acknowledgement.
@@ -183,7 +190,7 @@ final class SubscribeRoutes extends AllDirectives {
 
     private Source<SubscriptionEvent, Subscription> source(
             TopicAccess access, String topic, QueryParameters query, ListenOptions options) {
-        if (query.choice("pattern", "false", "true").equals("false")) {
+        if (!query.flag("pattern")) {
             access.checkSubscribe(topic);
             // The mistake would bind the name to a topic that nobody publishes.
             if (options.durableName().isPresent()
@@ -205,7 +212,7 @@ final class SubscribeRoutes extends AllDirectives {
     }
 
     /** Ends the previous connection of a durable subscription. A client that was itself replaced waits for its turn instead. */
-    private CompletionStage<Done> vacate(HttpRequest request, ListenOptions options, String topic) {
+    private CompletionStage<Done> endPreviousSession(HttpRequest request, ListenOptions options, String topic) {
         Optional<DurableSession> previous = options.durableName().flatMap(name -> sessions.current(name, topic));
         if (previous.isPresent() && Reconnection.wasReplaced(request)) {
             throw new RefusedException(

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A line of a subscription on its way to the client.
  *
- * @param delivery what the line describes; null for a line that the server adds
+ * @param delivery the delivery that the line describes; null for a line that the server adds
  */
 record SubscriptionEvent(TopicLine line, @Nullable Delivery<byte[]> delivery) {
     static SubscriptionEvent of(TopicLine line) {

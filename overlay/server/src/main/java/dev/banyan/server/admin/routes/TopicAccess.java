@@ -17,7 +17,7 @@ import org.apache.pekko.stream.SharedKillSwitch;
 import org.apache.pekko.stream.javadsl.Flow;
 import org.jspecify.annotations.Nullable;
 
-/** What the sender of a request may do with topics. A failed check throws a {@link RefusedException}. */
+/** A client's permissions for topics. A failed check throws a {@link RefusedException}. */
 final class TopicAccess {
     static final TopicAccess ADMIN = new TopicAccess(null);
 

@@ -1,15 +1,13 @@
 package dev.banyan.server.admin.routes;
 
-import static org.apache.pekko.http.javadsl.model.HttpMethods.DELETE;
-import static org.apache.pekko.http.javadsl.model.HttpMethods.POST;
-import static org.apache.pekko.http.javadsl.model.HttpMethods.PUT;
+import static org.apache.pekko.http.javadsl.server.Directives.complete;
+import static org.apache.pekko.http.javadsl.server.Directives.completeWithFuture;
+import static org.apache.pekko.http.javadsl.server.Directives.onSuccess;
 
 import dev.banyan.overlay.base.BufferPools;
 import dev.banyan.overlay.engine.bulk.transfer.FileMetadata;
+import dev.banyan.server.access.GrantShares;
 import dev.banyan.server.access.Verb;
-import dev.banyan.server.access.http.RemoteRequest;
-import dev.banyan.server.access.http.RemoteRoute;
-import dev.banyan.server.access.http.Rule;
 import dev.banyan.server.admin.json.UploadState;
 import dev.banyan.server.admin.request.BadRequestException;
 import dev.banyan.server.admin.request.RequestReader;
@@ -24,18 +22,15 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufInputStream;
 import io.netty.buffer.ByteBufUtil;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
-import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.http.javadsl.model.StatusCodes;
-import org.apache.pekko.http.javadsl.server.AllDirectives;
 import org.apache.pekko.http.javadsl.server.Route;
 
-/** The routes of the remote port that receive uploads. */
-final class UploadRoutes extends AllDirectives {
+/** Receives uploads on the remote port. */
+final class UploadRoutes {
     private static final String ID = "id";
 
     /** For the largest index in Base64, and the notes. */
@@ -45,34 +40,14 @@ final class UploadRoutes extends AllDirectives {
     private static final Duration BODY_TIMEOUT = Duration.ofMinutes(2);
 
     /** The memory of the bodies that are being received or stored. */
-    private static final int BUFFERED_BYTES_MAX = 48 << 20;
+    static final int BUFFERED_BYTES_MAX = 48 << 20;
 
     /** Small bodies count as this size, because the work on each occupies a thread. */
     private static final int RESERVED_BYTES_MIN = 1 << 20;
 
-    private final ActorSystem<?> system;
-    private final UploadCommands uploads;
-    private final DeferredResponses deferred;
-    private final GrantShares buffers = new GrantShares(BUFFERED_BYTES_MAX / 2, BUFFERED_BYTES_MAX);
+    private UploadRoutes() {}
 
-    UploadRoutes(ActorSystem<?> system, UploadCommands uploads, DeferredResponses deferred) {
-        this.system = system;
-        this.uploads = uploads;
-        this.deferred = deferred;
-    }
-
-    List<RemoteRoute> routes() {
-        Rule mayUpload = Rule.can(Verb.DEPLOY, Verb.SEND, Verb.PUSH);
-        return List.of(
-                RemoteRoute.of(POST, "/v1/uploads", mayUpload, this::begin)
-                        .withParameters(Rule.ENVIRONMENT)
-                        .streamed(),
-                RemoteRoute.of(PUT, "/v1/uploads/{id}/chunks", mayUpload, this::append)
-                        .streamed(),
-                RemoteRoute.of(DELETE, "/v1/uploads/{id}", mayUpload, this::remove));
-    }
-
-    private Route begin(RemoteRequest request) {
+    static Route begin(RemoteRequest request) {
         return withBody(request, DESCRIPTION_BYTES_MAX, body -> {
             UploadDescription description =
                     description(RequestReader.read(ByteBufUtil.getBytes(body), UploadRequest.class));
@@ -85,7 +60,9 @@ final class UploadRoutes extends AllDirectives {
             if (description.purpose() == Purpose.DEPLOY) {
                 request.caller().requireEnvironment(request.environment());
             }
-            return uploads.begin(request.caller(), description)
+            return request.gateway()
+                    .uploads
+                    .begin(request.caller(), description)
                     .thenApply(upload ->
                             UploadState.of(upload.id(), description.index().chunkBytes(), upload.missing()));
         });
@@ -116,7 +93,8 @@ final class UploadRoutes extends AllDirectives {
         }
     }
 
-    private Route append(RemoteRequest request) {
+    static Route append(RemoteRequest request) {
+        UploadCommands uploads = request.gateway().uploads;
         // The body is read even for an unknown upload, because a client that is still sending would miss the response.
         return withBody(
                 request,
@@ -126,21 +104,25 @@ final class UploadRoutes extends AllDirectives {
                         .thenApply(next -> Map.of("batchBytes", next)));
     }
 
-    private Route remove(RemoteRequest request) {
-        return respond(uploads.remove(uploads.get(request.caller(), request.variable(ID)))
-                .thenApply(removed -> Map.of()));
+    static Route remove(RemoteRequest request) {
+        UploadCommands uploads = request.gateway().uploads;
+        return defer(
+                request,
+                uploads.remove(uploads.get(request.caller(), request.variable(ID)))
+                        .thenApply(removed -> Map.of()));
     }
 
-    private Route respond(CompletionStage<?> work) {
-        return completeWithFuture(deferred.of(work, StatusCodes.OK, ErrorResponses::ofFailure));
+    private static Route defer(RemoteRequest request, CompletionStage<?> work) {
+        return completeWithFuture(request.port().deferred.of(work, StatusCodes.OK, ErrorResponses::ofFailure));
     }
 
     /** Reads a body within the limits of its size, its duration and the memory of all bodies. It is valid until the handler's stage completes. */
-    private Route withBody(RemoteRequest request, int bytesMax, Function<ByteBuf, CompletionStage<?>> handler) {
-        long announced = request.http().entity().getContentLengthOption().orElse(bytesMax);
+    private static Route withBody(RemoteRequest request, int bytesMax, Function<ByteBuf, CompletionStage<?>> handler) {
+        long announced = request.http.entity().getContentLengthOption().orElse(bytesMax);
         if (announced > bytesMax) {
             return complete(Responses.error(StatusCodes.CONTENT_TOO_LARGE, "the body exceeds " + bytesMax + " bytes"));
         }
+        GrantShares buffers = request.port().uploadBuffers;
         String grant = request.caller().grant().name();
         long reserved = Math.max(announced, RESERVED_BYTES_MIN);
         if (!buffers.tryAdd(grant, reserved)) {
@@ -149,12 +131,12 @@ final class UploadRoutes extends AllDirectives {
         }
         // On the heap, bodies would outlive young collections and cause full ones.
         ByteBuf bytes = BufferPools.FILES.directBuffer((int) announced, bytesMax);
-        CompletableFuture<ByteBuf> body = request.http()
+        CompletableFuture<ByteBuf> body = request.http
                 .entity()
                 .withSizeLimit(bytesMax)
                 .getDataBytes()
                 .completionTimeout(BODY_TIMEOUT)
-                .runForeach(part -> part.getByteBuffers().forEach(bytes::writeBytes), system)
+                .runForeach(part -> part.getByteBuffers().forEach(bytes::writeBytes), request.port().system)
                 .thenApply(done -> bytes)
                 .toCompletableFuture();
         // A failure of the body or of the handler's checks is thrown into the route, which answers and audits it.
@@ -164,6 +146,6 @@ final class UploadRoutes extends AllDirectives {
                     bytes.release();
                     buffers.release(grant, reserved);
                 });
-        return onSuccess(work, this::respond);
+        return onSuccess(work, started -> defer(request, started));
     }
 }

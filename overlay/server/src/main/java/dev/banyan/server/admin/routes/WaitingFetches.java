@@ -10,7 +10,7 @@ import java.util.function.Supplier;
 
 /**
  * Fetches that wait for their first byte. A client that loses its connection meanwhile repeats its request. Joining the
- * first one keeps a slow origin from starting over each time. Any thread.
+ * first one keeps a slow origin from starting over each time. Thread-safe.
  */
 final class WaitingFetches {
     /** Further requests work, but cannot be joined. */

@@ -23,8 +23,8 @@ import org.apache.pekko.stream.stage.TimerGraphStageLogic;
 final class WebSocketDrain extends GraphStage<FlowShape<Message, Message>> {
     private static final String END = "end";
 
-    private final Inlet<Message> in = Inlet.create("HearOut.in");
-    private final Outlet<Message> out = Outlet.create("HearOut.out");
+    private final Inlet<Message> in = Inlet.create("WebSocketDrain.in");
+    private final Outlet<Message> out = Outlet.create("WebSocketDrain.out");
     private final FlowShape<Message, Message> shape = FlowShape.of(in, out);
     private final Materializer materializer;
     private final Duration timeout;

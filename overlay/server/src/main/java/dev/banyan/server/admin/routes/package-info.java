@@ -1,6 +1,6 @@
 /**
- * The HTTP server of the admin API: authentication, routing, request parsing, streaming and error responses. {@link
- * dev.banyan.server.admin.routes.AdminServer} is the only entry point. Requests become calls of an {@link
+ * The HTTP server of the admin port and the remote port. {@link dev.banyan.server.admin.routes.AdminServer} is the only
+ * entry point, and {@code RouteTable} declares every route with its access rules. Requests become calls of an {@link
  * dev.banyan.server.admin.AdminBackend}; how a node performs them does not belong here.
  */
 @NullMarked

@@ -87,8 +87,8 @@ public final class ChunkIndex {
     }
 
     /**
-     * Checks that this index describes one version of the content, although a store through a memory mapping may move
-     * no time. Skips the chunks that are about to be uploaded, because they are read again and verified anyway.
+     * Checks that this index describes one version of the content, although a write through a memory mapping may not
+     * change the modification time. Skips the chunks that are about to be uploaded, because they are read again and verified anyway.
      */
     public void requireUnchanged(SourceContent content, BitSet uploaded) throws StoreException {
         IntStream skipped = IntStream.range(0, count()).filter(chunk -> !uploaded.get(chunk));
@@ -128,7 +128,6 @@ public final class ChunkIndex {
         return chunkBytes;
     }
 
-    /** The number of chunks. */
     public int count() {
         return entries.length / ENTRY_BYTES;
     }

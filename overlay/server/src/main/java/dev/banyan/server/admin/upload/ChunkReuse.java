@@ -7,7 +7,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Arrays;
 
-/** Copies the missing chunks of an upload from an earlier version, at whatever offset they are there. Blocking; one thread. */
+/** Copies the missing chunks of an upload from an earlier version, at any offset in that version. Blocking; one thread. */
 final class ChunkReuse implements ChunkSearch.Hit<IOException> {
     /** Checksums that match without the digest are rare unless a client has made them up, and each costs a digest. The search ends after this many. */
     private static final int FALSE_HITS_MAX = 256;

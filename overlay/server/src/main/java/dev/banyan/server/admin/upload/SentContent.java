@@ -12,7 +12,7 @@ import java.util.Set;
  * from the chunks that the node reports as missing. Thread-safe.
  */
 final class SentContent {
-    /** Beyond this many, the oldest is forgotten, and its successor is uploaded completely. */
+    /** Beyond this many, the oldest entry is evicted, and the next version of that content is uploaded completely. */
     private static final int ENTRIES_MAX = 1000;
 
     private record Entry(String grantId, String digest) {}

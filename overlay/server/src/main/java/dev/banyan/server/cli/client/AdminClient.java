@@ -218,7 +218,6 @@ public final class AdminClient {
         connection.post("/v1/leave", new EmptyRequest());
     }
 
-    /** The calls for deployments. */
     public DeploymentClient deployments() {
         return new DeploymentClient(connection);
     }
@@ -227,7 +226,6 @@ public final class AdminClient {
         return new ImageClient(connection);
     }
 
-    /** The calls for disk space. */
     public StorageClient storage() {
         return new StorageClient(connection);
     }

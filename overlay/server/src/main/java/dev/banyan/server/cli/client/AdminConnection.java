@@ -50,30 +50,31 @@ abstract class AdminConnection {
     }
 
     <T> T get(String target, Class<T> type) {
-        return call(target, null, type);
+        return read(send(target, null), type);
     }
 
     <T> T post(String target, Object body, Class<T> type) {
-        return call(target, body, type);
+        return read(send(target, body), type);
     }
 
     void post(String target, Object body) {
-        call(target, body, EmptyBody.class);
+        post(target, body, EmptyBody.class);
     }
 
     /** Posts a request that may take so long that the node sends a success status first, and an error in the body. */
     <T> T postDeferred(String target, Object body, Class<T> type) {
-        return deferred(target, body, type);
+        return readDeferred(send(target, body), type);
     }
 
     /** As {@link #postDeferred}, for a GET. */
     <T> T getDeferred(String target, Class<T> type) {
-        return deferred(target, null, type);
+        return readDeferred(send(target, null), type);
     }
 
-    private <T> T deferred(String target, @Nullable Object body, Class<T> type) {
+    /** As {@link #exchange}, but reports an unreachable node to the user. */
+    PlainHttp.Response send(String target, @Nullable Object body) {
         try {
-            return readDeferred(exchange(target, body), type);
+            return exchange(target, body);
         } catch (IOException e) {
             throw unreachable(e);
         }
@@ -85,14 +86,6 @@ abstract class AdminConnection {
             throw rejection(response.status(), json);
         }
         return read(response, type);
-    }
-
-    private <T> T call(String target, @Nullable Object body, Class<T> type) {
-        try {
-            return read(exchange(target, body), type);
-        } catch (IOException e) {
-            throw unreachable(e);
-        }
     }
 
     <T> T read(PlainHttp.Response response, Class<T> type) {
@@ -159,7 +152,7 @@ abstract class AdminConnection {
         return lines(target, name, Map.of());
     }
 
-    /** As above, with further headers. The cause of a failure that may pass is an {@link IOException}. */
+    /** As above, with further headers. The cause of a transient failure is an {@link IOException}. */
     LineStream lines(String target, String name, Map<String, String> headers) {
         throw localOnly();
     }
@@ -173,12 +166,12 @@ abstract class AdminConnection {
                 "the remote port does not support this command; run it on the machine of a node");
     }
 
-    /** The node has responded with an error. */
+    /** Returns the failure for an error response. */
     abstract CommandFailedException rejection(int status, String body);
 
-    /** The response is not that of a node. */
+    /** Returns the failure for a response that is not from a Banyan node. */
     abstract CommandFailedException notANode(int status, IOException e);
 
-    /** There was no response. */
+    /** Returns the failure for a request that got no response. */
     abstract CommandFailedException unreachable(IOException e);
 }

@@ -9,7 +9,6 @@ import dev.banyan.server.admin.json.GenerationLine;
 import dev.banyan.server.admin.request.DeployRequest;
 import dev.banyan.server.admin.request.PromoteRequest;
 import dev.banyan.server.mirror.pushed.PushedName;
-import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -35,7 +34,7 @@ public final class DeploymentClient {
         this.environment = environment;
     }
 
-    /** A client for one environment; for null, this one. */
+    /** Returns a client for one environment, or this client if the name is null. */
     public DeploymentClient in(@Nullable String named) {
         return named == null ? this : new DeploymentClient(connection, Optional.of(named));
     }
@@ -124,7 +123,7 @@ public final class DeploymentClient {
         return connection.get(path(name) + query(), DeploymentReport.class);
     }
 
-    /** The state of the same generation now. */
+    /** Returns the current state of the same generation. */
     public DeploymentReport refresh(DeploymentReport earlier) {
         return connection.poll(
                 path(earlier.name()) + "?generation=" + earlier.generation().id(), DeploymentReport.class);
@@ -161,14 +160,10 @@ public final class DeploymentClient {
     }
 
     private <T> Optional<T> find(String path, Class<T> type) {
-        try {
-            PlainHttp.Response response = connection.exchange(path, null);
-            return response.status() == HttpURLConnection.HTTP_OK
-                    ? Optional.of(connection.read(response, type))
-                    : Optional.empty();
-        } catch (IOException e) {
-            throw connection.unreachable(e);
-        }
+        PlainHttp.Response response = connection.send(path, null);
+        return response.status() == HttpURLConnection.HTTP_OK
+                ? Optional.of(connection.read(response, type))
+                : Optional.empty();
     }
 
     /** Executes {@code pause}, {@code resume}, {@code rollback}, {@code verify}, {@code repair} or {@code remove}. */

@@ -27,7 +27,7 @@ import java.util.function.Consumer;
 import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLSocketFactory;
 
-/** The way to one server: direct, or through the proxy that the environment names for it. Connections are reused. Thread-safe. */
+/** Sends HTTPS requests to one server, directly or through the proxy that the environment names for it. Connections are reused. Thread-safe. */
 final class HttpsRoute {
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
 

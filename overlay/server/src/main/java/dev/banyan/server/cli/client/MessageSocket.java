@@ -29,13 +29,11 @@ public final class MessageSocket<R> implements WebSocket.Listener {
     private final CompletableFuture<R> result = new CompletableFuture<>();
     private final StringBuilder report = new StringBuilder();
 
-    /** A source of messages. */
     public interface Messages {
         /** Passes every message to the sink, blocking as necessary. */
         void sendTo(Sink sink) throws IOException;
     }
 
-    /** The destination of messages. */
     public interface Sink {
         /** Blocks until the message is sent. */
         void accept(byte[] message) throws IOException;

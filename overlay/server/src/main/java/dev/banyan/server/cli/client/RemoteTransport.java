@@ -54,7 +54,7 @@ final class RemoteTransport {
     /** The index of the route that has responded last. */
     private volatile int preferred;
 
-    /** Of an OIDC grant. Guarded by this object. */
+    /** The session token of an OIDC grant. Guarded by this object. */
     private @Nullable String session;
 
     RemoteTransport(

@@ -11,10 +11,10 @@ import java.util.function.LongSupplier;
 
 /** Decides for how long the requests of one command are repeated, and tells the user once why it waits. Thread-safe. */
 final class RetryPolicy {
-    /** For a node that has not responded yet, whose address may simply be wrong. */
+    /** Applies until the node first responds. Short, because the address may be wrong. */
     static final Duration FIRST_CONTACT_TIMEOUT = Duration.ofSeconds(30);
 
-    /** For a node that has responded before. Long enough for its machine to reboot. */
+    /** Applies once the node has responded. Long enough for its machine to reboot. */
     static final Duration OUTAGE_TIMEOUT = Duration.ofMinutes(5);
 
     /** A node that has restarted may not know a rollout until it has rejoined its group. */
@@ -62,7 +62,7 @@ final class RetryPolicy {
         return timeout.map(limit -> limit.minus(startNanos.map(this::since).orElse(Duration.ZERO)));
     }
 
-    /** How long the node may be silent. A short limit shortens this too, but leaves a busy node time to respond. */
+    /** Returns the time for which the node may be silent. A short limit shortens this too, but leaves a busy node time to respond. */
     synchronized Duration readTimeout() {
         return timeout.filter(limit -> limit.compareTo(HttpsRoute.READ_TIMEOUT) < 0)
                 .map(limit -> Collections.max(List.of(limit, AdminConnection.RESPONSE_TIMEOUT)))
@@ -73,7 +73,7 @@ final class RetryPolicy {
         return Duration.ofNanos(nanoClock.getAsLong() - nanos);
     }
 
-    /** The node has handled a request. */
+    /** Records that the node has handled a request. */
     synchronized void responded() {
         if (outageStartNanos.isPresent()) {
             outageEndNanos = Optional.of(nanoClock.getAsLong());

@@ -8,7 +8,6 @@ import dev.banyan.server.admin.request.PinRequest;
 import dev.banyan.server.admin.request.PruneRequest;
 import dev.banyan.server.admin.request.RecipientFields;
 import dev.banyan.server.admin.request.UnpinRequest;
-import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.util.List;
 import java.util.Optional;
@@ -34,14 +33,10 @@ public final class StorageClient {
 
     /** Pins a set on members. Returns empty if the node runs an earlier release, which has no pins. */
     public Optional<PinReport.Added> pin(PinRequest request) {
-        try {
-            PlainHttp.Response response = connection.exchange("/v1/pins", request);
-            return response.status() == HttpURLConnection.HTTP_NOT_FOUND
-                    ? Optional.empty()
-                    : Optional.of(connection.readDeferred(response, PinReport.Added.class));
-        } catch (IOException e) {
-            throw connection.unreachable(e);
-        }
+        PlainHttp.Response response = connection.send("/v1/pins", request);
+        return response.status() == HttpURLConnection.HTTP_NOT_FOUND
+                ? Optional.empty()
+                : Optional.of(connection.readDeferred(response, PinReport.Added.class));
     }
 
     /** Removes a pin from the selected members, or from all. */

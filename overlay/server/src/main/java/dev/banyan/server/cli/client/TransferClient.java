@@ -31,7 +31,7 @@ public final class TransferClient {
     /** Recipients report their progress once a second, so asking more often would only cost CPU time. */
     public static final Duration END_WAIT = Duration.ofSeconds(1);
 
-    /** How long progress requests are retried. A node does not respond while it rejoins its cluster after an eviction. */
+    /** The time for which progress requests are retried. A node does not respond while it rejoins its cluster after an eviction. */
     private static final Duration RETRY_TIMEOUT = Duration.ofSeconds(5);
 
     private static final Duration RETRY_INTERVAL = Duration.ofMillis(200);
@@ -170,7 +170,7 @@ public final class TransferClient {
      * Starts a rollback.
      *
      * @param version the leading digits of the version ID; empty for the previous version
-     * @param options only the recipients and what is allowed apply
+     * @param options only {@link SendOptions#receivers} and {@link SendOptions#allowed} apply
      */
     public SendReport rollback(String directory, Optional<String> version, SendOptions options) {
         ReleaseRollbackRequest request =

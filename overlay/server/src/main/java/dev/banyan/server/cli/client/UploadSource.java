@@ -39,7 +39,6 @@ record UploadSource(SourceContent content, long manifestBytes, boolean singleFil
     private static final int BUFFER_BYTES = 256 * 1024;
     private static final byte[] GZIP_MAGIC = {0x1f, (byte) 0x8b};
 
-    /** Opens content. */
     @FunctionalInterface
     interface Opener {
         UploadSource open() throws IOException;

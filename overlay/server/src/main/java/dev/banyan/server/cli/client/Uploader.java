@@ -37,7 +37,7 @@ import java.util.function.Function;
 final class Uploader {
     private static final String UPLOADS = "/v1/uploads";
 
-    /** Hides the round-trip time. The JDK keeps five idle connections to a server. */
+    /** Concurrent requests hide the round-trip time. The JDK keeps five idle connections to a server. */
     private static final int REQUESTS_IN_FLIGHT = 4;
 
     /** A node forgets an upload when it restarts, and when another job has used the same one. */
@@ -54,7 +54,7 @@ final class Uploader {
     }
 
     /** @param sentBytes after compression */
-    private record Delivery(long contentBytes, long sentBytes) {}
+    private record SentBatch(long contentBytes, long sentBytes) {}
 
     /** @param batchBytes the limit for the next batch; 0 if the node states none */
     record Stored(int batchBytes) {}
@@ -181,32 +181,32 @@ final class Uploader {
             thread.setDaemon(true);
             return thread;
         });
-        CompletionService<Delivery> deliveries = new ExecutorCompletionService<>(threads);
+        CompletionService<SentBatch> batches = new ExecutorCompletionService<>(threads);
         try (Progress progress = totalBytes < LOGGED_BYTES_MIN
                 ? connection.console().progress("uploading", totalBytes)
                 : connection.console().steadyProgress("uploading", totalBytes, "")) {
-            Callable<Delivery> batch = () -> deliver(upload, content, index, unsent);
+            Callable<SentBatch> batch = () -> sendBatch(upload, content, index, unsent);
             for (int request = 0; request < REQUESTS_IN_FLIGHT; request++) {
-                var unused = deliveries.submit(batch);
+                var unused = batches.submit(batch);
             }
             long doneBytes = 0;
             long sentBytes = 0;
             while (doneBytes < totalBytes) {
                 Optional<Duration> left = connection.retries().remaining();
-                Future<Delivery> next = left.isEmpty()
-                        ? deliveries.take()
-                        : deliveries.poll(left.get().toMillis(), TimeUnit.MILLISECONDS);
+                Future<SentBatch> next = left.isEmpty()
+                        ? batches.take()
+                        : batches.poll(left.get().toMillis(), TimeUnit.MILLISECONDS);
                 if (next == null) {
                     throw new CommandFailedException("timed out, and nothing was changed: the upload of " + label
                             + " has reached " + Format.bytes(doneBytes) + " of " + Format.bytes(totalBytes)
                             + "; repeat the command to resume it, or raise --timeout");
                 }
-                Delivery delivery = next.get();
-                doneBytes += delivery.contentBytes();
-                sentBytes += delivery.sentBytes();
+                SentBatch sent = next.get();
+                doneBytes += sent.contentBytes();
+                sentBytes += sent.sentBytes();
                 progress.reached(doneBytes);
                 if (!unsent.isEmpty()) {
-                    var unused = deliveries.submit(batch);
+                    var unused = batches.submit(batch);
                 }
             }
             return sentBytes;
@@ -227,11 +227,11 @@ final class Uploader {
         }
     }
 
-    private Delivery deliver(String upload, SourceContent content, ChunkIndex index, BlockingQueue<Integer> unsent)
+    private SentBatch sendBatch(String upload, SourceContent content, ChunkIndex index, BlockingQueue<Integer> unsent)
             throws IOException {
         List<Integer> batch = new ArrayList<>();
         if (unsent.drainTo(batch, ChunkBatch.chunkCount(index, batchBytes)) == 0) {
-            return new Delivery(0, 0);
+            return new SentBatch(0, 0);
         }
         long startNanos = System.nanoTime();
         byte[] body = ChunkBatch.encode(content, index, batch);
@@ -241,6 +241,6 @@ final class Uploader {
                 connection.readDeferred(unlessLost(response), Stored.class).batchBytes();
         boolean wasQuick = System.nanoTime() - startNanos < QUICK_BATCH.toNanos();
         batchBytes = Math.max(ChunkBatch.CONTENT_BYTES, wasQuick ? offered : 0);
-        return new Delivery(batch.stream().mapToLong(index::length).sum(), body.length);
+        return new SentBatch(batch.stream().mapToLong(index::length).sum(), body.length);
     }
 }

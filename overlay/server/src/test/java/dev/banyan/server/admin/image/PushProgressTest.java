@@ -7,7 +7,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class PushProgressTest {
-    private static final long LATER = 2 * PushProgress.PATIENCE.toNanos();
+    private static final long LATER = 2 * PushProgress.STALL_TIMEOUT.toNanos();
 
     private final PushProgress progress = new PushProgress();
 

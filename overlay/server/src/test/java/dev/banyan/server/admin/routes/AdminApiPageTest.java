@@ -1,5 +1,11 @@
 package dev.banyan.server.admin.routes;
 
+import static dev.banyan.server.admin.routes.ApiRoute.LocalRule.ADMIN_TOKEN;
+import static dev.banyan.server.admin.routes.ApiRoute.LocalRule.NO_TOKEN;
+import static dev.banyan.server.admin.routes.ApiRoute.LocalRule.PROBE;
+import static org.apache.pekko.http.javadsl.model.HttpMethods.GET;
+import static org.apache.pekko.http.javadsl.model.HttpMethods.POST;
+import static org.apache.pekko.http.javadsl.model.HttpMethods.PUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.banyan.overlay.Recording;
@@ -8,6 +14,7 @@ import dev.banyan.overlay.engine.live.core.TopicFilter;
 import dev.banyan.server.admin.AdminSettings;
 import dev.banyan.server.admin.AdminToken;
 import dev.banyan.server.admin.TopicToken;
+import dev.banyan.server.admin.routes.ApiRoute.LocalRule;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.http.HttpClient;
@@ -25,7 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The table of requests in the admin API reference agrees with the routes and with {@link AdminPaths}. */
+/** The table of requests in the admin API reference agrees with the {@link RouteTable} and with the responses of the server. */
 @Tag("long")
 class AdminApiPageTest {
     private static final Pattern ROW =
@@ -50,7 +57,7 @@ class AdminApiPageTest {
                 AdminNode.STREAM_LIMIT,
                 Optional.of(AdminToken.of(READ_TOKEN)),
                 10,
-                List.of(new TopicToken("shop", AdminToken.of(TOPIC_TOKEN), ALL, ALL, false))));
+                List.of(new TopicToken("shop", AdminToken.of(TOPIC_TOKEN), ALL, ALL, false, List.of()))));
     }
 
     @AfterAll
@@ -77,10 +84,17 @@ class AdminApiPageTest {
 
     @Test
     void errorMessagesListTheDocumentedRequests() throws IOException {
-        assertThat(paths("GET", "none")).containsExactlyInAnyOrderElementsOf(AdminPaths.PUBLIC);
-        assertThat(paths("GET", "read")).containsExactlyInAnyOrderElementsOf(AdminPaths.READ_ONLY);
-        assertThat(paths("GET", "admin|topic")).containsExactlyInAnyOrderElementsOf(AdminPaths.STREAMS);
-        assertThat(paths("POST", ".*")).containsExactlyInAnyOrderElementsOf(AdminPaths.COMMANDS);
+        assertThat(paths("GET", "none"))
+                .containsExactlyInAnyOrderElementsOf(RouteTable.documentedPaths(GET, PROBE, NO_TOKEN));
+        assertThat(paths("GET", "read"))
+                .containsExactlyInAnyOrderElementsOf(RouteTable.documentedPaths(GET, LocalRule.READ_TOKEN));
+        assertThat(paths("GET", "admin|topic"))
+                .containsExactlyInAnyOrderElementsOf(
+                        RouteTable.documentedPaths(GET, ADMIN_TOKEN, LocalRule.TOPIC_TOKEN));
+        assertThat(paths("POST", ".*"))
+                .containsExactlyInAnyOrderElementsOf(RouteTable.documentedPaths(POST, LocalRule.values()));
+        assertThat(paths("PUT", ".*"))
+                .containsExactlyInAnyOrderElementsOf(RouteTable.documentedPaths(PUT, LocalRule.values()));
     }
 
     @Test

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.banyan.server.admin.AdminSettings;
 import dev.banyan.server.admin.AdminToken;
+import dev.banyan.server.admin.TestAdminSettings;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -32,7 +32,7 @@ class AdminConsoleTest {
 
     @BeforeAll
     static void start() throws Exception {
-        node = new AdminNode(new AdminSettings(
+        node = new AdminNode(TestAdminSettings.of(
                 "127.0.0.1",
                 0,
                 AdminNode.REQUEST_LIMIT,

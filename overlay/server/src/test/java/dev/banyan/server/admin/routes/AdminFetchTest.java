@@ -3,7 +3,7 @@ package dev.banyan.server.admin.routes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.banyan.overlay.OverlayException;
-import dev.banyan.server.admin.AdminSettings;
+import dev.banyan.server.admin.TestAdminSettings;
 import dev.banyan.server.admin.json.SendReport;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -27,7 +27,7 @@ class AdminFetchTest {
 
     @BeforeAll
     static void start() throws Exception {
-        node = new AdminNode(new AdminSettings(
+        node = new AdminNode(TestAdminSettings.of(
                 "127.0.0.1", 0, AdminNode.REQUEST_LIMIT, Duration.ofSeconds(1), AdminNode.STREAM_LIMIT));
     }
 

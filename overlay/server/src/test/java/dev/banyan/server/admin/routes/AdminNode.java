@@ -9,6 +9,8 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import dev.banyan.server.admin.AdminSettings;
 import dev.banyan.server.admin.AdminToken;
+import dev.banyan.server.admin.TestAdminSettings;
+import dev.banyan.server.admin.console.ConsoleSessions;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -22,6 +24,7 @@ import java.net.http.HttpResponse;
 import java.net.http.WebSocket;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -47,7 +50,7 @@ final class AdminNode implements AutoCloseable {
 
     /** On any free port. */
     AdminNode() throws Exception {
-        this(new AdminSettings("127.0.0.1", 0, REQUEST_LIMIT, TIMEOUT, STREAM_LIMIT));
+        this(TestAdminSettings.of("127.0.0.1", 0, REQUEST_LIMIT, TIMEOUT, STREAM_LIMIT));
     }
 
     AdminNode(AdminSettings settings) throws Exception {
@@ -62,7 +65,8 @@ final class AdminNode implements AutoCloseable {
 
     /** One more interface of the same node. */
     AdminServer start(AdminSettings settings) throws ExecutionException, InterruptedException, TimeoutException {
-        return AdminServer.start(system, settings, token, backend)
+        TopicGateway topics = new TopicGateway(backend, new TopicTokens(settings.topicTokens()), Optional.empty());
+        return AdminServer.start(system, settings, token, new ConsoleSessions(), topics, backend)
                 .toCompletableFuture()
                 .get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     }

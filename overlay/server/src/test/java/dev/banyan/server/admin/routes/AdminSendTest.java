@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.server.admin.AdminSettings;
+import dev.banyan.server.admin.TestAdminSettings;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -32,8 +33,8 @@ class AdminSendTest {
     private static final String END = "{\"end\":true}";
 
     /** A connection counts as idle after 4 s. */
-    private static final AdminSettings SHORT_IDLE_TIMEOUT =
-            new AdminSettings("127.0.0.1", 0, AdminNode.REQUEST_LIMIT, Duration.ofSeconds(2), AdminNode.STREAM_LIMIT);
+    private static final AdminSettings SHORT_IDLE_TIMEOUT = TestAdminSettings.of(
+            "127.0.0.1", 0, AdminNode.REQUEST_LIMIT, Duration.ofSeconds(2), AdminNode.STREAM_LIMIT);
 
     private static AdminNode node;
 
@@ -180,8 +181,8 @@ class AdminSendTest {
     @Test
     @Tag("long")
     void aClientThatDiesUnderBackPressureFreesItsStream() throws Exception {
-        try (AdminNode narrow =
-                new AdminNode(new AdminSettings("127.0.0.1", 0, AdminNode.REQUEST_LIMIT, Duration.ofSeconds(2), 1))) {
+        try (AdminNode narrow = new AdminNode(
+                TestAdminSettings.of("127.0.0.1", 0, AdminNode.REQUEST_LIMIT, Duration.ofSeconds(2), 1))) {
             narrow.backend.backPressure = Duration.ofHours(1);
             WebSocket socket = narrow.socket("/v1/send?name=blocked", narrow.token.digits(), new RecordingListener());
             assertThatThrownBy(() -> {

@@ -11,6 +11,7 @@ import dev.banyan.overlay.FreePorts;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.group.status.NodeStatus;
 import dev.banyan.server.admin.AdminSettings;
+import dev.banyan.server.admin.TestAdminSettings;
 import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -36,7 +37,7 @@ class AdminServerTest {
     @BeforeAll
     static void start() throws Exception {
         node = new AdminNode(
-                new AdminSettings("127.0.0.1", 0, AdminNode.REQUEST_LIMIT, SECOND, AdminNode.STREAM_LIMIT));
+                TestAdminSettings.of("127.0.0.1", 0, AdminNode.REQUEST_LIMIT, SECOND, AdminNode.STREAM_LIMIT));
     }
 
     @AfterAll
@@ -47,7 +48,7 @@ class AdminServerTest {
     @Test
     void namesTheAddressAndTheKeyWhenThePortIsTaken() throws Exception {
         try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            assertThatThrownBy(() -> node.start(new AdminSettings(
+            assertThatThrownBy(() -> node.start(TestAdminSettings.of(
                             "127.0.0.1",
                             taken.getLocalPort(),
                             AdminNode.REQUEST_LIMIT,
@@ -63,7 +64,7 @@ class AdminServerTest {
 
     @Test
     void namesAHostThatDoesNotExist() {
-        assertThatThrownBy(() -> node.start(new AdminSettings(
+        assertThatThrownBy(() -> node.start(TestAdminSettings.of(
                         "no-such-host.invalid", 0, AdminNode.REQUEST_LIMIT, SECOND, AdminNode.STREAM_LIMIT)))
                 .hasCauseInstanceOf(OverlayException.class)
                 .hasMessageContaining("no-such-host.invalid")
@@ -107,7 +108,7 @@ class AdminServerTest {
 
     @Test
     void startsAgainOnTheSamePortInAnotherActorSystem() throws Exception {
-        AdminSettings settings = new AdminSettings(
+        AdminSettings settings = TestAdminSettings.of(
                 "127.0.0.1", FreePorts.next(), AdminNode.REQUEST_LIMIT, AdminNode.TIMEOUT, AdminNode.STREAM_LIMIT);
         try (AdminNode first = new AdminNode(settings)) {
             assertThat(first.get("/v1/status").statusCode()).isEqualTo(200);
@@ -126,8 +127,8 @@ class AdminServerTest {
 
     @Test
     void letsARequestUnderWayEndWhenItStops() throws Exception {
-        AdminServer server = node.start(
-                new AdminSettings("127.0.0.1", 0, AdminNode.REQUEST_LIMIT, AdminNode.TIMEOUT, AdminNode.STREAM_LIMIT));
+        AdminServer server = node.start(TestAdminSettings.of(
+                "127.0.0.1", 0, AdminNode.REQUEST_LIMIT, AdminNode.TIMEOUT, AdminNode.STREAM_LIMIT));
         CompletableFuture<NodeStatus> status = new CompletableFuture<>();
         node.backend.calls.clear();
         node.backend.status = () -> status;

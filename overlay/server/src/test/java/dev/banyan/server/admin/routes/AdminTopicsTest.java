@@ -10,6 +10,7 @@ import dev.banyan.overlay.Headers;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.PublisherId;
 import dev.banyan.server.admin.AdminSettings;
+import dev.banyan.server.admin.TestAdminSettings;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.WebSocket;
@@ -135,7 +136,7 @@ class AdminTopicsTest {
     @Test
     void aQuietSubscriptionOutlivesTheIdleTime() throws Exception {
         // A connection counts as idle after 4 s here.
-        AdminSettings settings = new AdminSettings(
+        AdminSettings settings = TestAdminSettings.of(
                 "127.0.0.1", 0, AdminNode.REQUEST_LIMIT, Duration.ofSeconds(2), AdminNode.STREAM_LIMIT);
         try (AdminNode impatient = new AdminNode(settings)) {
             impatient.backend.deliveries =
@@ -149,7 +150,8 @@ class AdminTopicsTest {
 
     @Test
     void whoComesBeyondTheLimitOfStreamsIsRefusedUntilOneEnds() throws Exception {
-        AdminSettings settings = new AdminSettings("127.0.0.1", 0, AdminNode.REQUEST_LIMIT, Duration.ofSeconds(10), 1);
+        AdminSettings settings =
+                TestAdminSettings.of("127.0.0.1", 0, AdminNode.REQUEST_LIMIT, Duration.ofSeconds(10), 1);
         try (AdminNode narrow = new AdminNode(settings)) {
             CompletableFuture<Delivery<byte[]>> last = new CompletableFuture<>();
             narrow.backend.deliveries = Source.completionStage(last);
@@ -285,8 +287,8 @@ class AdminTopicsTest {
 
     @Test
     void aClientMayStopReadingForLongerThanTheIdleTimeAndItsCloseIsNoticed() throws Exception {
-        try (AdminNode impatient =
-                new AdminNode(new AdminSettings("127.0.0.1", 0, AdminNode.REQUEST_LIMIT, Duration.ofSeconds(2), 1))) {
+        try (AdminNode impatient = new AdminNode(
+                TestAdminSettings.of("127.0.0.1", 0, AdminNode.REQUEST_LIMIT, Duration.ofSeconds(2), 1))) {
             CompletableFuture<Done> ended = new CompletableFuture<>();
             impatient.backend.deliveries = Source.repeat(message(1, new byte[10_000], Headers.NONE))
                     .watchTermination((unused, end) -> {

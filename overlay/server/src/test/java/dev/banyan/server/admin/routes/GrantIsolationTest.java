@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.banyan.server.access.Caller;
 import dev.banyan.server.access.Grant;
+import dev.banyan.server.access.GrantShares;
 import dev.banyan.server.access.Permissions;
 import dev.banyan.server.access.Verb;
 import java.nio.charset.StandardCharsets;

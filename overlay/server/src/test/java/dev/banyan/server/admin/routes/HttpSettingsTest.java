@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
 import dev.banyan.server.admin.AdminSettings;
+import dev.banyan.server.admin.TestAdminSettings;
 import java.time.Duration;
 import org.apache.pekko.http.javadsl.settings.ServerSettings;
 import org.junit.jupiter.api.Test;
@@ -11,7 +12,7 @@ import org.junit.jupiter.api.Test;
 class HttpSettingsTest {
     @Test
     void holdWhateverTheApplicationSaysOfItsOwnServers() {
-        AdminSettings admin = new AdminSettings("127.0.0.1", 0, 4096, Duration.ofMinutes(5), 32);
+        AdminSettings admin = TestAdminSettings.of("127.0.0.1", 0, 4096, Duration.ofMinutes(5), 32);
         ServerSettings settings =
                 HttpSettings.of(admin, ConfigFactory.parseString("""
                                 pekko.http {

@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.banyan.overlay.Questions;
 import dev.banyan.server.admin.AdminSettings;
+import dev.banyan.server.admin.TestAdminSettings;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
@@ -24,7 +25,7 @@ import org.junit.jupiter.api.Test;
 
 @Tag("long")
 class QuestionRoutesTest {
-    private static final AdminSettings SETTINGS = new AdminSettings("127.0.0.1", 0, 1024, Duration.ofSeconds(10), 1);
+    private static final AdminSettings SETTINGS = TestAdminSettings.of("127.0.0.1", 0, 1024, Duration.ofSeconds(10), 1);
 
     private final ActorSystem<Void> system = ActorSystem.create(Behaviors.empty(), "questions");
     private final FakeBackend backend = new FakeBackend();
@@ -77,7 +78,7 @@ class QuestionRoutesTest {
 
     @Test
     void aResponderThatHasSkippedManyQueriesReceivesNewOnes() throws Exception {
-        AdminSettings settings = new AdminSettings(
+        AdminSettings settings = TestAdminSettings.of(
                 "127.0.0.1", 0, AdminNode.REQUEST_LIMIT, Duration.ofSeconds(10), AdminNode.STREAM_LIMIT);
         try (AdminNode node = new AdminNode(settings);
                 Stream<String> lines = node.open("/v1/questions/load").body()) {

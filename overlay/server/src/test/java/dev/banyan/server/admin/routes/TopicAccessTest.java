@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 class TopicAccessTest {
     private static TopicAccess token(String name) {
         return new TopicAccess(
-                new TopicToken(name, AdminToken.of("0123456789abcdef0123"), List.of(), List.of(), false));
+                new TopicToken(name, AdminToken.of("0123456789abcdef0123"), List.of(), List.of(), false, List.of()));
     }
 
     @Test

@@ -1,15 +1,17 @@
 package dev.banyan.server.admin.routes;
 
+import static dev.banyan.server.admin.routes.DeploymentRoutes.ENVIRONMENT;
+
 import dev.banyan.overlay.DeploymentBusyException;
 import dev.banyan.overlay.DeploymentPlan;
+import dev.banyan.overlay.Deployments;
 import dev.banyan.overlay.Requester;
 import dev.banyan.server.access.AuditEntry;
 import dev.banyan.server.access.AuditLog;
 import dev.banyan.server.access.Caller;
+import dev.banyan.server.access.ForbiddenException;
 import dev.banyan.server.access.UnauthenticatedException;
 import dev.banyan.server.access.Verb;
-import dev.banyan.server.access.http.RemoteRequest;
-import dev.banyan.server.access.http.RemoteRoute;
 import dev.banyan.server.admin.json.DeploymentReport;
 import dev.banyan.server.admin.json.PushReport;
 import dev.banyan.server.admin.json.SendReport;
@@ -22,10 +24,10 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.apache.pekko.http.javadsl.model.HttpEntity;
-import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.StatusCodes;
@@ -34,83 +36,73 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** One request on the remote port, from its arrival to its entry in the audit log. Thread-safe. */
-final class RemoteExchange implements RemoteRequest {
+final class RemoteRequest extends ApiRequest {
     private static final Logger LOG = LoggerFactory.getLogger(AdminServer.class);
 
-    private final HttpRequest http;
-    private final RemoteRoute route;
-    private final Map<String, String> variables;
-
-    private final RemoteGateway remote;
+    private final RemoteRoutes port;
     private volatile @Nullable Caller caller;
-    private volatile byte[] body = {};
 
     // Guarded by this object.
     private final Set<String> names = new LinkedHashSet<>();
     private boolean hasLaterResult;
     private boolean isRecorded;
 
-    RemoteExchange(HttpRequest http, RemoteRoute route, Map<String, String> variables, RemoteGateway remote) {
-        this.http = http;
-        this.route = route;
-        this.variables = variables;
-
-        this.remote = remote;
-    }
-
-    RemoteRoute route() {
-        return route;
+    RemoteRequest(RemoteRoutes port, HttpRequest http, ApiRoute route, Map<String, String> variables) {
+        super(http, route, variables);
+        this.port = port;
     }
 
     @Override
-    public void loggedIn(Caller known) {
+    RemoteRoutes port() {
+        return port;
+    }
+
+    @Override
+    boolean passes(Predicate<Caller> test) {
+        return test.test(caller());
+    }
+
+    RemoteGateway gateway() {
+        return port.gateway;
+    }
+
+    /** Attributes the request to an authenticated client. On an open route, the handler calls this. */
+    void loggedIn(Caller known) {
         caller = known;
     }
 
-    void received(byte[] bytes) {
-        body = bytes;
-    }
-
-    @Override
-    public HttpRequest http() {
-        return http;
-    }
-
-    @Override
-    public Caller caller() {
+    Caller caller() {
         return Objects.requireNonNull(caller, "an open route has no caller");
     }
 
-    @Override
-    public String variable(String name) {
-        return Objects.requireNonNull(variables.get(name), name);
+    /** Returns the environment in the query; empty for the default one. */
+    String environment() {
+        return query().text(ENVIRONMENT).orElse("");
     }
 
-    @Override
-    public Map<String, List<String>> parameters() {
-        return http.getUri().query().toMultiMap();
-    }
-
-    @Override
-    public byte[] body() {
-        return body;
-    }
-
-    @Override
-    public void require(Verb verb, String name) {
+    /**
+     * Requires a verb for a name, and adds the name to the request's entry in the audit log.
+     *
+     * @throws ForbiddenException if the grant does not allow it; thrown by a handler, it becomes status 403
+     */
+    void require(Verb verb, String name) {
         synchronized (this) {
             names.add(name);
         }
         caller().require(verb, name);
     }
 
-    @Override
-    public Requester requester(UnaryOperator<String> meaning) {
+    /**
+     * Returns the client for {@link Deployments#onBehalfOf}. Throws if the request's key has been used with another body.
+     *
+     * @param meaning maps the body to a text that is the same for all repetitions of the request
+     */
+    Requester requester(UnaryOperator<String> meaning) {
         Caller client = caller();
-        String key = http.getHeader("Idempotency-Key")
-                .map(HttpHeader::value)
+        String key = header("Idempotency-Key")
                 .filter(given -> !given.isEmpty())
-                .map(given -> remote.keys()
+                .map(given -> gateway()
+                        .keys
                         .bind(
                                 List.of(
                                         client.grant().id(),
@@ -118,21 +110,21 @@ final class RemoteExchange implements RemoteRequest {
                                         http.getUri().getPathString(),
                                         environment(),
                                         given),
-                                body,
-                                () -> meaning.apply(new String(body, StandardCharsets.UTF_8))))
+                                body(),
+                                () -> meaning.apply(new String(body(), StandardCharsets.UTF_8))))
                 .orElse("");
         return new Requester(client.subject(), client.job(), key, client.limit());
     }
 
-    @Override
-    public void resultFrom(CompletionStage<?> work) {
+    /** Takes the result for the audit log from this stage, for work that outlasts the status of the response. A WebSocket must call this. */
+    void resultFrom(CompletionStage<?> work) {
         synchronized (this) {
             hasLaterResult = true;
         }
         String grant = caller().grant().name();
-        remote.operations().add(grant, 1);
+        gateway().operations.add(grant, 1);
         work.whenComplete((result, failure) -> {
-            remote.operations().release(grant, 1);
+            gateway().operations.release(grant, 1);
             if (failure == null) {
                 record(AuditEntry.OK, summary(result));
             } else {
@@ -160,9 +152,10 @@ final class RemoteExchange implements RemoteRequest {
         return result instanceof DeploymentPlan ? "dry run" : "";
     }
 
-    @Override
-    public void started(String transferId) {
-        remote.transfers().add(caller(), transferId);
+    /** Lets the caller's grant follow and cancel a transfer that this request has started. */
+    SendReport owned(SendReport transfer) {
+        gateway().transfers.add(caller(), transfer.id());
+        return transfer;
     }
 
     /** Records a failure before it becomes a response, which has less detail. */
@@ -203,7 +196,7 @@ final class RemoteExchange implements RemoteRequest {
     private void record(String result, @Nullable String detail) {
         Caller known = caller;
         boolean isRefusal = result.equals(AuditEntry.REFUSED);
-        if (known != null && (isRefusal || route.action().isPresent())) {
+        if (known != null && (isRefusal || route.action.isPresent())) {
             write(
                     isRefusal ? AuditLog.Part.REFUSALS : AuditLog.Part.ACTIONS,
                     known.grant().name(),
@@ -223,16 +216,16 @@ final class RemoteExchange implements RemoteRequest {
                 grant,
                 known.map(Caller::subject).orElse(""),
                 known.map(Caller::job).orElse(""),
-                AdminRoutes.peer(http)
+                PortRoutes.peer(http)
                         .map(peer -> peer.getAddress().getHostAddress())
                         .orElse(""),
-                route.action().orElseGet(route::toString),
+                route.action.orElseGet(route::toString),
                 names.isEmpty() ? variables.getOrDefault("name", "") : String.join(",", names),
                 environment(),
                 result,
                 Objects.requireNonNullElse(detail, ""));
         try {
-            remote.audit().append(part, entry);
+            gateway().audit.append(part, entry);
         } catch (IOException e) {
             // A full disk must not prevent a rollback. Anonymous clients must not be able to fill the node's log.
             if (part != AuditLog.Part.ANONYMOUS) {

@@ -1,31 +1,31 @@
-package dev.banyan.server.admin.routes;
+package dev.banyan.server.access;
 
 import java.util.HashMap;
 import java.util.Map;
 
 /** Counts the use of a resource by grant, so that one grant cannot take all of it. Thread-safe. */
-final class GrantShares {
+public final class GrantShares {
     private final long perGrantMax;
     private final long totalMax;
     private final Map<String, Long> used = new HashMap<>();
 
-    GrantShares(long perGrantMax, long totalMax) {
+    public GrantShares(long perGrantMax, long totalMax) {
         this.perGrantMax = perGrantMax;
         this.totalMax = totalMax;
     }
 
-    synchronized boolean hasRoom(String grant, long amount) {
+    public synchronized boolean hasRoom(String grant, long amount) {
         return used.getOrDefault(grant, 0L) + amount <= perGrantMax
                 && used.values().stream().mapToLong(Long::longValue).sum() + amount <= totalMax;
     }
 
     /** Counts a use, even beyond the limits. */
-    synchronized void add(String grant, long amount) {
+    public synchronized void add(String grant, long amount) {
         used.merge(grant, amount, Long::sum);
     }
 
     /** Counts a use if there is room for it, and returns whether there was. */
-    synchronized boolean tryAdd(String grant, long amount) {
+    public synchronized boolean tryAdd(String grant, long amount) {
         boolean hasRoom = hasRoom(grant, amount);
         if (hasRoom) {
             add(grant, amount);
@@ -33,7 +33,7 @@ final class GrantShares {
         return hasRoom;
     }
 
-    synchronized void release(String grant, long amount) {
+    public synchronized void release(String grant, long amount) {
         used.computeIfPresent(grant, (key, before) -> before == amount ? null : before - amount);
     }
 }

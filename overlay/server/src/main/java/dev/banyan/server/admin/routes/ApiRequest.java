@@ -1,0 +1,89 @@
+package dev.banyan.server.admin.routes;
+
+import static org.apache.pekko.http.javadsl.server.Directives.onSuccess;
+
+import dev.banyan.server.access.Caller;
+import dev.banyan.server.admin.AdminBackend;
+import dev.banyan.server.admin.request.RequestReader;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.apache.pekko.http.javadsl.model.HttpEntity;
+import org.apache.pekko.http.javadsl.model.HttpHeader;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
+import org.apache.pekko.http.javadsl.server.Route;
+
+/**
+ * A request that matches an {@link ApiRoute}. A handler that takes this type can serve both ports. One that takes a path on
+ * the node or a URL to fetch must take a {@link LocalRequest}, so that the compiler keeps it off the remote port.
+ */
+abstract class ApiRequest {
+    final HttpRequest http;
+    final ApiRoute route;
+    final Map<String, String> variables;
+    private volatile byte[] body = {};
+
+    ApiRequest(HttpRequest http, ApiRoute route, Map<String, String> variables) {
+        this.http = http;
+        this.route = route;
+        this.variables = variables;
+    }
+
+    abstract PortRoutes port();
+
+    /** Whether the client passes a test of its grant. Clients of the admin port have no grant, and always pass. */
+    abstract boolean passes(Predicate<Caller> test);
+
+    AdminBackend backend() {
+        return port().backend;
+    }
+
+    /** Returns the decoded value of a variable in the route's path. */
+    String variable(String name) {
+        return Objects.requireNonNull(variables.get(name), name);
+    }
+
+    /** Returns the variable <code>{name}</code>. */
+    String name() {
+        return variable("name");
+    }
+
+    QueryParameters query() {
+        return new QueryParameters(http.getUri().query().toMultiMap());
+    }
+
+    /** Rejects unknown and repeated parameters, so that a misspelt one is not ignored. */
+    void checkParameters() {
+        route.parameters.ifPresent(known -> query().requireKnown(known));
+    }
+
+    /** Reads the body into memory, and then continues. Pekko enforces the size limit of {@link HttpSettings}. */
+    Route afterBody(Supplier<Route> next) {
+        HttpEntity entity =
+                route.bodyBytesMax.<HttpEntity>map(http.entity()::withSizeLimit).orElse(http.entity());
+        return onSuccess(
+                entity.toStrict(port().settings.requestTimeout().toMillis(), Long.MAX_VALUE, port().system), strict -> {
+                    body = strict.getData().toArray();
+                    return next.get();
+                });
+    }
+
+    /** Returns the body; empty if the route is streamed. */
+    byte[] body() {
+        return body;
+    }
+
+    <T extends Record> T body(Class<T> type) {
+        return RequestReader.read(body, type);
+    }
+
+    void requireEmptyBody() {
+        RequestReader.requireEmpty(body);
+    }
+
+    Optional<String> header(String name) {
+        return http.getHeader(name).map(HttpHeader::value);
+    }
+}

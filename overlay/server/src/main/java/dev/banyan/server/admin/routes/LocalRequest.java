@@ -1,0 +1,39 @@
+package dev.banyan.server.admin.routes;
+
+import dev.banyan.server.access.Caller;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
+
+/** A request on the admin port. */
+final class LocalRequest extends ApiRequest {
+    private final AdminRoutes port;
+    private final Optional<TopicAccess> topics;
+
+    LocalRequest(
+            AdminRoutes port,
+            HttpRequest http,
+            ApiRoute route,
+            Map<String, String> variables,
+            Optional<TopicAccess> topics) {
+        super(http, route, variables);
+        this.port = port;
+        this.topics = topics;
+    }
+
+    @Override
+    AdminRoutes port() {
+        return port;
+    }
+
+    @Override
+    boolean passes(Predicate<Caller> test) {
+        return true;
+    }
+
+    /** Returns the client's permissions for topics. Only a topic token and the admin token have any. */
+    TopicAccess topicAccess() {
+        return topics.orElseThrow();
+    }
+}

@@ -1,0 +1,139 @@
+package dev.banyan.server.admin.routes;
+
+import static dev.banyan.server.admin.routes.Responses.notFound;
+import static dev.banyan.server.admin.routes.Responses.ok;
+import static dev.banyan.server.admin.routes.Responses.report;
+import static dev.banyan.server.admin.routes.Responses.respond;
+import static org.apache.pekko.http.javadsl.server.Directives.complete;
+import static org.apache.pekko.http.javadsl.server.Directives.onSuccess;
+
+import dev.banyan.overlay.NodeLimits;
+import dev.banyan.overlay.NodeRole;
+import dev.banyan.overlay.RoundTrip;
+import dev.banyan.overlay.group.status.NodeStatus;
+import dev.banyan.server.access.Caller;
+import dev.banyan.server.admin.AdminBackend;
+import dev.banyan.server.admin.json.Health;
+import dev.banyan.server.admin.json.LimitsReport;
+import dev.banyan.server.admin.json.MemberLine;
+import dev.banyan.server.admin.json.Reachability;
+import dev.banyan.server.admin.request.BadRequestException;
+import dev.banyan.server.admin.request.LimitsRequest;
+import dev.banyan.server.admin.request.RevokeRequest;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletionStage;
+import java.util.function.UnaryOperator;
+import org.apache.pekko.http.javadsl.model.StatusCodes;
+import org.apache.pekko.http.javadsl.server.Route;
+
+/** Handles the requests about the node and the members of its group. */
+final class NodeRoutes {
+    private static final int JOURNAL_ENTRIES_DEFAULT = 100;
+    private static final int JOURNAL_ENTRIES_MAX = 1000;
+
+    private NodeRoutes() {}
+
+    static Route probe(CompletionStage<Health> check) {
+        return respond(
+                check,
+                health -> Responses.json(health.ok() ? StatusCodes.OK : StatusCodes.SERVICE_UNAVAILABLE, health));
+    }
+
+    static Route metrics(LocalRequest request) {
+        CompletionStage<NodeStatus> status = request.backend().status();
+        request.backend().topics().measureLags();
+        return respond(
+                status,
+                value -> Responses.of(StatusCodes.OK, PrometheusMetrics.CONTENT_TYPE, PrometheusMetrics.of(value)));
+    }
+
+    static Route journal(LocalRequest request) {
+        Optional<Integer> limit = request.query()
+                .parsed(
+                        "limit",
+                        "a number between 1 and " + JOURNAL_ENTRIES_MAX,
+                        text -> Optional.of(text)
+                                .filter(digits -> digits.matches("[0-9]{1,4}"))
+                                .map(Integer::valueOf)
+                                .filter(count -> count >= 1 && count <= JOURNAL_ENTRIES_MAX));
+        return ok(Map.of("entries", request.backend().journal(limit.orElse(JOURNAL_ENTRIES_DEFAULT))));
+    }
+
+    static Route members(ApiRequest request) {
+        AdminBackend backend = request.backend();
+        // A node that has left the group cannot measure, but can still list the members.
+        CompletionStage<SortedMap<String, RoundTrip>> roundTrips =
+                backend.roundTrips().exceptionally(failure -> new TreeMap<>());
+        return onSuccess(roundTrips, found -> {
+            Instant now = Instant.now();
+            Set<String> labelled = backend.membersWithKnownLabels();
+            Map<String, NodeRole> roles = backend.roles();
+            Map<String, String> sites = backend.sites();
+            Map<String, String> versions = backend.memberVersions();
+            Map<String, Reachability> reachability = backend.reachability();
+            List<MemberLine> members = backend.groupMembers().stream()
+                    .map(member -> MemberLine.of(
+                            member,
+                            now,
+                            found.get(member.name()),
+                            labelled.contains(member.name()),
+                            roles.get(member.name()),
+                            sites.get(member.name()),
+                            versions.get(member.name()),
+                            reachability.get(member.name())))
+                    .filter(member -> request.passes(caller -> isWithin(caller, member)))
+                    .toList();
+            return ok(Map.of("members", members));
+        });
+    }
+
+    /** A member whose labels have not arrived would match every negated condition. */
+    private static boolean isWithin(Caller caller, MemberLine member) {
+        return caller.limit().isEmpty() || (member.labelsKnown() && caller.reaches(member.labels()));
+    }
+
+    static Route why(LocalRequest request) {
+        return request.backend()
+                .why(request.name())
+                .map(Responses::report)
+                .orElseGet(() -> notFound("unknown member " + BadRequestException.quoted(request.name())
+                        + "; 'banyan member list' or GET /v1/members lists the members"));
+    }
+
+    static Route limits(LocalRequest request) {
+        return ok(LimitsReport.of(request.backend().limits(), request.backend().crossSiteLimit()));
+    }
+
+    static Route changeLimits(LocalRequest request) {
+        AdminBackend backend = request.backend();
+        LimitsRequest body = request.body(LimitsRequest.class);
+        UnaryOperator<NodeLimits> change = body.nodeChange();
+        body.crossSiteBitsPerSecond().ifPresent(backend::crossSiteLimit);
+        return ok(LimitsReport.of(backend.limits(change), backend.crossSiteLimit()));
+    }
+
+    static Route revocations(LocalRequest request) {
+        return ok(Map.of("revocations", request.backend().revocations()));
+    }
+
+    static Route revoke(LocalRequest request) {
+        return report(request.backend().revoke(request.body(RevokeRequest.class).record()));
+    }
+
+    static Route reload(LocalRequest request) {
+        request.requireEmptyBody();
+        return report(request.backend().reload());
+    }
+
+    static Route leave(LocalRequest request) {
+        request.requireEmptyBody();
+        request.backend().leave();
+        return complete(Responses.json(StatusCodes.ACCEPTED, Map.of()));
+    }
+}

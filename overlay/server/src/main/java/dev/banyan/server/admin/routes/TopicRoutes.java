@@ -1,0 +1,56 @@
+package dev.banyan.server.admin.routes;
+
+import static dev.banyan.server.admin.routes.Responses.report;
+import static dev.banyan.server.admin.routes.Responses.respond;
+
+import dev.banyan.server.admin.json.PurgeReport;
+import dev.banyan.server.admin.request.BadRequestException;
+import dev.banyan.server.admin.request.PurgeRequest;
+import java.util.Map;
+import org.apache.pekko.http.javadsl.model.StatusCodes;
+import org.apache.pekko.http.javadsl.server.Route;
+
+/** Handles the requests that list topics, and those about the stores and subscribers of durable topics. */
+final class TopicRoutes {
+    private TopicRoutes() {}
+
+    static Route list(LocalRequest request) {
+        return report(request.backend().topics().list().thenApply(topics -> Map.of("topics", topics)));
+    }
+
+    static Route durable(LocalRequest request) {
+        return report(request.backend().topics().durableTopics());
+    }
+
+    /** Responds with 202 while a store is pending. */
+    static Route purge(LocalRequest request) {
+        PurgeRequest body = request.body(PurgeRequest.class);
+        if (!body.pattern() && body.topic().matches("(.*\\.)?[*>](\\..*)?")) {
+            throw new BadRequestException(BadRequestException.quoted(body.topic())
+                    + " has a wildcard; add --pattern, or the field \"pattern\": true");
+        }
+        return respond(
+                request.backend().topics().purge(body.topic(), body.pattern()).thenApply(PurgeReport::of),
+                report -> Responses.json(report.complete() ? StatusCodes.OK : StatusCodes.ACCEPTED, report));
+    }
+
+    static Route purges(LocalRequest request) {
+        return report(request.backend()
+                .topics()
+                .purges()
+                .thenApply(results -> new PurgeReport.History(
+                        results.stream().map(PurgeReport::of).toList())));
+    }
+
+    static Route deleteDurableName(LocalRequest request) {
+        request.requireEmptyBody();
+        return respond(
+                request.backend().topics().deleteDurableName(request.name()),
+                existed -> existed
+                        ? Responses.json(StatusCodes.OK, Map.of())
+                        : Responses.error(
+                                StatusCodes.NOT_FOUND,
+                                "this node has no durable name " + BadRequestException.quoted(request.name())
+                                        + "; 'banyan topic list' or GET /v1/durable lists the names and their nodes"));
+    }
+}

@@ -1,0 +1,117 @@
+package dev.banyan.server.admin.routes;
+
+import static dev.banyan.server.admin.routes.Responses.notFound;
+import static dev.banyan.server.admin.routes.Responses.ok;
+import static dev.banyan.server.admin.routes.Responses.report;
+import static dev.banyan.server.admin.routes.Responses.respond;
+import static org.apache.pekko.http.javadsl.server.Directives.onSuccess;
+import static org.apache.pekko.http.javadsl.server.Directives.withoutRequestTimeout;
+
+import dev.banyan.server.admin.TransferBackend;
+import dev.banyan.server.admin.json.ReleasesReport;
+import dev.banyan.server.admin.json.SendReport;
+import dev.banyan.server.admin.json.TransferMembers;
+import dev.banyan.server.admin.request.BadRequestException;
+import dev.banyan.server.admin.request.ReleaseRollbackRequest;
+import dev.banyan.server.admin.request.TransferLimitRequest;
+import dev.banyan.tree.config.Names;
+import java.math.BigInteger;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+import org.apache.pekko.http.javadsl.model.StatusCodes;
+import org.apache.pekko.http.javadsl.server.Route;
+
+/** Handles the requests about running transfers and sent directories on the admin port. */
+final class TransferRoutes {
+    private static final Pattern NUMBER = Pattern.compile("0|[1-9][0-9]{0,18}");
+    private static final int LONG_BITS = 63;
+    private static final String SEE_LIST = "; GET /v1/transfers lists the known transfers";
+
+    private TransferRoutes() {}
+
+    /** Returns the validated ID of the transfer in the path. */
+    static String id(ApiRequest request) {
+        String source = request.variable("source");
+        if (!Names.NODE.matcher(source).matches()) {
+            throw new BadRequestException(
+                    "the source of a transfer must be a node name, was " + BadRequestException.quoted(source));
+        }
+        return source + "/" + number(request, "incarnation") + "/" + number(request, "number");
+    }
+
+    private static String number(ApiRequest request, String variable) {
+        String text = request.variable(variable);
+        if (!NUMBER.matcher(text).matches() || new BigInteger(text).bitLength() > LONG_BITS) {
+            throw new BadRequestException("the " + variable + " of a transfer must be a number between 0 and "
+                    + Long.MAX_VALUE + ", was " + BadRequestException.quoted(text));
+        }
+        return text;
+    }
+
+    static Route list(LocalRequest request) {
+        return ok(Map.of("transfers", request.backend().transfers().reports()));
+    }
+
+    static Route progress(LocalRequest request) {
+        String id = id(request);
+        TransferBackend transfers = request.backend().transfers();
+        Duration wait =
+                request.header(PreferredWait.HEADER).map(PreferredWait::of).orElse(Duration.ZERO);
+        return withoutRequestTimeout(
+                () -> onSuccess(transfers.ended(id, wait), ended -> found(id, transfers.sent(id))));
+    }
+
+    static Route limit(LocalRequest request) {
+        String id = id(request);
+        long bitsPerSecond = request.body(TransferLimitRequest.class).bitsPerSecond();
+        return found(id, request.backend().transfers().limit(id, bitsPerSecond));
+    }
+
+    static Route cancel(LocalRequest request) {
+        String id = id(request);
+        request.requireEmptyBody();
+        return found(id, request.backend().transfers().cancel(id));
+    }
+
+    private static Route found(String id, Optional<SendReport> report) {
+        return report.map(Responses::ok)
+                .orElseGet(
+                        () -> notFound("transfer " + id + " was not started on this node, or has expired" + SEE_LIST));
+    }
+
+    static Route members(LocalRequest request) {
+        return ifKnown(request, Responses::ok);
+    }
+
+    static Route links(LocalRequest request) {
+        return ifKnown(request, members -> report(request.backend().transfers().links(id(request))));
+    }
+
+    static Route bottleneck(LocalRequest request) {
+        return ifKnown(request, members -> report(request.backend().transfers().bottleneck(id(request))));
+    }
+
+    private static Route ifKnown(LocalRequest request, Function<TransferMembers, Route> handler) {
+        String id = id(request);
+        return request.backend()
+                .transfers()
+                .members(id)
+                .map(handler)
+                .orElseGet(() -> notFound("unknown transfer " + id + SEE_LIST));
+    }
+
+    static Route releases(LocalRequest request) {
+        Optional<String> name = request.query().text(SendRoutes.NAME);
+        return report(request.backend().transfers().releases(name).thenApply(ReleasesReport::of));
+    }
+
+    static Route rollback(LocalRequest request) {
+        ReleaseRollbackRequest body = request.body(ReleaseRollbackRequest.class);
+        return respond(
+                request.backend().transfers().rollback(request.name(), body.version(), body.options()),
+                begun -> Responses.json(StatusCodes.ACCEPTED, begun));
+    }
+}
