@@ -136,7 +136,7 @@ class AdminErrorsTest {
                 "//v1/status"
             })
     void doesNotKnowOtherPaths(String path) throws Exception {
-        assertRefused(node.get(path), 404, "POST /v1/send");
+        assertRefused(node.get(path), 404, "PUT /v1/send, /v1/images/push and POST /v1/");
         assertNothingCalled();
     }
 
