@@ -128,8 +128,8 @@ public final class SimNode implements SimProcess {
                 surroundings.beacons(),
                 surroundings.addresses(),
                 settings.network().linkBuffers().lowWaterBytes());
-        this.group =
-                new GroupCore(self, attachment, settings.group(), new GroupCore.Host(tree, tree, tree, this::newLive));
+        this.group = new GroupCore(
+                self, attachment, settings.group(), new GroupCore.Host(tree, () -> tree, tree, this::newLive));
         this.transfers =
                 new SimTransfers(shell, group, links, settings, random, surroundings.origin(), surroundings.traffic());
         this.seeds = bootstrap
