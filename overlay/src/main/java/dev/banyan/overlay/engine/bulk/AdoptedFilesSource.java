@@ -119,14 +119,7 @@ final class AdoptedFilesSource extends InPlaceSource {
         }
         stage = Stage.OVER;
         long bytes = recovery.bytesOf(recovery.lacking(0, recovery.header().chunkCount()));
-        parts.disk()
-                .run(
-                        () -> {
-                            parts.file().open().requireRoom(bytes);
-                            return true;
-                        },
-                        granted -> recovery.tryNextSource(),
-                        this::fail);
+        parts.disk().perform(() -> parts.file().open().requireRoom(bytes), recovery::tryNextSource, this::fail);
     }
 
     private void fail(StoreException failure) {

@@ -90,20 +90,16 @@ final class BulkCodec {
             return new DecodedFrame.Malformed("frame type " + frame.type() + " is truncated: "
                     + frame.payload().readableBytes() + " bytes");
         } catch (Refused e) {
-            return new DecodedFrame.Malformed(e.reason);
+            return new DecodedFrame.Malformed(String.valueOf(e.getMessage()));
         }
     }
 
-    static int typeOf(BulkFrame frame) {
-        return frame.accept(TYPE);
-    }
-
     /**
-     * Encodes the payload of a control frame into a new buffer, which the caller releases.
+     * Encodes a control frame into a new buffer, which the caller releases.
      *
      * @param compression this node's support for compression, which is sent in a have-map
      */
-    static ByteBuf encode(BulkFrame frame, CompressionSupport compression, ByteBufAllocator allocator) {
+    static Frame encode(BulkFrame frame, CompressionSupport compression, ByteBufAllocator allocator) {
         return frame.accept(new Encoder(allocator, compression));
     }
 
@@ -189,7 +185,7 @@ final class BulkCodec {
         byte[] digest = new byte[Digests.DIGEST_BYTES];
         in.readBytes(digest);
         BulkFrame.End end = new BulkFrame.End(fileBytes, HexFormat.of().formatHex(digest), in.readInt());
-        if (!end.isRight()) {
+        if (!end.isIntact()) {
             throw new Refused("checksum mismatch in the end-of-stream frame");
         }
         return new DecodedFrame.Control(end);
@@ -271,88 +267,18 @@ final class BulkCodec {
     private static final class Refused extends Exception {
         private static final long serialVersionUID = 1L;
 
-        private final String reason;
-
         Refused(String reason) {
             super(reason, null, false, false);
-            this.reason = reason;
         }
     }
 
-    private static final BulkFrame.Visitor<Integer> TYPE = new BulkFrame.Visitor<>() {
-        @Override
-        public Integer haveMap(BulkFrame.HaveMap frame) {
-            return HAVE_MAP;
-        }
-
-        @Override
-        public Integer have(BulkFrame.Have frame) {
-            return HAVE;
-        }
-
-        @Override
-        public Integer upstream(BulkFrame.Upstream frame) {
-            return UPSTREAM;
-        }
-
-        @Override
-        public Integer stopped(BulkFrame.Stopped frame) {
-            return STOPPED;
-        }
-
-        @Override
-        public Integer grant(BulkFrame.Grant frame) {
-            return GRANT;
-        }
-
-        @Override
-        public Integer request(BulkFrame.Request frame) {
-            return REQUEST;
-        }
-
-        @Override
-        public Integer pureRelay(BulkFrame.PureRelay frame) {
-            return PURE_RELAY;
-        }
-
-        @Override
-        public Integer end(BulkFrame.End frame) {
-            return END;
-        }
-
-        @Override
-        public Integer pagesWanted(BulkFrame.PagesWanted frame) {
-            return PAGES_WANTED;
-        }
-
-        @Override
-        public Integer status(BulkFrame.Status frame) {
-            return STATUS;
-        }
-
-        @Override
-        public Integer pull(BulkFrame.Pull frame) {
-            return PULL;
-        }
-
-        @Override
-        public Integer decline(BulkFrame.Decline frame) {
-            return DECLINE;
-        }
-
-        @Override
-        public Integer haveList(BulkFrame.HaveList frame) {
-            return HAVE_LIST;
-        }
-    };
-
     private record Encoder(ByteBufAllocator allocator, CompressionSupport compression)
-            implements BulkFrame.Visitor<ByteBuf> {
+            implements BulkFrame.Visitor<Frame> {
         @Override
-        public ByteBuf haveMap(BulkFrame.HaveMap frame) {
+        public Frame haveMap(BulkFrame.HaveMap frame) {
             byte[] chunks = frame.chunks().toBytes();
             byte[] pages = frame.pages().toBytes();
-            return allocator
+            ByteBuf payload = allocator
                     .buffer(2 * Integer.BYTES + chunks.length + pages.length + 2)
                     .writeInt(frame.chunks().size())
                     .writeBytes(chunks)
@@ -360,26 +286,28 @@ final class BulkCodec {
                     .writeBytes(pages)
                     .writeByte(compression.code())
                     .writeBoolean(frame.supportsPulls());
+            return new Frame(HAVE_MAP, payload);
         }
 
         @Override
-        public ByteBuf have(BulkFrame.Have frame) {
-            return allocator.buffer(8).writeInt(frame.first()).writeInt(frame.last());
+        public Frame have(BulkFrame.Have frame) {
+            return new Frame(HAVE, allocator.buffer(8).writeInt(frame.first()).writeInt(frame.last()));
         }
 
         @Override
-        public ByteBuf upstream(BulkFrame.Upstream frame) {
-            return stripes(frame.stripes());
+        public Frame upstream(BulkFrame.Upstream frame) {
+            return new Frame(UPSTREAM, stripes(frame.stripes()));
         }
 
         @Override
-        public ByteBuf status(BulkFrame.Status frame) {
-            return stripes(frame.pulled())
+        public Frame status(BulkFrame.Status frame) {
+            ByteBuf payload = stripes(frame.pulled())
                     .writeBoolean(frame.serves())
                     .writeBoolean(frame.lagging())
                     .writeBoolean(frame.saturated())
                     .writeBoolean(frame.backlogged())
                     .writeBoolean(frame.lossy());
+            return new Frame(STATUS, payload);
         }
 
         private ByteBuf stripes(StripeSet set) {
@@ -387,33 +315,33 @@ final class BulkCodec {
         }
 
         @Override
-        public ByteBuf stopped(BulkFrame.Stopped frame) {
-            return allocator.buffer(8).writeLong(frame.sentBytes());
+        public Frame stopped(BulkFrame.Stopped frame) {
+            return new Frame(STOPPED, allocator.buffer(8).writeLong(frame.sentBytes()));
         }
 
         @Override
-        public ByteBuf grant(BulkFrame.Grant frame) {
-            return allocator.buffer(8).writeLong(frame.bytes());
+        public Frame grant(BulkFrame.Grant frame) {
+            return new Frame(GRANT, allocator.buffer(8).writeLong(frame.bytes()));
         }
 
         @Override
-        public ByteBuf request(BulkFrame.Request frame) {
-            return indexes(frame.indexes());
+        public Frame request(BulkFrame.Request frame) {
+            return new Frame(REQUEST, indexes(frame.indexes()));
         }
 
         @Override
-        public ByteBuf pull(BulkFrame.Pull frame) {
-            return indexes(frame.indexes());
+        public Frame pull(BulkFrame.Pull frame) {
+            return new Frame(PULL, indexes(frame.indexes()));
         }
 
         @Override
-        public ByteBuf decline(BulkFrame.Decline frame) {
-            return indexes(frame.indexes());
+        public Frame decline(BulkFrame.Decline frame) {
+            return new Frame(DECLINE, indexes(frame.indexes()));
         }
 
         @Override
-        public ByteBuf haveList(BulkFrame.HaveList frame) {
-            return indexes(frame.indexes());
+        public Frame haveList(BulkFrame.HaveList frame) {
+            return new Frame(HAVE_LIST, indexes(frame.indexes()));
         }
 
         private ByteBuf indexes(List<Integer> indexes) {
@@ -427,22 +355,23 @@ final class BulkCodec {
         }
 
         @Override
-        public ByteBuf pureRelay(BulkFrame.PureRelay frame) {
-            return allocator.buffer(0);
+        public Frame pureRelay(BulkFrame.PureRelay frame) {
+            return new Frame(PURE_RELAY, allocator.buffer(0));
         }
 
         @Override
-        public ByteBuf end(BulkFrame.End frame) {
-            return allocator
+        public Frame end(BulkFrame.End frame) {
+            ByteBuf payload = allocator
                     .buffer(Long.BYTES + Digests.DIGEST_BYTES + Integer.BYTES)
                     .writeLong(frame.fileBytes())
                     .writeBytes(HexFormat.of().parseHex(frame.digest()))
                     .writeInt(frame.check());
+            return new Frame(END, payload);
         }
 
         @Override
-        public ByteBuf pagesWanted(BulkFrame.PagesWanted frame) {
-            return allocator.buffer(INDEX_BYTES).writeInt(frame.end() - 1);
+        public Frame pagesWanted(BulkFrame.PagesWanted frame) {
+            return new Frame(PAGES_WANTED, allocator.buffer(INDEX_BYTES).writeInt(frame.end() - 1));
         }
     }
 }

@@ -15,7 +15,8 @@ public final class BulkFrameSizes {
 
     /** The payload size of a control frame, in bytes. */
     public static int control(BulkFrame frame) {
-        ByteBuf payload = BulkCodec.encode(frame, CompressionSupport.UNKNOWN, HEAP);
+        ByteBuf payload =
+                BulkCodec.encode(frame, CompressionSupport.UNKNOWN, HEAP).payload();
         int bytes = payload.readableBytes();
         payload.release();
         return bytes;

@@ -234,7 +234,6 @@ final class BulkLinkPort implements LinkListener {
         return remote.isPresent();
     }
 
-    /** The peer's site, if it differs from this node's. */
     Optional<Site> otherSite() {
         return remote.map(Remote::site);
     }
@@ -284,7 +283,6 @@ final class BulkLinkPort implements LinkListener {
         return sending;
     }
 
-    /** Whether the peer can reassemble {@link ChunkFragments}. */
     boolean acceptsFragments() {
         return acceptsFragments;
     }

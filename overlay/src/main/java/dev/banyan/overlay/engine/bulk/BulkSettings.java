@@ -47,7 +47,6 @@ public record BulkSettings(
     /** Hashing 64 KiB takes 0.04 ms, which is less than the hand-off to another thread and back. */
     private static final int CHECK_AT_ONCE_BYTES = 64 << 10;
 
-    /** Reads the section {@code banyan.bulk}. */
     public static BulkSettings from(Section section) {
         return new BulkSettings(
                 section.bytesBetween(0, 64L << 30, "hot-bytes"),

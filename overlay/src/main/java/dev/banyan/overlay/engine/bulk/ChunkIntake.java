@@ -32,12 +32,12 @@ final class ChunkIntake {
 
     private record Payload(ByteBuf frame, boolean compressed) {}
 
-    ChunkIntake(TransferParts parts, ChunkWrites writes, BooleanSupplier moreToCome, ChunkMemory memory) {
+    ChunkIntake(TransferParts parts, ChunkWrites writes, BooleanSupplier moreToCome) {
         this.header = parts.driver().header();
         this.disk = parts.disk();
         this.writes = writes;
         this.moreToCome = moreToCome;
-        this.memory = memory;
+        this.memory = parts.memory();
         this.pages = parts.pages();
         this.meter = parts.meter();
         this.nanoClock = parts.wiring().nanoClock();
@@ -122,9 +122,9 @@ final class ChunkIntake {
 
     private void checked(int index, Payload payload, ByteBuf frame, boolean right) {
         if (right) {
-            memory.cache(index, frame);
+            memory.hot.put(index, frame);
             if (payload.compressed()) {
-                memory.cacheCompressed(index, payload.frame());
+                memory.hot.putCompressed(index, payload.frame());
                 meter.savings()
                         .compressed(frame.readableBytes() - payload.frame().readableBytes());
             }
@@ -134,18 +134,6 @@ final class ChunkIntake {
             memory.release(index);
             calls.accept((core, now) -> core.chunkRejected(now, index));
         }
-    }
-
-    void forget(int index) {
-        memory.release(index);
-    }
-
-    void abandon() {
-        writes.abandon();
-    }
-
-    void whenWritten(Runnable then) {
-        writes.whenWritten(then);
     }
 
     /** Releases all payloads on which the core has not yet decided. */

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ChunkMemory {
     private final Map<Integer, ByteBuf> held = new HashMap<>();
-    private final HotChunks hot;
+    final HotChunks hot;
 
     ChunkMemory(HotBudget budget, IntPredicate owed) {
         hot = new HotChunks(budget, owed);
@@ -28,7 +28,6 @@ final class ChunkMemory {
         }
     }
 
-    /** Releases a chunk if it is held. */
     void release(int index) {
         ByteBuf frame = held.remove(index);
         if (frame != null) {
@@ -36,36 +35,11 @@ final class ChunkMemory {
         }
     }
 
-    /** Adds a chunk to the hot cache, if there is room. */
-    void cache(int index, ByteBuf frame) {
-        hot.put(index, frame);
-    }
-
     /** Returns the frame of a verified chunk without retaining it; null if the chunk must be read from the file. */
     @Nullable
     ByteBuf find(int index) {
         ByteBuf frame = held.get(index);
         return frame != null ? frame : hot.get(index);
-    }
-
-    /** Adds the compressed form to a hot chunk, if there is room. */
-    void cacheCompressed(int index, ByteBuf frame) {
-        hot.putCompressed(index, frame);
-    }
-
-    /** Returns the compressed form of a verified chunk without retaining it; null if that form is not cached. */
-    @Nullable
-    ByteBuf findCompressed(int index) {
-        return hot.getCompressed(index);
-    }
-
-    /** See {@link HotChunks#trim}. */
-    void trim() {
-        hot.trim();
-    }
-
-    long hotBytes() {
-        return hot.heldBytes();
     }
 
     void close() {

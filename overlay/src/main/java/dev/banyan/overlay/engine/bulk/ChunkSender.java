@@ -33,12 +33,12 @@ final class ChunkSender {
     private final Map<Integer, List<Outgoing>> reading = new HashMap<>();
     private final Map<Integer, List<Outgoing>> compressing = new HashMap<>();
 
-    ChunkSender(TransferParts parts, ChunkMemory memory) {
+    ChunkSender(TransferParts parts) {
         this.wiring = parts.wiring();
         this.policy = new CompressionPolicy(wiring.settings().patch());
         this.file = parts.file();
         this.disk = parts.disk();
-        this.memory = memory;
+        this.memory = parts.memory();
         this.meter = parts.meter();
         this.calls = parts.driver()::batch;
     }
@@ -171,7 +171,7 @@ final class ChunkSender {
         if (plain == null || outgoing.compressionDecided) {
             return;
         }
-        ByteBuf held = memory.findCompressed(outgoing.index);
+        ByteBuf held = memory.hot.getCompressed(outgoing.index);
         if (held != null) {
             outgoing.compressionDecided = true;
             outgoing.compressed = held.retain();
@@ -203,7 +203,7 @@ final class ChunkSender {
         plain.release();
         List<Outgoing> waiting = takeWaiting(compressing, index);
         result.ifPresent(frame -> {
-            memory.cacheCompressed(index, frame);
+            memory.hot.putCompressed(index, frame);
             waiting.forEach(outgoing -> outgoing.compressed = frame.retain());
             frame.release();
         });
@@ -237,7 +237,7 @@ final class ChunkSender {
 
     private void readDone(int index, ByteBuf frame) {
         try {
-            memory.cache(index, frame);
+            memory.hot.put(index, frame);
             List<Outgoing> waiting = takeWaiting(reading, index);
             waiting.forEach(outgoing -> outgoing.frame = frame.retain());
             waiting.forEach(outgoing -> pump(outgoing.port));

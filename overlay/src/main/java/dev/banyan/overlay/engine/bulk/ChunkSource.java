@@ -23,7 +23,6 @@ interface ChunkSource {
      */
     boolean begin(IncomingFile copy);
 
-    /** Called when a digest page has been added to {@link Pages}. */
     void pageArrived(int page);
 
     /** Called when piped input has ended. {@link Recovery#header} then has its length. */

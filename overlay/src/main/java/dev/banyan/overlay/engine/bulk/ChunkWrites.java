@@ -126,9 +126,9 @@ final class ChunkWrites {
 
     private void write(NavigableMap<Integer, ByteBuf> batch) {
         writingCount++;
-        disk.run(
+        disk.perform(
                 () -> store(batch),
-                done -> ended(batch, () -> {
+                () -> ended(batch, () -> {
                     writeBack();
                     for (int index : batch.keySet()) {
                         // An abandoned file cannot serve the chunk to peers, so the chunk must stay in memory.
@@ -142,14 +142,13 @@ final class ChunkWrites {
     }
 
     /** Writes each run of consecutive chunks at once. Runs on the disk pool. */
-    private boolean store(NavigableMap<Integer, ByteBuf> batch) throws StoreException {
+    private void store(NavigableMap<Integer, ByteBuf> batch) throws StoreException {
         int countMax = header.chunkBytes() >= SINGLE_WRITE_BYTES ? 1 : batch.size();
         for (List<Integer> run : ChunkRuns.of(List.copyOf(batch.keySet()), countMax)) {
             List<ByteBuf> contents =
                     run.stream().map(batch::get).map(TransferFile::content).toList();
             file.storeRun(run.get(0), contents, pages::digests);
         }
-        return true;
     }
 
     private void ended(Map<Integer, ByteBuf> batch, Runnable report) {
@@ -171,12 +170,9 @@ final class ChunkWrites {
         }
         unsyncedBytes = 0;
         syncing = true;
-        disk.run(
+        disk.perform(
+                file::writeBack,
                 () -> {
-                    file.writeBack();
-                    return true;
-                },
-                done -> {
                     syncing = false;
                     notifyIfWritten();
                 },

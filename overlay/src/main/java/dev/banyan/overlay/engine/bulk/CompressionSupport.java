@@ -15,7 +15,6 @@ enum CompressionSupport {
         this.code = code;
     }
 
-    /** The byte on the wire. */
     int code() {
         return code;
     }

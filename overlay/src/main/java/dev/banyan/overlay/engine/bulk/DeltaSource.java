@@ -125,7 +125,7 @@ final class DeltaSource implements ChunkSource {
     private void continueSearch(PreviousVersion previous) {
         boolean isAlike = stage == Stage.SAMPLE && previous.isAlike();
         if (stopped || previous.isOver() || isAlike) {
-            disk.run(previous::close, closed -> searched(isAlike), this::failed);
+            disk.perform(previous::close, () -> searched(isAlike), this::failed);
             return;
         }
         disk.run(
@@ -136,7 +136,7 @@ final class DeltaSource implements ChunkSource {
                 },
                 failure -> {
                     LOG.info("stopped reusing the previous version of {}: {}", header.fileName(), failure.getMessage());
-                    disk.run(previous::close, closed -> end(), this::failed);
+                    disk.perform(previous::close, this::end, this::failed);
                 });
     }
 

@@ -43,6 +43,11 @@ final class DiskQueue {
         T run() throws StoreException;
     }
 
+    @FunctionalInterface
+    interface Action {
+        void run() throws StoreException;
+    }
+
     /**
      * Runs {@code work} on the disk pool, and then {@code done} or {@code failed} on the event loop; {@code failed} if
      * the pool is closed.
@@ -50,6 +55,17 @@ final class DiskQueue {
     <T> void run(Work<T> work, Consumer<T> done, Consumer<StoreException> failed) {
         waiting.add(new Task<>(work, done, failed));
         handOver();
+    }
+
+    /** As {@link #run}, for work without a result. */
+    void perform(Action action, Runnable done, Consumer<StoreException> failed) {
+        run(
+                () -> {
+                    action.run();
+                    return true;
+                },
+                result -> done.run(),
+                failed);
     }
 
     /** The number of tasks that one kind of work should run at once, so that it leaves threads for the others. */

@@ -208,7 +208,7 @@ public final class DownloadWriter {
             requireRightContent();
         }
         sink.complete(verified, true);
-        file.finish(CommitListener.UNHEARD);
+        file.finish(CommitListener.NONE);
         listener.finished();
     }
 

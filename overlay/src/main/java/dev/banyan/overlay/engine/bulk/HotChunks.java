@@ -74,7 +74,6 @@ final class HotChunks {
         }
     }
 
-    /** As {@link #get}, for the compressed form. */
     @Nullable
     ByteBuf getCompressed(int index) {
         return compressed.get(index);

@@ -48,7 +48,8 @@ final class Pages {
         streamDigest = HexFormat.of().parseHex(end.digest());
     }
 
-    private void put(int page, byte[] frame) {
+    /** Stores a page from {@link #build} or {@link #frameOf}. */
+    void keep(int page, byte[] frame) {
         if (page >= frames.length) {
             frames = Arrays.copyOf(frames, Math.min(header.pageCount(), Math.max(page + 1, 2 * frames.length)));
         }
@@ -60,7 +61,7 @@ final class Pages {
     void keep(int page, ByteBuf frame) {
         byte[] bytes = new byte[frame.readableBytes()];
         frame.getBytes(frame.readerIndex(), bytes);
-        put(page, bytes);
+        keep(page, bytes);
     }
 
     /**
@@ -77,11 +78,6 @@ final class Pages {
             frame = frameOf(page, digests, sums);
         }
         return frame;
-    }
-
-    /** Stores a page from {@link #build} or {@link #frameOf}. */
-    void keep(int page, byte[] frame) {
-        put(page, frame);
     }
 
     /**
@@ -133,7 +129,6 @@ final class Pages {
         return now;
     }
 
-    /** Removes a page if it is held. */
     void forget(int page) {
         if (has(page)) {
             frames[page] = null;
@@ -162,7 +157,6 @@ final class Pages {
         return chunk -> isRight(index, frame, TransferFile.content(chunk));
     }
 
-    /** Whether the content matches the chunk's digest. */
     boolean isRight(int index, ByteBuf content) {
         return isRight(index, frame(header.pageOf(index)), content);
     }

@@ -74,10 +74,7 @@ final class PreviousVersion {
                 .filter(index -> header.chunkLength(index) == header.chunkBytes())
                 .filter(index -> pages.sumsOf(index) != ChunkSums.UNKNOWN)
                 .toArray();
-        long[] sums = new long[chunks.length];
-        for (int entry = 0; entry < chunks.length; entry++) {
-            sums[entry] = pages.sumsOf(chunks[entry]);
-        }
+        long[] sums = Arrays.stream(chunks).mapToLong(pages::sumsOf).toArray();
         return new ChunkSearch(header.chunkBytes(), chunks, sums, versionBytes);
     }
 
@@ -209,9 +206,7 @@ final class PreviousVersion {
         }
     }
 
-    /** Closes the previous version. Always returns true, because a disk task must return a result. */
-    boolean close() throws StoreException {
+    void close() throws StoreException {
         file.close();
-        return true;
     }
 }

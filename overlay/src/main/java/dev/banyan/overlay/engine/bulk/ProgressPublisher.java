@@ -17,7 +17,7 @@ final class ProgressPublisher {
     private final TransferMeter meter;
     private final TransferCore core;
     private final BulkLinkPorts links;
-    private final ChunkMemory memory;
+    private final HotChunks hot;
     private final LongSupplier knownBytes;
     private final VerifiedFile verified;
     private final Alarm snapshots;
@@ -29,13 +29,12 @@ final class ProgressPublisher {
     private @Nullable MemberState unreported;
     private volatile TransferSnapshot published;
 
-    ProgressPublisher(
-            TransferParts parts, TransferCore core, BulkLinkPorts links, ChunkMemory memory, LongSupplier knownBytes) {
+    ProgressPublisher(TransferParts parts, TransferCore core, BulkLinkPorts links, LongSupplier knownBytes) {
         this.wiring = parts.wiring();
         this.meter = parts.meter();
         this.core = core;
         this.links = links;
-        this.memory = memory;
+        this.hot = parts.memory().hot;
         this.knownBytes = knownBytes;
         this.verified = parts.file().verified(parts.pages()::digestOf);
         this.snapshots = new Alarm(wiring.loop(), wiring.nanoClock(), this::tick);
@@ -81,7 +80,7 @@ final class ProgressPublisher {
     }
 
     private void tick() {
-        memory.trim();
+        hot.trim();
         publish();
         MemberState state = unreported;
         unreported = null;
@@ -116,7 +115,7 @@ final class ProgressPublisher {
                 core.isGrowing(),
                 core.stats(),
                 links.count(),
-                memory.hotBytes());
+                hot.heldBytes());
     }
 
     void cancel() {

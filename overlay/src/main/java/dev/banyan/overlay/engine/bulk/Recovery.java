@@ -79,7 +79,6 @@ final class Recovery {
         sources.forEach(ChunkSource::streamEnded);
     }
 
-    /** Notifies the sources that a digest page has been added to {@link Pages}. */
     void pageArrived(int page) {
         // Piped input and downloads call this method for every chunk, so avoid allocating an iterator.
         for (int i = 0; i < sources.size(); i++) {

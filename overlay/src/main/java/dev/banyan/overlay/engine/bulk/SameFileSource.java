@@ -58,15 +58,12 @@ final class SameFileSource implements ChunkSource {
         candidates = List.of();
         Pages pages = parts.pages().snapshot();
         parts.disk()
-                .run(
-                        () -> {
-                            files.stream()
-                                    .filter(file -> matches(file, pages))
-                                    .findFirst()
-                                    .ifPresent(parts.file().open()::reuse);
-                            return true;
-                        },
-                        done -> recovery.tryNextSource(),
+                .perform(
+                        () -> files.stream()
+                                .filter(file -> matches(file, pages))
+                                .findFirst()
+                                .ifPresent(parts.file().open()::reuse),
+                        recovery::tryNextSource,
                         recovery::failed);
     }
 

@@ -7,7 +7,7 @@ import dev.banyan.overlay.engine.bulk.transfer.TransferCore;
 import dev.banyan.overlay.engine.bulk.transfer.TransferEffect;
 import dev.banyan.overlay.engine.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.net.link.Link;
-import io.netty.buffer.ByteBuf;
+import dev.banyan.overlay.net.link.frame.Frame;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -20,7 +20,9 @@ final class TransferEffectRunner implements TransferEffect.Visitor {
     private final TransferFile file;
     private final DiskQueue disk;
     private final Pages pages;
+    private final ChunkMemory memory;
     private final ChunkIntake intake;
+    private final ChunkWrites writes;
     private final Recovery recovery;
     private final ChunkSender sender;
     private final GrowingContent growing;
@@ -32,6 +34,7 @@ final class TransferEffectRunner implements TransferEffect.Visitor {
             TransferParts parts,
             BulkLinkPorts links,
             ChunkIntake intake,
+            ChunkWrites writes,
             Recovery recovery,
             ChunkSender sender,
             GrowingContent growing,
@@ -43,7 +46,9 @@ final class TransferEffectRunner implements TransferEffect.Visitor {
         this.file = parts.file();
         this.disk = parts.disk();
         this.pages = parts.pages();
+        this.memory = parts.memory();
         this.intake = intake;
+        this.writes = writes;
         this.recovery = recovery;
         this.sender = sender;
         this.growing = growing;
@@ -55,10 +60,7 @@ final class TransferEffectRunner implements TransferEffect.Visitor {
         BulkLinkPort port = links.get(effect.link());
         Link link = linkOf(effect.link());
         if (port != null && link != null) {
-            send(
-                    link,
-                    BulkCodec.typeOf(effect.frame()),
-                    BulkCodec.encode(effect.frame(), port.compression().own(), wiring.allocator()));
+            send(link, BulkCodec.encode(effect.frame(), port.compression().own(), wiring.allocator()));
         }
     }
 
@@ -66,7 +68,7 @@ final class TransferEffectRunner implements TransferEffect.Visitor {
     public void sendPage(TransferEffect.SendPage effect) {
         Link link = linkOf(effect.link());
         if (link != null) {
-            send(link, BulkCodec.PAGE, pages.payload(effect.page()));
+            send(link, new Frame(BulkCodec.PAGE, pages.payload(effect.page())));
         }
     }
 
@@ -75,11 +77,11 @@ final class TransferEffectRunner implements TransferEffect.Visitor {
         return port == null ? null : port.link();
     }
 
-    private static void send(Link link, int type, ByteBuf payload) {
+    private static void send(Link link, Frame frame) {
         try {
-            link.send(type, payload);
+            link.send(frame.type(), frame.payload());
         } finally {
-            payload.release();
+            frame.release();
         }
     }
 
@@ -98,7 +100,7 @@ final class TransferEffectRunner implements TransferEffect.Visitor {
 
     @Override
     public void forget(TransferEffect.Forget effect) {
-        intake.forget(effect.index());
+        memory.release(effect.index());
     }
 
     @Override
@@ -130,12 +132,9 @@ final class TransferEffectRunner implements TransferEffect.Visitor {
         }
         // Check the original before the last page, without which no recipient commits. A later change contradicts the
         // digests.
-        disk.run(
+        disk.perform(
+                () -> file.checkOriginal(pages),
                 () -> {
-                    file.checkOriginal(pages);
-                    return true;
-                },
-                done -> {
                     wiring.listener().digested(driver.header(), pages.claimedFileDigest());
                     driver.handle((core, now) -> core.pageReady(now, page));
                 },
@@ -150,7 +149,7 @@ final class TransferEffectRunner implements TransferEffect.Visitor {
     public void finish(TransferEffect.Finish effect) {
         SourceCheck source = wiring.listener().sourceCheck();
         CompletableFuture<?> ready = source.ready();
-        Runnable commit = () -> recovery.whenInPlace(() -> intake.whenWritten(() -> commit(source)));
+        Runnable commit = () -> recovery.whenInPlace(() -> writes.whenWritten(() -> commit(source)));
         if (ready.isDone()) {
             commit.run();
         } else {
@@ -163,16 +162,15 @@ final class TransferEffectRunner implements TransferEffect.Visitor {
             return;
         }
         TransferHeader exact = driver.header();
-        disk.run(
+        disk.perform(
                 () -> {
                     file.check(pages);
                     source.commit(exact, pages.fileDigest(), () -> {
                         progress.publishComplete();
                         file.finish(wiring.listener()::naming);
                     });
-                    return true;
                 },
-                done -> driver.handle(TransferCore::finished),
+                () -> driver.handle(TransferCore::finished),
                 e -> driver.handle((core, now) -> e.kind() == StoreException.Kind.COPY_DAMAGED
                         // Other members may depend on this one, so it continues as a pure relay.
                         ? core.storeFailed(now, String.valueOf(e.getMessage()))
@@ -181,7 +179,7 @@ final class TransferEffectRunner implements TransferEffect.Visitor {
 
     @Override
     public void abandonFile(TransferEffect.AbandonFile effect) {
-        intake.abandon();
+        writes.abandon();
         recovery.cancel();
         runner.closeFile();
     }

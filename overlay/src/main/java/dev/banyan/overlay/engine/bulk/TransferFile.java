@@ -97,23 +97,17 @@ final class TransferFile {
         this.opener = opener;
     }
 
-    /** Wraps the source's complete content. */
+    /** Wraps the source's content, which is complete unless it is piped input. */
     static TransferFile original(TransferHeader header, ChunkFile source, ByteBufAllocator allocator) {
         return new TransferFile(
                 header,
                 allocator,
                 source,
-                false,
+                source instanceof StreamedFile,
                 null,
                 PartialCopyCleaner.NONE,
                 DirectoryStore.NONE,
                 FileOpener.SYSTEM);
-    }
-
-    /** Wraps content that the source is still reading from a pipe. */
-    static TransferFile streamed(TransferHeader header, StreamedFile source, ByteBufAllocator allocator) {
-        return new TransferFile(
-                header, allocator, source, true, null, PartialCopyCleaner.NONE, DirectoryStore.NONE, FileOpener.SYSTEM);
     }
 
     /** Creates a recipient's copy in a directory. The disk is not accessed before {@link #open}. */
@@ -188,7 +182,6 @@ final class TransferFile {
         return checksums;
     }
 
-    /** Whether this is the source's file. */
     boolean isOriginal() {
         return source != null || grows;
     }
@@ -338,7 +331,7 @@ final class TransferFile {
         IncomingFile store = open();
         BitSet right = new BitSet();
         Optional<ExistingFile> existing = store.existing();
-        Reading reading = existing.<Reading>map(file -> file::look).orElse(store::read);
+        Reading reading = existing.<Reading>map(file -> file::readUnverified).orElse(store::read);
         chunks.forEach((index, check) -> {
             Pages.ChunkCheck recording = frame -> {
                 boolean valid = check.matches(frame);
@@ -411,7 +404,7 @@ final class TransferFile {
     }
 
     private void copyOver(int index, ExistingFile existing, Pages pages) throws StoreException {
-        ByteBuf frame = read(index, existing::look);
+        ByteBuf frame = read(index, existing::readUnverified);
         try {
             if (!pages.checkOf(index).matches(frame)) {
                 throw new StoreException(

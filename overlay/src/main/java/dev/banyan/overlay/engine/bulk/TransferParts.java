@@ -7,4 +7,5 @@ record TransferParts(
         TransferFile file,
         DiskQueue disk,
         Pages pages,
+        ChunkMemory memory,
         TransferMeter meter) {}

@@ -115,8 +115,8 @@ public final class TransferRunner {
         disk = new DiskQueue(isSmall ? wiring.disk().forSmallContent() : wiring.disk(), wiring.loop(), driver::crash);
         pages = new Pages(core.header());
         TransferMeter meter = new TransferMeter(new TransferSavings());
-        TransferParts parts = new TransferParts(wiring, driver, file, disk, pages, meter);
         memory = new ChunkMemory(wiring.hot(), core::isOwed);
+        TransferParts parts = new TransferParts(wiring, driver, file, disk, pages, memory, meter);
         writes = new ChunkWrites(
                 core.header(),
                 file,
@@ -128,14 +128,14 @@ public final class TransferRunner {
                 pace(wiring.settings(), core.windowBytes()),
                 wiring.loop(),
                 wiring.nanoClock());
-        intake = new ChunkIntake(parts, writes, core::lacksChunks, memory);
-        ChunkSender sender = new ChunkSender(parts, memory);
+        intake = new ChunkIntake(parts, writes, core::lacksChunks);
+        ChunkSender sender = new ChunkSender(parts);
         links = new BulkLinkPorts(parts, intake, sender, core.windowBytes());
-        progress = new ProgressPublisher(parts, core, links, memory, knownBytes);
+        progress = new ProgressPublisher(parts, core, links, knownBytes);
         growing = new GrowingContent(parts, progress);
         sampler = new TransferSampler(parts, links, growing, progress::snapshot);
         recovery = new Recovery(parts, core::lacks);
-        effects = new TransferEffectRunner(this, parts, links, intake, recovery, sender, growing, progress);
+        effects = new TransferEffectRunner(this, parts, links, intake, writes, recovery, sender, growing, progress);
     }
 
     private static ChunkWrites.Pace pace(BulkSettings settings, long windowBytes) {
@@ -229,7 +229,7 @@ public final class TransferRunner {
      * @param stream the input, whose length is not yet known; the runner closes it
      */
     public static TransferRunner stream(Wiring wiring, TransferCore core, StreamedFile stream) {
-        TransferFile file = TransferFile.streamed(core.header(), stream, wiring.allocator());
+        TransferFile file = TransferFile.original(core.header(), stream, wiring.allocator());
         TransferRunner runner = new TransferRunner(wiring, core, file, stream::sizeBytes);
         runner.driver.execute(() -> {
             stream.attach(runner.growing.streamListener());
@@ -319,7 +319,6 @@ public final class TransferRunner {
         wiring.limit().rate(bitsPerSecond);
     }
 
-    /** Sets the cross-site limit; see {@link TransferCore#crossSiteLimited}. */
     public void crossSiteLimited(long bitsPerSecond) {
         driver.submit((core, now) -> core.crossSiteLimited(now, bitsPerSecond));
     }
@@ -434,17 +433,9 @@ public final class TransferRunner {
      * download that can be resumed.
      */
     void closeFile() {
-        boolean keepsPartial = keepsCopy;
-        disk.run(
-                () -> {
-                    if (keepsPartial) {
-                        file.keep();
-                    } else {
-                        file.close();
-                    }
-                    return true;
-                },
-                closed -> {},
+        disk.perform(
+                keepsCopy ? file::keep : file::close,
+                () -> {},
                 e -> LOG.warn("transfer {}: {}", header().id(), e.getMessage()));
     }
 }

@@ -11,8 +11,8 @@
  * <p>All subpackages use these terms:
  *
  * <dl>
- *   <dt>Core, shell<dd>A core is a pure state machine: it takes inputs with the current time, and returns effects. Its
- *       shell executes the effects, and performs all I/O.
+ *   <dt>Core, shell<dd>A core is a pure state machine: it takes inputs with the current time, and returns effects. Its shell executes the effects, and performs all I/O. A method {@code nextWakeNanos} returns when the next
+ *       update is due, or {@code TreeProtocol.NEVER}.
  *   <dt>Source<dd>The member that sends a transfer. Its neighbours in the group's tree pass the transfer's header on in
  *       an announcement, which contains the whole content of a small, inline file.
  *   <dt>Result<dd>A member's progress or final state. It is settled once it is final and the member's hook, the program

@@ -43,8 +43,8 @@ class BulkCodecTest {
         some.set(3, 200);
         some.set(CHUNKS - 1);
         for (BulkFrame frame : List.of(
-                new BulkFrame.HaveMap(Bitmap.of(CHUNKS, some), Bitmap.all(PAGES)),
-                new BulkFrame.HaveMap(Bitmap.none(CHUNKS), Bitmap.none(PAGES)),
+                new BulkFrame.HaveMap(Bitmap.of(CHUNKS, some), Bitmap.all(PAGES), false),
+                new BulkFrame.HaveMap(Bitmap.none(CHUNKS), Bitmap.none(PAGES), false),
                 new BulkFrame.Have(0, CHUNKS - 1),
                 new BulkFrame.Upstream(new StripeSet(4, 1)),
                 new BulkFrame.Upstream(new StripeSet(4, 0)),
@@ -52,7 +52,7 @@ class BulkCodecTest {
                 new BulkFrame.Grant(1L << 40),
                 new BulkFrame.Request(List.of(0, 7, CHUNKS - 1)),
                 new BulkFrame.Request(IntStream.range(0, CHUNKS).boxed().toList()),
-                new BulkFrame.HaveMap(Bitmap.all(7), Bitmap.none(0)),
+                new BulkFrame.HaveMap(Bitmap.all(7), Bitmap.none(0), false),
                 BulkFrame.End.of(1L << 40, "0123456789abcdef".repeat(4)),
                 new BulkFrame.HaveMap(Bitmap.none(CHUNKS), Bitmap.none(PAGES), true),
                 new BulkFrame.Status(new StripeSet(4, 5), true, false, true, false, false),
@@ -62,9 +62,9 @@ class BulkCodecTest {
                 new BulkFrame.HaveList(List.of(1, 9)),
                 new BulkFrame.PagesWanted(PAGES),
                 new BulkFrame.PureRelay())) {
-            ByteBuf payload = BulkCodec.encode(frame, CompressionSupport.UNKNOWN, UnpooledByteBufAllocator.DEFAULT);
-            assertThat(codec.decode(new Frame(BulkCodec.typeOf(frame), payload)))
-                    .isEqualTo(new DecodedFrame.Control(frame));
+            Frame encoded = BulkCodec.encode(frame, CompressionSupport.UNKNOWN, UnpooledByteBufAllocator.DEFAULT);
+            ByteBuf payload = encoded.payload();
+            assertThat(codec.decode(encoded)).isEqualTo(new DecodedFrame.Control(frame));
             assertThat(payload.readerIndex()).isZero();
             assertThat(BulkFrameSizes.control(frame)).isEqualTo(payload.readableBytes());
             assertThat(payload.release()).isTrue();
@@ -113,7 +113,8 @@ class BulkCodecTest {
     void anEndOfAStreamInWhichABitFlippedOnTheWayIsRefused() {
         BulkFrame end = BulkFrame.End.of(1L << 40, "0123456789abcdef".repeat(4));
         for (int at = 1; at < Long.BYTES + 32 + Integer.BYTES; at++) {
-            ByteBuf payload = BulkCodec.encode(end, CompressionSupport.UNKNOWN, UnpooledByteBufAllocator.DEFAULT);
+            ByteBuf payload = BulkCodec.encode(end, CompressionSupport.UNKNOWN, UnpooledByteBufAllocator.DEFAULT)
+                    .payload();
             payload.setByte(at, payload.getByte(at) ^ 1 << at % 8);
             assertMalformed(BulkCodec.END, payload, "");
             payload.release();

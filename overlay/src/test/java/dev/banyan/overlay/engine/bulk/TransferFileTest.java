@@ -85,7 +85,7 @@ class TransferFileTest {
     @Test
     void aCopyWithTheRightDigestGetsItsName() throws IOException {
         copy.check(pages);
-        copy.finish(CommitListener.UNHEARD);
+        copy.finish(CommitListener.NONE);
         copy.close();
         source.close();
         assertSameContent(root.resolve("in/file"), original);
@@ -113,7 +113,7 @@ class TransferFileTest {
                     .orElseThrow());
         }
 
-        assertThatThrownBy(() -> copy.finish(CommitListener.UNHEARD))
+        assertThatThrownBy(() -> copy.finish(CommitListener.NONE))
                 .hasMessageContaining("another program has removed")
                 .hasMessageNotContaining("Exception");
         copy.close();

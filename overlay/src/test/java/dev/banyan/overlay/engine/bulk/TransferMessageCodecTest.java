@@ -165,8 +165,8 @@ class TransferMessageCodecTest extends MessageCodecContract<TransferMessage> {
                 new TransferMessage.Progress(ID, 1L << 40),
                 new TransferMessage.ContentKept("key", SOURCE, Optional.of(Site.around("lima"))),
                 new TransferMessage.LeaseOffered("key", SOURCE, 2, 500_000, 2_000_000),
-                new TransferMessage.ContentSought("key", 7),
-                new TransferMessage.CachesSearched("key", 7),
+                new TransferMessage.ContentSought("key", 7, Optional.empty()),
+                new TransferMessage.CachesSearched("key", 7, Optional.empty()),
                 new TransferMessage.CachesSearched("key", 7, Optional.of(true)),
                 new TransferMessage.FetchGranted("key", SOURCE, 1, Optional.of(false)));
     }

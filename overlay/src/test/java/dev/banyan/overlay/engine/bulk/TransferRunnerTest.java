@@ -338,9 +338,11 @@ class TransferRunnerTest extends TransferNodes {
         TransferNode hostile = node("hostile");
         LinkEnd end = hostile.dialRaw(source, header, link -> {
             ByteBuf map = BulkCodec.encode(
-                    new BulkFrame.HaveMap(Bitmap.none(header.chunkCount()), Bitmap.none(header.pageCount())),
-                    CompressionSupport.NO,
-                    ByteBufAllocator.DEFAULT);
+                            new BulkFrame.HaveMap(
+                                    Bitmap.none(header.chunkCount()), Bitmap.none(header.pageCount()), false),
+                            CompressionSupport.NO,
+                            ByteBufAllocator.DEFAULT)
+                    .payload();
             link.send(BulkCodec.HAVE_MAP, map);
             map.release();
             ByteBuf absurd = ByteBufAllocator.DEFAULT.buffer().writeLong(-1);

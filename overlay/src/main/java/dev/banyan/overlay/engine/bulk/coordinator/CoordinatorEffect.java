@@ -31,9 +31,6 @@ public sealed interface CoordinatorEffect {
     record Start(
             TransferHeader header, Optional<NodeId> learntFrom, Optional<InlineContent> content, Optional<String> trace)
             implements CoordinatorEffect {
-        public Start(TransferHeader header, Optional<NodeId> learntFrom, Optional<InlineContent> content) {
-            this(header, learntFrom, content, Optional.empty());
-        }
 
         @Override
         public void accept(Visitor visitor) {

@@ -102,7 +102,6 @@ final class DisconnectedMembers {
         return overdue;
     }
 
-    /** When the next timeout expires, or {@link TreeProtocol#NEVER}. */
     long nextOverdueNanos() {
         long next = untilNanos.isEmpty()
                 ? TreeProtocol.NEVER

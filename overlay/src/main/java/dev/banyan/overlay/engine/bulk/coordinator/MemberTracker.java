@@ -77,7 +77,6 @@ final class MemberTracker {
         return snapshot;
     }
 
-    /** A member's site, as far as the root knows it. */
     Site siteOf(NodeId node) {
         RosterMember member = members == null ? null : members.get(node);
         return Optional.ofNullable(member)
@@ -234,7 +233,7 @@ final class MemberTracker {
             lost.rosterGrew(nowNanos);
         }
         if (before != null || all.size() < settings.membersMax()) {
-            all.put(member.id(), before == null ? member : member.movedFrom(before));
+            all.put(member.id(), before == null ? member : member.with(before.access()));
         }
         lost.remove(member.id());
         writeEntry(member.id(), new MemberState.Waiting());

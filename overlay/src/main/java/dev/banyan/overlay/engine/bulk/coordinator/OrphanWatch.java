@@ -139,7 +139,6 @@ final class OrphanWatch {
         return results.hasOpen() && progressBytes > 0 ? progressNanos + keepNanos : Long.MIN_VALUE;
     }
 
-    /** When {@link #check} is due, or {@link TreeProtocol#NEVER}. */
     long nextWakeNanos() {
         return results.hasOpen() ? nextCheckNanos : TreeProtocol.NEVER;
     }

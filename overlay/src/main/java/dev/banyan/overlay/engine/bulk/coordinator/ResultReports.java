@@ -161,7 +161,6 @@ final class ResultReports {
         noteAtSource(!isComplete());
     }
 
-    /** Sends the sum of the progress if it is due. */
     void sendDueSum(Optional<NodeId> towardsSource, long nowNanos, ObjLongConsumer<NodeId> send) {
         if (extraNanos > 0) {
             sum.sendDue(towardsSource, nowNanos, send);
@@ -194,7 +193,6 @@ final class ResultReports {
         return results.heldBytes(header.fileBytes());
     }
 
-    /** The time that members add to the progress interval between two reports. */
     long reportDelayNanos() {
         return extraNanos;
     }
@@ -302,7 +300,6 @@ final class ResultReports {
         return answers;
     }
 
-    /** Records that the results now include every recipient in the roster. */
     void coverRoster() {
         noteAtSource(results.coverRoster());
     }
@@ -346,7 +343,6 @@ final class ResultReports {
         return results.size();
     }
 
-    /** Whether the results include any incarnation of the member. */
     boolean knows(NodeId member) {
         return results.knows(member);
     }

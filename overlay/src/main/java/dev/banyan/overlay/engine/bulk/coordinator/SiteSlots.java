@@ -145,7 +145,6 @@ final class SiteSlots {
         }
     }
 
-    /** When the oldest request expires, or {@link TreeProtocol#NEVER}. */
     long nextWakeNanos() {
         return pending.isEmpty()
                 ? TreeProtocol.NEVER

@@ -21,6 +21,7 @@ import dev.banyan.tree.protocol.TreeEvent;
 import dev.banyan.tree.protocol.TreeProtocol;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * The core that coordinates all transfers of one group on one node. It floods announcements over the links of the
@@ -94,7 +95,6 @@ public final class TransferCoordinator {
 
     // ---- Inputs. The shell must run the returned effects in order. Times are monotonic and never decrease.
 
-    /** Handles a newly opened tree link to a peer with the given role. */
     public List<CoordinatorEffect> neighbourUp(long nowNanos, NodeId peer, LinkRole role) {
         lose(peer);
         neighbourhood.add(peer, role);
@@ -141,20 +141,17 @@ public final class TransferCoordinator {
 
     /** Records that a bulk link of the transfer to the peer has opened, regardless of which end dialled it. */
     public List<CoordinatorEffect> bulkLinkOpened(long nowNanos, TransferId id, NodeId peer) {
-        TransferRecord transfer = transfers.get(id);
-        if (transfer != null) {
+        return update(nowNanos, id, transfer -> {
             boolean dialled = transfer.redial(peer).filter(Redial::isDialling).isPresent();
             transfer.redial(peer).ifPresent(redial -> redial.opened(nowNanos));
             transfer.linkTimeout.linkOpened(peer);
             upstreams.reached(transfer, peer, dialled, nowNanos);
-        }
-        return update(nowNanos);
+        });
     }
 
     /** Records that a bulk link of the transfer to the peer has closed, or that a dial failed or was refused. */
     public List<CoordinatorEffect> bulkLinkClosed(long nowNanos, TransferId id, NodeId peer, Closing closing) {
-        TransferRecord transfer = transfers.get(id);
-        if (transfer != null) {
+        return update(nowNanos, id, transfer -> {
             transfer.redial(peer)
                     .ifPresent(
                             redial -> redial.closed(nowNanos, Backoff.of(settings.redialMin(), settings.redialMax())));
@@ -168,8 +165,7 @@ public final class TransferCoordinator {
                 case UNREACHABLE -> upstreams.unreachable(transfer, peer, nowNanos);
                 case PEER_AT_FAULT -> upstreams.avoid(transfer, peer, nowNanos);
             }
-        }
-        return update(nowNanos);
+        });
     }
 
     /** Closes a link that this node has dialled and no longer needs; see {@link TransferEffect.LinkDone}. */
@@ -185,20 +181,12 @@ public final class TransferCoordinator {
 
     /** Requests bulk links to members that can supply chunks; see {@code TransferEffect.LinksWanted}. */
     public List<CoordinatorEffect> bulkLinksWanted(long nowNanos, TransferId id) {
-        TransferRecord transfer = transfers.get(id);
-        if (transfer != null) {
-            transfer.wantLinks();
-        }
-        return update(nowNanos);
+        return update(nowNanos, id, transfer -> transfer.wantLinks());
     }
 
     /** Dials the pull peers; see {@code TransferEffect.PeersWanted}. */
     public List<CoordinatorEffect> peersWanted(long nowNanos, TransferId id) {
-        TransferRecord transfer = transfers.get(id);
-        if (transfer != null) {
-            upstreams.addPullPeers(transfer, nowNanos);
-        }
-        return update(nowNanos);
+        return update(nowNanos, id, transfer -> upstreams.addPullPeers(transfer, nowNanos));
     }
 
     /**
@@ -219,12 +207,10 @@ public final class TransferCoordinator {
 
     /** Records this node's own progress or result; see {@link TransferEffect.Progressed}. */
     public List<CoordinatorEffect> localState(long nowNanos, TransferId id, MemberState state) {
-        TransferRecord transfer = transfers.get(id);
-        if (transfer != null) {
+        return update(nowNanos, id, transfer -> {
             transfer.results.own(state);
             transfer.header.kind().cacheKey().ifPresent(key -> leases.progressSeen(key, nowNanos));
-        }
-        return update(nowNanos);
+        });
     }
 
     /** Records the rates at which this node has received and sent a transfer; see {@link TransferEffect.Measured}. */
@@ -308,7 +294,6 @@ public final class TransferCoordinator {
         return update(nowNanos);
     }
 
-    /** Records that this node has moved to another site. */
     public List<CoordinatorEffect> siteChanged(long nowNanos, Site site) {
         neighbourhood.site = site;
         roster.siteChanged(site);
@@ -463,11 +448,7 @@ public final class TransferCoordinator {
 
     /** Records that the source has read all of its piped input; see {@code TransferEffect.StreamEnds}. */
     public List<CoordinatorEffect> streamEnded(long nowNanos, TransferId id) {
-        TransferRecord transfer = transfers.get(id);
-        if (transfer != null) {
-            transfer.results.grown(nowNanos);
-        }
-        return update(nowNanos);
+        return update(nowNanos, id, transfer -> transfer.results.grown(nowNanos));
     }
 
     /**
@@ -511,11 +492,7 @@ public final class TransferCoordinator {
 
     /** Handles a finished planning job, which the shell has run in response to {@link CoordinatorEffect.MakePlan}. */
     public List<CoordinatorEffect> planMade(long nowNanos, TransferId id, PlanJob job) {
-        TransferRecord transfer = transfers.get(id);
-        if (transfer != null) {
-            planning.made(transfer, job, nowNanos);
-        }
-        return update(nowNanos);
+        return update(nowNanos, id, transfer -> planning.made(transfer, job, nowNanos));
     }
 
     /** Begins this node's departure from the group. The response is {@link CoordinatorEffect.MayLeave}. */
@@ -531,6 +508,12 @@ public final class TransferCoordinator {
     }
 
     // ---- Processing after each input
+
+    /** Applies an input to a transfer first, unless the transfer is unknown or has ended. */
+    private List<CoordinatorEffect> update(long nowNanos, TransferId id, Consumer<TransferRecord> input) {
+        Optional.ofNullable(transfers.get(id)).ifPresent(input);
+        return update(nowNanos);
+    }
 
     private List<CoordinatorEffect> update(long nowNanos) {
         this.nowNanos = nowNanos;

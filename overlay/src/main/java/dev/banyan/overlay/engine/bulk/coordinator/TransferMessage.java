@@ -292,9 +292,6 @@ public sealed interface TransferMessage {
      */
     record ClaimFetch(String key, NodeId member, long stalledGrant, boolean preloads, Optional<Boolean> authorized)
             implements TransferMessage {
-        public ClaimFetch(String key, NodeId member, long stalledGrant, boolean preloads) {
-            this(key, member, stalledGrant, preloads, Optional.empty());
-        }
 
         @Override
         public void accept(Visitor visitor) {
@@ -364,9 +361,6 @@ public sealed interface TransferMessage {
      * @param authorized as in the {@link ClaimFetch}
      */
     record ContentSought(String key, long lookup, Optional<Boolean> authorized) implements TransferMessage {
-        public ContentSought(String key, long lookup) {
-            this(key, lookup, Optional.empty());
-        }
 
         @Override
         public void accept(Visitor visitor) {
@@ -376,10 +370,6 @@ public sealed interface TransferMessage {
 
     /** Reports to the root that the member has the queried content in its cache. The site is absent if it has none. */
     record ContentKept(String key, NodeId member, Optional<Site> site) implements TransferMessage {
-        /** Creates the message without a site, as protocol version 4 sends it. */
-        public ContentKept(String key, NodeId member) {
-            this(key, member, Optional.empty());
-        }
 
         @Override
         public void accept(Visitor visitor) {
@@ -394,9 +384,6 @@ public sealed interface TransferMessage {
      * @param lacksAllParts true if no member of the subtree has any part of the queried bundle; otherwise absent
      */
     record CachesSearched(String key, long lookup, Optional<Boolean> lacksAllParts) implements TransferMessage {
-        public CachesSearched(String key, long lookup) {
-            this(key, lookup, Optional.empty());
-        }
 
         @Override
         public void accept(Visitor visitor) {

@@ -227,7 +227,6 @@ final class TransferRecord {
                 new StripePlanner(header), settings.planInterval().toNanos());
     }
 
-    /** Includes this record in the coordinator's next update. */
     void markDirty() {
         dueNanos = Long.MIN_VALUE;
     }
@@ -355,7 +354,6 @@ final class TransferRecord {
         }
     }
 
-    /** Records a neighbour's announcement. */
     void announcedBy(NodeId peer, LinkRole role, TransferMessage.Announce message) {
         if (message.content().isPresent()) {
             inlinePeers.add(peer);
@@ -540,7 +538,6 @@ final class TransferRecord {
         return routing != null && routing.isChild(parent) && !lostUpstreams.contains(parent);
     }
 
-    /** When the record needs its next update, or {@link TreeProtocol#NEVER}. */
     long nextWakeNanos(long nowNanos) {
         long next =
                 Math.min(Math.min(deadlineNanos(), reannounceNanos), results.nextWakeNanos(towardsSource(), nowNanos));
@@ -688,7 +685,6 @@ final class TransferRecord {
         return orphan != null && nowNanos < orphan.activeUntilNanos();
     }
 
-    /** At the root: records that the source has left the group or has died. */
     void sourceLeft(long nowNanos) {
         sourceGoneNanos = nowNanos;
     }

@@ -104,7 +104,6 @@ final class Upstreams {
         }
     }
 
-    /** Also dials the pull peers from now on. */
     void addPullPeers(TransferRecord transfer, long nowNanos) {
         transfer.pulls = true;
         refreshPeers(transfer, nowNanos);

@@ -59,7 +59,6 @@ final class RollingSum {
         return crc ^ ofZeros;
     }
 
-    /** Returns the sum of the window that starts at {@code from}. */
     int of(byte[] bytes, int from) {
         CRC32C crc = new CRC32C();
         crc.update(bytes, from, windowBytes);

@@ -33,7 +33,6 @@ public final class ChunkChecksums {
         return index < values.length && values[index] != 0 ? OptionalInt.of((int) values[index]) : OptionalInt.empty();
     }
 
-    /** Whether there is a checksum, and the chunk matches it. */
     public static boolean matches(OptionalInt checksum, ByteBuf chunk) {
         return checksum.isPresent() && checksum.getAsInt() == (int) of(chunk).getValue();
     }

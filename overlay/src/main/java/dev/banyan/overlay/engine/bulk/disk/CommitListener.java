@@ -5,7 +5,7 @@ import java.nio.file.Path;
 /** A callback that runs on the disk pool before received content is committed. It may block. */
 @FunctionalInterface
 public interface CommitListener {
-    CommitListener UNHEARD = (target, what, wasThere) -> {};
+    CommitListener NONE = (target, what, wasThere) -> {};
 
     /**
      * Called just before the commit, which may still fail or be interrupted by a crash.

@@ -180,7 +180,6 @@ public final class DirectFile implements Closeable {
         return Positional.readUpToEnd(buffered, position, length, into.writerIndex(begin));
     }
 
-    /** As {@link Positional#read}. */
     public void readFully(long position, int length, ByteBuf into) throws IOException {
         int done = read(position, length, into);
         Positional.read(buffered, position + done, length - done, into);

@@ -18,7 +18,6 @@ public record DiskPoolSettings(int threads, boolean shared, int queueTasks) {
 
     private static final int AUTOMATIC_THREADS_MAX = 16;
 
-    /** Reads the section {@code banyan.bulk.disk}. */
     public static DiskPoolSettings from(Section section, boolean shared) {
         int threads = section.intBetween(0, 64, "threads");
         int processors = Runtime.getRuntime().availableProcessors();

@@ -62,7 +62,6 @@ public final class ExistingFile {
         }
     }
 
-    /** Wraps a stored version of the incoming directory. */
     static ExistingFile of(SourceContent directory, TransferHeader header) {
         return new ExistingFile(directory, header.chunkCount());
     }
@@ -90,7 +89,7 @@ public final class ExistingFile {
      * Appends a range of the stored content to {@code into}, as {@link ChunkFile#read} does, whether or not the range
      * has been verified.
      */
-    public void look(long position, int length, ByteBuf into) throws StoreException {
+    public void readUnverified(long position, int length, ByteBuf into) throws StoreException {
         if (position + length > file.sizeBytes()) {
             throw new StoreException(
                     StoreException.Kind.SOURCE_CHANGED,
@@ -115,12 +114,10 @@ public final class ExistingFile {
         }
     }
 
-    /** Marks a chunk as verified. */
     public void found(int index) {
         changeVerified(() -> verified.set(index));
     }
 
-    /** Records that a chunk has been copied into the new file. */
     public void copied(int index) {
         changeVerified(() -> verified.clear(index));
     }

@@ -2,6 +2,7 @@ package dev.banyan.overlay.engine.bulk.disk;
 
 import dev.banyan.overlay.base.platform.PrivateFile;
 import dev.banyan.overlay.engine.bulk.transfer.TransferHeader;
+import io.netty.buffer.Unpooled;
 import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -285,9 +286,6 @@ final class ResumeFile {
     }
 
     private void write(long position, byte[] bytes) throws IOException {
-        ByteBuffer from = ByteBuffer.wrap(bytes);
-        while (from.hasRemaining()) {
-            channel.write(from, position + from.position());
-        }
+        Positional.write(channel, position, Unpooled.wrappedBuffer(bytes));
     }
 }

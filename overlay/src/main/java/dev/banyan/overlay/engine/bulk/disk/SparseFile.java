@@ -46,7 +46,6 @@ public final class SparseFile implements CopyContent {
         this(DirectFile.buffered(channel), sizeBytes);
     }
 
-    /** As {@link #SparseFile(FileChannel, long)}, with direct I/O. */
     public SparseFile(DirectFile file, long sizeBytes) throws IOException {
         this.file = file;
         this.channel = file.channel();
@@ -144,7 +143,6 @@ public final class SparseFile implements CopyContent {
         return writtenBytes.get();
     }
 
-    /** Fails if another process has truncated the file. */
     private void requireNotTruncated() throws IOException {
         // Read writtenBytes before the file's size, because a concurrent write extends the file before it raises
         // writtenBytes.

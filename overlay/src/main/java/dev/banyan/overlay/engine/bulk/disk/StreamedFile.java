@@ -63,7 +63,6 @@ public final class StreamedFile implements ChunkFile {
         this.chunkBytes = chunkBytes;
     }
 
-    /** The number of bytes appended so far. */
     public long sizeBytes() {
         return sizeBytes;
     }
@@ -104,7 +103,6 @@ public final class StreamedFile implements ChunkFile {
         emit(to -> to.chunk(index, digest));
     }
 
-    /** Marks the end of the input. */
     public void end() {
         boolean endsWithin = sizeBytes % chunkBytes > 0;
         byte[] last = endsWithin ? chunk.digest() : new byte[0];
@@ -117,7 +115,6 @@ public final class StreamedFile implements ChunkFile {
         }
     }
 
-    /** Reports that the input has failed before its end. */
     public void fail(String reason) {
         emit(to -> to.failed(reason));
     }

@@ -25,7 +25,6 @@ public record RosterMember(Member member, Optional<NodeId> parent, AccessRate ac
         return member.id();
     }
 
-    /** The member's site; {@link Site#NONE} if it is unknown. */
     public Site site() {
         return member.siteOrNone();
     }
@@ -46,10 +45,5 @@ public record RosterMember(Member member, Optional<NodeId> parent, AccessRate ac
 
     public RosterMember with(AccessRate reported) {
         return new RosterMember(member, parent, reported, holdsContent);
-    }
-
-    /** Returns a copy with the rates of {@code before}, the record that this member had before it moved in the tree. */
-    public RosterMember movedFrom(RosterMember before) {
-        return new RosterMember(member, parent, before.access, holdsContent);
     }
 }

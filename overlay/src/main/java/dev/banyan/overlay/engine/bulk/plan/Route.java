@@ -107,7 +107,6 @@ public record Route(
         return children.isEmpty() && parents.isEmpty() ? Reversals.NONE : new Reversals(children, parents);
     }
 
-    /** Returns a copy of this route in which {@code pullPeers} is present. */
     public Route withPullPeers(StripePlan plan, Site site, TransferHeader header) {
         return new Route(
                 node,

@@ -43,7 +43,6 @@ public interface Routing {
     /** Returns the children that this member dials because they cannot dial it. */
     List<NodeId> dialledChildren();
 
-    /** Whether the peer is a parent that dials this member. */
     boolean isDialledBy(NodeId peer);
 
     /** Returns the pull peers; absent for a route that does not list them, so that the member must ask the root. */

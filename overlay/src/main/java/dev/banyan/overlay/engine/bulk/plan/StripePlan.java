@@ -208,7 +208,6 @@ public final class StripePlan {
                 .toList();
     }
 
-    /** Whether the first seat is the parent of the second in any stripe. */
     public boolean isParent(int parent, int child) {
         return seats.get(child).parents().contains(parent);
     }

@@ -45,7 +45,6 @@ final class WeakMembers {
         this.source = source;
     }
 
-    /** Determines and remembers the weak members for a new plan. */
     Set<NodeId> choose(SortedMap<NodeId, RosterMember> roster) {
         chosen = find(roster);
         return Collections.unmodifiableSet(chosen);

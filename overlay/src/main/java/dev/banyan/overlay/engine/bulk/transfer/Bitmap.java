@@ -61,7 +61,6 @@ public final class Bitmap {
         return size;
     }
 
-    /** Number of indexes in the set. */
     public int cardinality() {
         return bits.cardinality();
     }
@@ -74,7 +73,6 @@ public final class Bitmap {
         return bits.get(index);
     }
 
-    /** Returns a mutable copy. */
     public BitSet toBitSet() {
         return (BitSet) bits.clone();
     }

@@ -32,10 +32,6 @@ public sealed interface BulkFrame {
      *     HaveList}
      */
     record HaveMap(Bitmap chunks, Bitmap pages, boolean supportsPulls) implements BulkFrame {
-        /** Creates the have-map of a transfer that does not use {@link Pull}. */
-        public HaveMap(Bitmap chunks, Bitmap pages) {
-            this(chunks, pages, false);
-        }
 
         @Override
         public <R> R accept(Visitor<R> visitor) {
@@ -142,7 +138,7 @@ public sealed interface BulkFrame {
         }
 
         /** Whether the checksum matches the other fields. */
-        public boolean isRight() {
+        public boolean isIntact() {
             return check == checkOf(fileBytes, digest);
         }
 

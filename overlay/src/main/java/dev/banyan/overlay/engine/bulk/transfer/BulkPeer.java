@@ -180,7 +180,6 @@ final class BulkPeer {
         return hasSeenPulls && !hasServed && !toSource && !pureRelay;
     }
 
-    /** Whether the peer pulls any stripe. */
     boolean isPulling() {
         return !status.pulled().isEmpty();
     }

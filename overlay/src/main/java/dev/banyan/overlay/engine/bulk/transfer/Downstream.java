@@ -35,7 +35,6 @@ final class Downstream {
         return !stripes.isEmpty();
     }
 
-    /** Whether the chunk belongs to a pushed stripe. */
     boolean pushes(int index) {
         return stripes.has(index);
     }

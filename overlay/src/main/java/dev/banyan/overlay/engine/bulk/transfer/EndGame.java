@@ -140,7 +140,6 @@ final class EndGame {
         }
     }
 
-    /** When the next chunk becomes late, or {@link TreeProtocol#NEVER}. */
     long nextWakeNanos() {
         long next = TreeProtocol.NEVER;
         for (Deadline deadline : deadlines.values()) {

@@ -32,7 +32,6 @@ final class EvenStripes {
         this.state = state;
     }
 
-    /** Recomputes {@link #limit} from the positions of all stripes. */
     void update() {
         limit = Integer.MAX_VALUE;
         wakeNanos = TreeProtocol.NEVER;

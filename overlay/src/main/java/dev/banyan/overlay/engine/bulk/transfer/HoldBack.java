@@ -23,7 +23,6 @@ final class HoldBack {
         this.timeoutNanos = state.settings.comparePatience().toNanos();
     }
 
-    /** Replaces the set of chunks that may be on disk. */
     void set(BitSet chunks) {
         mayHave = (BitSet) chunks.clone();
         progressed();

@@ -34,7 +34,6 @@ final class LinkLimits {
                         && state.links.values().stream().noneMatch(other -> other.peer.equals(link.peer)));
     }
 
-    /** Returns the maximum number of links in the class of the given link. */
     static int limitFor(TransferState state, BulkPeer link) {
         int factor = classOf(link) == PeerClass.FROM_OTHER_SITE ? OTHER_SITES_FACTOR : 1;
         return factor * state.settings.linkLimit() + (state.isSource ? state.header.sourcePeerCount() : 0);

@@ -139,7 +139,6 @@ final class PulledStripes {
         return false;
     }
 
-    /** When the pulls count as stalled, or {@link TreeProtocol#NEVER}. */
     long nextWakeNanos() {
         if (stripes.isEmpty() || state.lackingBytes(stripes) == 0) {
             return TreeProtocol.NEVER;

@@ -92,7 +92,6 @@ final class Puller {
         source.received();
     }
 
-    /** Records that a peer has declined a pulled chunk. */
     void declined(int index) {
         if (repeated.get(index)) {
             repeated.clear(index);

@@ -78,7 +78,6 @@ final class Repairs {
         endGame.arrived(index);
     }
 
-    /** Sends the requests that are due. */
     void update() {
         settleIdle();
         NavigableMap<Integer, List<Integer>> requests = new TreeMap<>();

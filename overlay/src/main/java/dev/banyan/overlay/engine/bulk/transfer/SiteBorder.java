@@ -120,7 +120,6 @@ final class SiteBorder {
         return best;
     }
 
-    /** When the next timeout ends, or {@link TreeProtocol#NEVER}. */
     long nextWakeNanos() {
         long next = TreeProtocol.NEVER;
         for (Wait wait : waits.values()) {

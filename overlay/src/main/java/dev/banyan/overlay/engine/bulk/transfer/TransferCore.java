@@ -129,12 +129,10 @@ public final class TransferCore {
         return state.over;
     }
 
-    /** Whether this node waits for chunks that it has not received yet. */
     public boolean lacksChunks() {
         return state.chunks.lacksAny();
     }
 
-    /** Whether this node waits for the chunk and has not received it yet. */
     public boolean lacks(int index) {
         return state.chunks.lacks(index);
     }
@@ -297,7 +295,6 @@ public final class TransferCore {
         });
     }
 
-    /** Reports a control frame from a peer. */
     public List<TransferEffect> frameReceived(long nowNanos, int link, BulkFrame frame) {
         return onLink(nowNanos, link, open -> frames.read(open, frame));
     }

@@ -210,7 +210,6 @@ public record TransferHeader(
         return (int) Math.min(chunkBytes, fileBytes - chunkOffset(index));
     }
 
-    /** Returns the byte offset of the chunk in the file. */
     public long chunkOffset(int index) {
         if (index < 0 || index >= chunkCount()) {
             throw new IndexOutOfBoundsException("chunk " + index + " of " + chunkCount());
@@ -297,12 +296,10 @@ public record TransferHeader(
                 && other.stamp().isAfter(stamp());
     }
 
-    /** Whether the content is large enough for a delta transfer or a patch. */
     public boolean isWorthReusing() {
         return fileBytes >= REUSE_BYTES_MIN;
     }
 
-    /** Whether any member can become a recipient by requesting the content. */
     public boolean isOpen() {
         return kind.distribution().isOpen();
     }
@@ -361,7 +358,6 @@ public record TransferHeader(
         return page * chunksPerPage();
     }
 
-    /** Number of chunk digests in the page. */
     public int pageChunks(int page) {
         if (page < 0 || page >= pageCount()) {
             throw new IndexOutOfBoundsException("page " + page + " of " + pageCount());

@@ -123,7 +123,6 @@ final class TransferState {
         return nanos;
     }
 
-    /** Applies the exact length of piped input. */
     void endsAt(TransferHeader exact) {
         header = exact;
         Arrays.fill(stripeChunks, null);
@@ -157,7 +156,6 @@ final class TransferState {
         return stripes == 0 ? StripeSet.NONE : new StripeSet(upstreams.length, stripes);
     }
 
-    /** Whether the link is the upstream of any stripe. */
     boolean isUpstream(BulkPeer link) {
         for (BulkPeer upstream : upstreams) {
             if (upstream == link) {
@@ -176,7 +174,6 @@ final class TransferState {
         return false;
     }
 
-    /** Records that the stripe's upstream has delivered a chunk. */
     void arrived(int stripe) {
         long gap = Math.min(GAP_NANOS_MAX, nowNanos - activeNanos[stripe]);
         gapNanos[stripe] = Math.max(gap, gapNanos[stripe] - gapNanos[stripe] / GAP_DECAY);

@@ -38,7 +38,7 @@ class BundleLeasesTest extends OneDirectory {
     }
 
     private OneDirectory claim(String key, NodeId member) {
-        return from(member, new ClaimFetch(key, member, 0, false));
+        return from(member, new ClaimFetch(key, member, 0, false, Optional.empty()));
     }
 
     /** CHILD claims the bundle, and all members except X confirm that they lack its parts. Returns X's confirmation. */
@@ -74,7 +74,7 @@ class BundleLeasesTest extends OneDirectory {
         assertThat(claim(PART, X).sentTo(X)).isEmpty();
         from(CHILD, new FetchProgressed(KEY, CHILD, 1, true));
         assertThat(claim(PART, X).after(500).sentTo(X)).isEmpty();
-        assertThat(from(CHILD, new ContentKept(PART, CHILD)).sentTo(CHILD))
+        assertThat(from(CHILD, new ContentKept(PART, CHILD, Optional.empty())).sentTo(CHILD))
                 .containsExactly(new FetchGranted(PART, CHILD, 1));
     }
 
@@ -110,7 +110,7 @@ class BundleLeasesTest extends OneDirectory {
     @Test
     void aMemberThatHasAPartPreventsTheLease() {
         becomeRoot();
-        from(X, new CachesSearched(KEY, lookUp(KEY).lookup()));
+        from(X, new CachesSearched(KEY, lookUp(KEY).lookup(), Optional.empty()));
         assertThat(sentTo(CHILD)).containsExactly(DENIAL);
         assertThat(sentTo(X)).containsExactly(DENIAL);
     }
@@ -126,8 +126,9 @@ class BundleLeasesTest extends OneDirectory {
     @Test
     void aRelayConfirmsOnlyWhatItsWholeSubtreeHasConfirmed() {
         neighbours();
-        for (CachesSearched response : List.of(new CachesSearched(KEY, 1), new CachesSearched(KEY, 2, YES))) {
-            from(PARENT, new ContentSought(KEY, response.lookup()));
+        for (CachesSearched response :
+                List.of(new CachesSearched(KEY, 1, Optional.empty()), new CachesSearched(KEY, 2, YES))) {
+            from(PARENT, new ContentSought(KEY, response.lookup(), Optional.empty()));
             told(directory.lacksAllParts(nowNanos, KEY));
             assertThat(from(CHILD, response).sentTo(PARENT)).containsExactly(response);
         }

@@ -16,6 +16,7 @@ import dev.banyan.overlay.engine.bulk.transfer.TransferKind;
 import dev.banyan.tree.protocol.LinkRole;
 import dev.banyan.tree.protocol.NodeId;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -28,7 +29,7 @@ class FetchLeasesTest extends OneDirectory {
     }
 
     private void claim(String key) {
-        from(CHILD, new ClaimFetch(key, CHILD, 0, false));
+        from(CHILD, new ClaimFetch(key, CHILD, 0, false, Optional.empty()));
     }
 
     /** CHILD claims the key, and all members except X respond that they lack it. Returns X's response. */
@@ -36,7 +37,7 @@ class FetchLeasesTest extends OneDirectory {
         claim(key);
         assertThat(grantees()).isEmpty();
         CachesSearched response =
-                new CachesSearched(key, sentTo(X, ContentSought.class).get(0).lookup());
+                new CachesSearched(key, sentTo(X, ContentSought.class).get(0).lookup(), Optional.empty());
         told(directory.lookedUp(nowNanos, key, false)).from(CHILD, response);
         return response;
     }
@@ -86,7 +87,7 @@ class FetchLeasesTest extends OneDirectory {
         becomeRoot();
         CachesSearched response = lookUp(KEY);
         assertThat(grantees()).isEmpty();
-        from(X, new CachesSearched(KEY, response.lookup() - 1));
+        from(X, new CachesSearched(KEY, response.lookup() - 1, Optional.empty()));
         assertThat(grantees()).isEmpty();
         from(X, response);
         assertThat(grantees()).containsExactly(CHILD);
@@ -98,10 +99,10 @@ class FetchLeasesTest extends OneDirectory {
         from(X, lookUp(KEY));
         directory.starved(true);
 
-        after(10_000).from(X, new ClaimFetch(KEY, X, 0, false));
+        after(10_000).from(X, new ClaimFetch(KEY, X, 0, false, Optional.empty()));
         assertThat(sentTo(X)).isEmpty();
 
-        after(10_000).from(X, new ClaimFetch(KEY, X, 0, false));
+        after(10_000).from(X, new ClaimFetch(KEY, X, 0, false, Optional.empty()));
         assertThat(sentTo(X, ContentSought.class)).hasSize(1);
     }
 
@@ -110,7 +111,7 @@ class FetchLeasesTest extends OneDirectory {
         becomeRoot();
         from(X, lookUp(KEY)).from(CHILD, new FetchProgressed(KEY, CHILD, 1, true));
         lookUp(KEY);
-        from(X, new ContentKept(KEY, X));
+        from(X, new ContentKept(KEY, X, Optional.empty()));
         assertThat(grantees()).containsExactly(X);
     }
 
@@ -119,7 +120,7 @@ class FetchLeasesTest extends OneDirectory {
         becomeRoot();
         for (int grant = 1; grant <= FetchLeases.HOLDER_LEASES_MAX; grant++) {
             lookUp(KEY);
-            from(X, new ContentKept(KEY, X));
+            from(X, new ContentKept(KEY, X, Optional.empty()));
             assertThat(grantees()).containsExactly(X);
             from(X, new FetchProgressed(KEY, X, grant, true));
         }
@@ -136,10 +137,10 @@ class FetchLeasesTest extends OneDirectory {
     void aKeeperServesOneClaimantAfterAnother() {
         becomeRoot();
         for (int grant = 1; grant <= 2 * FetchLeases.HOLDER_LEASES_MAX; grant++) {
-            from(CHILD, new ClaimFetch(KEY, new NodeId("claimant-" + grant, 1, "host:1"), 0, false));
+            from(CHILD, new ClaimFetch(KEY, new NodeId("claimant-" + grant, 1, "host:1"), 0, false, Optional.empty()));
             assertThat(grantees()).isEmpty();
 
-            from(X, new ContentKept(KEY, X));
+            from(X, new ContentKept(KEY, X, Optional.empty()));
 
             assertThat(grantees()).containsExactly(X);
             from(X, new FetchProgressed(KEY, X, grant, true)).after(1000);
@@ -150,7 +151,7 @@ class FetchLeasesTest extends OneDirectory {
     void theClaimantDownloadsIfTheKeeperNeverOffersTheContent() {
         becomeRoot();
         lookUp(KEY);
-        from(X, new ContentKept(KEY, X)).after(FetchLeases.STALL.toMillis());
+        from(X, new ContentKept(KEY, X, Optional.empty())).after(FetchLeases.STALL.toMillis());
         claim(KEY);
         assertThat(grantees()).containsExactly(CHILD);
     }
@@ -166,7 +167,7 @@ class FetchLeasesTest extends OneDirectory {
         after(FetchLeases.STALL.toMillis() - 100);
         lookUp(KEY);
         assertThat(grantees()).containsExactly(CHILD);
-        from(X, new ContentKept(KEY, X));
+        from(X, new ContentKept(KEY, X, Optional.empty()));
         assertThat(sentTo(X)).containsExactly(new FetchGranted(KEY, X, 2));
     }
 
@@ -182,7 +183,7 @@ class FetchLeasesTest extends OneDirectory {
             claim(KEY);
             assertThat(grantees()).isEmpty();
         }
-        from(X, new ContentKept(KEY, X));
+        from(X, new ContentKept(KEY, X, Optional.empty()));
         assertThat(grantees()).containsExactly(X);
     }
 
@@ -232,10 +233,11 @@ class FetchLeasesTest extends OneDirectory {
 
     @Test
     void aRelayRespondsAfterItsSubtree() {
-        neighbours().from(PARENT, new ContentSought(KEY, 7));
+        neighbours().from(PARENT, new ContentSought(KEY, 7, Optional.empty()));
         assertThat(told(directory.lookedUp(nowNanos, KEY, false)).sentTo(PARENT))
                 .isEmpty();
-        assertThat(from(CHILD, new CachesSearched(KEY, 7)).sentTo(PARENT)).containsExactly(new CachesSearched(KEY, 7));
+        assertThat(from(CHILD, new CachesSearched(KEY, 7, Optional.empty())).sentTo(PARENT))
+                .containsExactly(new CachesSearched(KEY, 7, Optional.empty()));
     }
 
     @Test

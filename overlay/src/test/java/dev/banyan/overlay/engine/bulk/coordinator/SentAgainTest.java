@@ -61,7 +61,7 @@ class SentAgainTest extends OneDirectory {
                     .as("an unfinished copy stays: first it is left, then taken up")
                     .containsExactly(
                             new CoordinatorEffect.End(before.id(), "superseded by a newer data.bin", true),
-                            new CoordinatorEffect.Start(anew, Optional.of(PARENT), Optional.empty()));
+                            new CoordinatorEffect.Start(anew, Optional.of(PARENT), Optional.empty(), Optional.empty()));
             assertThat(running.values()).containsExactly(anew);
             assertThat(sentTo(CHILD)).containsExactly(announce(anew, false));
             before = anew;

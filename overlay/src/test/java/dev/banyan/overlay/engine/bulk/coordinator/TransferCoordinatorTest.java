@@ -36,7 +36,8 @@ class TransferCoordinatorTest extends OneDirectory {
     void startsWhatIsAnnouncedAndTellsAllNeighbours() {
         neighbours().from(PARENT, announce(FOREIGN, false));
         assertThat(effects(CoordinatorEffect.Start.class))
-                .containsExactly(new CoordinatorEffect.Start(FOREIGN, Optional.of(PARENT), Optional.empty()));
+                .containsExactly(
+                        new CoordinatorEffect.Start(FOREIGN, Optional.of(PARENT), Optional.empty(), Optional.empty()));
         assertThat(sentTo(CHILD)).contains(announce(FOREIGN, false));
         assertThat(sentTo(PARENT)).contains(announce(FOREIGN, false));
     }
@@ -65,7 +66,8 @@ class TransferCoordinatorTest extends OneDirectory {
     void theContentOfASmallFileGoesOnWithItsAnnouncementAndNoLinkIsDialled() {
         neighbours().from(PARENT, announceWhole(FOREIGN));
         assertThat(effects(CoordinatorEffect.Start.class))
-                .containsExactly(new CoordinatorEffect.Start(FOREIGN, Optional.of(PARENT), content(FOREIGN)));
+                .containsExactly(
+                        new CoordinatorEffect.Start(FOREIGN, Optional.of(PARENT), content(FOREIGN), Optional.empty()));
         assertThat(sentTo(CHILD)).contains(announceWhole(FOREIGN));
         assertThat(sentTo(PARENT)).as("which has it").contains(announce(FOREIGN, false));
         after(10_000);
@@ -115,7 +117,8 @@ class TransferCoordinatorTest extends OneDirectory {
         from(PARENT, announceWhole(FOREIGN));
         assertThat(effects(CoordinatorEffect.Start.class))
                 .as("it is here all the same")
-                .containsExactly(new CoordinatorEffect.Start(FOREIGN, Optional.of(PARENT), content(FOREIGN)));
+                .containsExactly(
+                        new CoordinatorEffect.Start(FOREIGN, Optional.of(PARENT), content(FOREIGN), Optional.empty()));
         assertThat(sentTo(CHILD)).contains(announce(FOREIGN, false));
     }
 
@@ -394,14 +397,14 @@ class TransferCoordinatorTest extends OneDirectory {
         neighbours().send(OWN, 7_000, Optional.empty());
         assertThat(last.subList(0, 2))
                 .containsExactly(
-                        new CoordinatorEffect.Start(OWN, Optional.empty(), Optional.empty()),
+                        new CoordinatorEffect.Start(OWN, Optional.empty(), Optional.empty(), Optional.empty()),
                         new CoordinatorEffect.Limited(OWN.id(), 7_000));
         assertThat(sentTo(CHILD)).containsExactly(limited(OWN, true, 1, 7_000));
 
         from(CHILD, limited(FOREIGN, true, 3, 9_000));
         assertThat(last.subList(0, 2))
                 .containsExactly(
-                        new CoordinatorEffect.Start(FOREIGN, Optional.of(CHILD), Optional.empty()),
+                        new CoordinatorEffect.Start(FOREIGN, Optional.of(CHILD), Optional.empty(), Optional.empty()),
                         new CoordinatorEffect.Limited(FOREIGN.id(), 9_000));
         assertThat(sentTo(PARENT)).contains(limited(FOREIGN, false, 3, 9_000));
     }

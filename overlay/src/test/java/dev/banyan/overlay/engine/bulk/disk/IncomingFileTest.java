@@ -55,7 +55,7 @@ class IncomingFileTest {
         write(store, 0, "hello");
         assertThat(names()).containsExactly(".a.txt.t1.part");
 
-        store.finish(FileMetadata.UNKNOWN, CommitListener.UNHEARD);
+        store.finish(FileMetadata.UNKNOWN, CommitListener.NONE);
         store.close();
 
         assertThat(names()).containsExactly("a.txt");
@@ -67,7 +67,7 @@ class IncomingFileTest {
         IncomingFile store = open("a", 5);
         write(store, 0, "hello");
         assertThat(read(store, 1, 3)).isEqualTo("ell");
-        store.finish(FileMetadata.UNKNOWN, CommitListener.UNHEARD);
+        store.finish(FileMetadata.UNKNOWN, CommitListener.NONE);
         assertThat(read(store, 0, 5)).isEqualTo("hello");
         store.close();
     }
@@ -76,7 +76,7 @@ class IncomingFileTest {
     void aFinishedFileThatWasChangedSinceIsNotReadAsIfItWereWhatCame() throws IOException {
         IncomingFile store = open("a", 5);
         write(store, 0, "hello");
-        store.finish(FileMetadata.UNKNOWN, CommitListener.UNHEARD);
+        store.finish(FileMetadata.UNKNOWN, CommitListener.NONE);
         Files.writeString(directory.resolve("a"), "HELLO");
         Files.setLastModifiedTime(directory.resolve("a"), FileTime.from(Instant.EPOCH));
         assertThatThrownBy(() -> read(store, 0, 5)).hasMessageContaining("changed");
@@ -93,7 +93,7 @@ class IncomingFileTest {
         store.write(0, bytes);
         assertThat(bytes.readableBytes()).isEqualTo(6);
         bytes.release();
-        store.finish(FileMetadata.UNKNOWN, CommitListener.UNHEARD);
+        store.finish(FileMetadata.UNKNOWN, CommitListener.NONE);
         store.close();
         assertThat(directory.resolve("a")).hasContent("abcdef");
     }
@@ -101,7 +101,7 @@ class IncomingFileTest {
     @Test
     void anEmptyFileIsFinishedWithoutAWrite() throws IOException {
         IncomingFile store = open("empty", 0);
-        store.finish(FileMetadata.UNKNOWN, CommitListener.UNHEARD);
+        store.finish(FileMetadata.UNKNOWN, CommitListener.NONE);
         store.close();
         assertThat(directory.resolve("empty")).isEmptyFile();
     }
@@ -117,7 +117,7 @@ class IncomingFileTest {
         IncomingFile store = open("copy", 5);
         write(store, 0, "hello");
 
-        store.finish(source.metadata(), CommitListener.UNHEARD);
+        store.finish(source.metadata(), CommitListener.NONE);
         store.close();
 
         Path copy = directory.resolve("copy");
@@ -131,7 +131,7 @@ class IncomingFileTest {
     void aFileOfUnknownTraitsHasThoseThatTheReceiverGivesIt() throws IOException {
         Instant before = Instant.now().minusSeconds(60);
         IncomingFile store = open("copy", 0);
-        store.finish(FileMetadata.UNKNOWN, CommitListener.UNHEARD);
+        store.finish(FileMetadata.UNKNOWN, CommitListener.NONE);
         store.close();
         assertThat(Files.getLastModifiedTime(directory.resolve("copy")).toInstant())
                 .isAfter(before);
@@ -161,7 +161,7 @@ class IncomingFileTest {
         for (int round = 0; round < 20; round++) {
             IncomingFile store = open("a", fresh.length);
             store.write(0, Unpooled.wrappedBuffer(round % 2 == 0 ? fresh : old));
-            store.finish(FileMetadata.UNKNOWN, CommitListener.UNHEARD);
+            store.finish(FileMetadata.UNKNOWN, CommitListener.NONE);
             store.close();
         }
         done.set(true);
@@ -184,7 +184,7 @@ class IncomingFileTest {
     void discardingAfterTheFinishKeepsTheFile() throws IOException {
         IncomingFile store = open("a", 3);
         write(store, 0, "new");
-        store.finish(FileMetadata.UNKNOWN, CommitListener.UNHEARD);
+        store.finish(FileMetadata.UNKNOWN, CommitListener.NONE);
         IncomingFile next = open("a", 3);
         store.discard();
         assertThat(names()).containsExactly(".a.t1.part", "a");
@@ -198,7 +198,7 @@ class IncomingFileTest {
             IncomingFile store = open("a", 3);
             write(store, 0, "new");
             Files.writeString(directory.resolve(".a.t1.part"), changed);
-            assertThatThrownBy(() -> store.finish(FileMetadata.UNKNOWN, CommitListener.UNHEARD))
+            assertThatThrownBy(() -> store.finish(FileMetadata.UNKNOWN, CommitListener.NONE))
                     .hasMessageContaining("it has " + changed.length() + " bytes")
                     .hasMessageContaining("another program");
             store.discard();
@@ -243,7 +243,7 @@ class IncomingFileTest {
 
     private void finished(String name) throws IOException {
         IncomingFile store = open(name, 0);
-        store.finish(FileMetadata.UNKNOWN, CommitListener.UNHEARD);
+        store.finish(FileMetadata.UNKNOWN, CommitListener.NONE);
         store.close();
     }
 
@@ -255,7 +255,7 @@ class IncomingFileTest {
             IncomingFile store = open("a", 3);
             write(store, 0, "new");
             assertThat(mode(directory.resolve(".a.t1.part"))).isEqualTo("rw-------");
-            store.finish(metadata, CommitListener.UNHEARD);
+            store.finish(metadata, CommitListener.NONE);
             store.close();
             assertThat(mode(directory.resolve("a"))).isEqualTo(metadata.hasMode() ? "rw-r-----" : mode(ordinary));
         }
@@ -285,7 +285,7 @@ class IncomingFileTest {
         for (String name : List.of("a", "b")) {
             IncomingFile store = IncomingFile.open(directory, name, "t1", 3, unsynced);
             write(store, 0, "new");
-            store.finish(FileMetadata.UNKNOWN, CommitListener.UNHEARD);
+            store.finish(FileMetadata.UNKNOWN, CommitListener.NONE);
             store.close();
         }
         logger.detachAppender(lines);
@@ -301,7 +301,7 @@ class IncomingFileTest {
         assertFails(Kind.NAME_REFUSED, () -> open("ä".repeat(128), 1));
         String longest = "ä".repeat(127) + "x";
         IncomingFile store = open(longest, 0);
-        store.finish(FileMetadata.UNKNOWN, CommitListener.UNHEARD);
+        store.finish(FileMetadata.UNKNOWN, CommitListener.NONE);
         store.close();
         assertThat(names()).containsExactly(longest);
     }
@@ -319,7 +319,7 @@ class IncomingFileTest {
         Files.createSymbolicLink(box.resolve("a"), outside);
         IncomingFile store = IncomingFile.open(box, "a", "t1", 3, FileOpener.SYSTEM);
         write(store, 0, "new");
-        store.finish(FileMetadata.UNKNOWN, CommitListener.UNHEARD);
+        store.finish(FileMetadata.UNKNOWN, CommitListener.NONE);
         store.close();
         assertThat(outside).hasContent("secret");
         assertThat(Files.isSymbolicLink(box.resolve("a"))).isFalse();
@@ -392,7 +392,7 @@ class IncomingFileTest {
         IncomingFile first = open("a", 3);
         write(first, 0, "one");
         assertFails(Kind.IN_USE, () -> open("a", 3)).hasMessageContaining("its own receive directory");
-        first.finish(FileMetadata.UNKNOWN, CommitListener.UNHEARD);
+        first.finish(FileMetadata.UNKNOWN, CommitListener.NONE);
         first.close();
         assertThat(directory.resolve("a")).hasContent("one");
     }
@@ -402,7 +402,7 @@ class IncomingFileTest {
         Files.writeString(directory.resolve(".a.t1.part"), "left over and longer");
         IncomingFile store = open("a", 3);
         write(store, 0, "new");
-        store.finish(FileMetadata.UNKNOWN, CommitListener.UNHEARD);
+        store.finish(FileMetadata.UNKNOWN, CommitListener.NONE);
         store.close();
         assertThat(directory.resolve("a")).hasContent("new");
     }
@@ -434,7 +434,7 @@ class IncomingFileTest {
                 Destination.of(directory, header, DirectoryStore.NONE, watched).open(true);
         assertThat(store.existing().orElseThrow().is(content)).isTrue();
 
-        store.finish(FileMetadata.UNKNOWN, CommitListener.UNHEARD);
+        store.finish(FileMetadata.UNKNOWN, CommitListener.NONE);
         store.close();
 
         assertThat(synced).containsExactly("a", directory.getFileName().toString());

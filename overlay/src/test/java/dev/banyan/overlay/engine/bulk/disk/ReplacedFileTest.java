@@ -171,7 +171,7 @@ class ReplacedFileTest {
         IncomingFile file = IncomingFile.open(directory, "a", text, text.length(), opener);
         try {
             file.write(0, Unpooled.copiedBuffer(text, StandardCharsets.UTF_8));
-            file.finish(FileMetadata.UNKNOWN, CommitListener.UNHEARD);
+            file.finish(FileMetadata.UNKNOWN, CommitListener.NONE);
             return file;
         } catch (StoreException e) {
             file.discard();

@@ -165,7 +165,7 @@ class ResumeFileTest {
         IncomingFile store = open(before, small);
         store.write(0, Unpooled.wrappedBuffer(new byte[1]));
         store.claim(0, () -> new byte[64]);
-        store.finish(FileMetadata.UNKNOWN, CommitListener.UNHEARD);
+        store.finish(FileMetadata.UNKNOWN, CommitListener.NONE);
         store.close();
         assertThat(files(before)).extracting(Path::getFileName).containsExactly(Path.of("small"));
 
@@ -364,7 +364,7 @@ class ResumeFileTest {
         TransferHeader small = header("small", 1, CHUNK_BYTES, 1);
         IncomingFile finished = open(before, small);
         finished.write(0, Unpooled.wrappedBuffer(new byte[1]));
-        finished.finish(FileMetadata.UNKNOWN, CommitListener.UNHEARD);
+        finished.finish(FileMetadata.UNKNOWN, CommitListener.NONE);
         IncomingFile next = open(before, small);
         finished.close();
         IncomingFile third = open(before, small);
@@ -441,7 +441,7 @@ class ResumeFileTest {
         assertThat(earlier.pages()).containsOnlyKeys(0, 1, 3);
         assertThat(earlier.pages().get(3)).isEqualTo(streamPage(3));
         again.endsAt(3L * CHUNK_BYTES + 5);
-        again.finish(FileMetadata.UNKNOWN, CommitListener.UNHEARD);
+        again.finish(FileMetadata.UNKNOWN, CommitListener.NONE);
         again.close();
         assertThat(before.resolve("stream")).hasSize(3L * CHUNK_BYTES + 5);
         assertThat(state).doesNotExist();

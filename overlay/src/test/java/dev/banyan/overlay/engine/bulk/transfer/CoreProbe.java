@@ -147,7 +147,8 @@ final class CoreProbe {
 
     /** Opens a link whose peer says what it has, with all pages. */
     CoreProbe open(int link, String peer, LinkRole role, Bitmap has) {
-        return linkOpened(link, Fixtures.node(peer), role).frame(link, new BulkFrame.HaveMap(has, Bitmap.all(PAGES)));
+        return linkOpened(link, Fixtures.node(peer), role)
+                .frame(link, new BulkFrame.HaveMap(has, Bitmap.all(PAGES), false));
     }
 
     CoreProbe openParent(Bitmap has) {
@@ -157,7 +158,7 @@ final class CoreProbe {
     /** Opens a link to a child that takes this node as its upstream and grants plenty. */
     CoreProbe openChild(int link, Bitmap has) {
         return linkOpened(link, Fixtures.node("c" + link), LinkRole.CHILD)
-                .frame(link, new BulkFrame.HaveMap(has, Bitmap.none(PAGES)))
+                .frame(link, new BulkFrame.HaveMap(has, Bitmap.none(PAGES), false))
                 .frame(link, new BulkFrame.Upstream(new StripeSet(1, 1)))
                 .frame(link, new BulkFrame.Grant(1 << 28));
     }

@@ -29,7 +29,7 @@ class EvenStripesTest {
 
     private void open(int link, long stripe) {
         source.linkOpened(link, Fixtures.node("c" + link), LinkRole.CHILD);
-        source.frame(link, new BulkFrame.HaveMap(Bitmap.none(300), Bitmap.none(CoreProbe.PAGES)));
+        source.frame(link, new BulkFrame.HaveMap(Bitmap.none(300), Bitmap.none(CoreProbe.PAGES), false));
         source.frame(link, new BulkFrame.Upstream(new StripeSet(2, stripe)));
         source.frame(link, new BulkFrame.Grant(1 << 28));
     }

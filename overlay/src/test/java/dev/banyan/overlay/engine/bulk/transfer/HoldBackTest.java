@@ -89,7 +89,7 @@ class HoldBackTest {
         CoreProbe sender = CoreProbe.receiver();
         sender.openParent(ALL).pages(UP);
         sender.linkOpened(DOWN, Fixtures.node("c"), LinkRole.CHILD);
-        sender.frame(DOWN, new BulkFrame.HaveMap(NONE, Bitmap.none(CoreProbe.PAGES)));
+        sender.frame(DOWN, new BulkFrame.HaveMap(NONE, Bitmap.none(CoreProbe.PAGES), false));
         return sender.frame(DOWN, new BulkFrame.Upstream(new StripeSet(1, 1)));
     }
 }

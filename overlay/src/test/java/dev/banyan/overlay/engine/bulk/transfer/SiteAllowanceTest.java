@@ -14,7 +14,7 @@ class SiteAllowanceTest {
     SiteAllowanceTest() {
         probe.in((core, now) -> core.crossSiteLimited(now, 1000))
                 .in((core, now) -> core.linkOpened(now, LINK, Fixtures.node("p"), LinkRole.PARENT, true))
-                .frame(LINK, new BulkFrame.HaveMap(Bitmap.all(300), Bitmap.all(CoreProbe.PAGES)));
+                .frame(LINK, new BulkFrame.HaveMap(Bitmap.all(300), Bitmap.all(CoreProbe.PAGES), false));
     }
 
     private CoreProbe slot(long bytes) {

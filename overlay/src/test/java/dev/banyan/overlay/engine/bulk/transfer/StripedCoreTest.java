@@ -142,7 +142,7 @@ class StripedCoreTest {
     void pushesOnlyTheStripesThatAreTakenFromIt() {
         node.openParent(NONE).planned("p", "p").pages(UP);
         node.linkOpened(DOWN, Fixtures.node("c"), LinkRole.CHILD);
-        node.frame(DOWN, new BulkFrame.HaveMap(NONE, Bitmap.none(CoreProbe.PAGES)));
+        node.frame(DOWN, new BulkFrame.HaveMap(NONE, Bitmap.none(CoreProbe.PAGES), false));
         node.frame(DOWN, new BulkFrame.Upstream(new StripeSet(2, 0b10)));
         node.frame(DOWN, new BulkFrame.Grant(1 << 28));
         node.take(UP, 4);
@@ -155,7 +155,7 @@ class StripedCoreTest {
     void tellsOfStripesThatItDoesNotPushAndJoinsWhatLiesSideBySide() {
         node.openParent(NONE).planned("p", "p").pages(UP);
         node.linkOpened(DOWN, Fixtures.node("c"), LinkRole.CHILD);
-        node.frame(DOWN, new BulkFrame.HaveMap(NONE, Bitmap.none(CoreProbe.PAGES)));
+        node.frame(DOWN, new BulkFrame.HaveMap(NONE, Bitmap.none(CoreProbe.PAGES), false));
         node.frame(DOWN, new BulkFrame.Upstream(new StripeSet(2, 0b10)));
         IntStream.range(0, 6).forEach(index -> node.take(UP, index));
         node.after(Fixtures.settings().haveInterval().toMillis());
@@ -184,7 +184,7 @@ class StripedCoreTest {
     void pushesByTheNumberOfStripesThatThePeerGoesBy() {
         node.openParent(NONE).planned("p", "p").pages(UP);
         node.linkOpened(DOWN, Fixtures.node("c"), LinkRole.CHILD);
-        node.frame(DOWN, new BulkFrame.HaveMap(NONE, Bitmap.none(CoreProbe.PAGES)));
+        node.frame(DOWN, new BulkFrame.HaveMap(NONE, Bitmap.none(CoreProbe.PAGES), false));
         node.frame(DOWN, new BulkFrame.Upstream(new StripeSet(3, 0b010)));
         node.frame(DOWN, new BulkFrame.Grant(1 << 28));
         for (int index = 0; index < 4; index++) {
@@ -297,7 +297,7 @@ class StripedCoreTest {
         node.openParent(NONE).planned("p", "p").pages(UP).openChild(DOWN, NONE);
         assertThat(node.chunk(UP, 0).verified(0).sentChunks(DOWN)).containsExactly(0);
         node.sendDone(DOWN, 0);
-        assertThat(node.frame(DOWN, new BulkFrame.HaveMap(NONE, Bitmap.none(CoreProbe.PAGES)))
+        assertThat(node.frame(DOWN, new BulkFrame.HaveMap(NONE, Bitmap.none(CoreProbe.PAGES), false))
                         .sentChunks(DOWN))
                 .isEmpty();
         assertThat(node.frame(DOWN, new BulkFrame.Request(List.of(0))).sentChunks(DOWN))

@@ -28,8 +28,8 @@ class TransferCoreTest {
     void saysItsHaveMapFirstOnANewLink() {
         node.linkOpened(UP, Fixtures.node("p"), LinkRole.PARENT);
         assertThat(node.last)
-                .containsExactly(
-                        new TransferEffect.SendFrame(UP, new BulkFrame.HaveMap(NONE, Bitmap.none(CoreProbe.PAGES))));
+                .containsExactly(new TransferEffect.SendFrame(
+                        UP, new BulkFrame.HaveMap(NONE, Bitmap.none(CoreProbe.PAGES), false)));
     }
 
     @Test
@@ -63,7 +63,7 @@ class TransferCoreTest {
     void sendsNothingBeyondThePeersGrant() {
         node.openParent(NONE).pages(UP).take(UP, 0).take(UP, 1);
         node.linkOpened(DOWN, Fixtures.node("c"), LinkRole.CHILD);
-        node.frame(DOWN, new BulkFrame.HaveMap(NONE, Bitmap.none(CoreProbe.PAGES)))
+        node.frame(DOWN, new BulkFrame.HaveMap(NONE, Bitmap.none(CoreProbe.PAGES), false))
                 .frame(DOWN, new BulkFrame.Upstream(new StripeSet(1, 1)));
         assertThat(node.sentChunks(DOWN)).isEmpty();
         node.frame(DOWN, new BulkFrame.Grant(2 * CHUNK - 1));
@@ -84,7 +84,7 @@ class TransferCoreTest {
         assertThat(node.effects(TransferEffect.LinkDone.class)).isEmpty();
         node.take(UP, 299);
         assertThat(node.effects(TransferEffect.LinkDone.class)).containsExactly(new TransferEffect.LinkDone(UP));
-        BulkFrame.HaveMap all = new BulkFrame.HaveMap(ALL, Bitmap.all(CoreProbe.PAGES));
+        BulkFrame.HaveMap all = new BulkFrame.HaveMap(ALL, Bitmap.all(CoreProbe.PAGES), false);
         assertThat(node.frames(OTHER, BulkFrame.HaveMap.class)).containsExactly(all);
         assertThat(node.frames(DOWN, BulkFrame.HaveMap.class)).containsExactly(all);
         node.frame(OTHER, new BulkFrame.Have(0, 299));
@@ -247,7 +247,7 @@ class TransferCoreTest {
         BitSet allBut7 = ALL.toBitSet();
         allBut7.clear(7);
         node.linkOpened(DOWN, Fixtures.node("c"), LinkRole.CHILD);
-        node.frame(DOWN, new BulkFrame.HaveMap(Bitmap.of(300, allBut7), Bitmap.none(CoreProbe.PAGES)));
+        node.frame(DOWN, new BulkFrame.HaveMap(Bitmap.of(300, allBut7), Bitmap.none(CoreProbe.PAGES), false));
         node.frame(DOWN, new BulkFrame.Upstream(new StripeSet(1, 1)));
         assertThat(node.frames(UP, BulkFrame.Request.class)).containsExactly(new BulkFrame.Request(List.of(7)));
         assertThat(node.core.lacks(7)).isTrue();
@@ -270,7 +270,7 @@ class TransferCoreTest {
         CoreProbe resumed = CoreProbe.recovering().recovered(map(0, 1), Bitmap.all(CoreProbe.PAGES));
         resumed.linkOpened(UP, Fixtures.node("p"), LinkRole.PARENT);
         assertThat(resumed.frames(UP, BulkFrame.HaveMap.class))
-                .containsExactly(new BulkFrame.HaveMap(map(0, 1), Bitmap.all(CoreProbe.PAGES)));
+                .containsExactly(new BulkFrame.HaveMap(map(0, 1), Bitmap.all(CoreProbe.PAGES), false));
     }
 
     @Test
@@ -290,7 +290,7 @@ class TransferCoreTest {
     void linksThatOpenedMeanwhileAreToldAndServedWhatIsStored() {
         CoreProbe resumed = CoreProbe.recovering().openParent(ALL).openChild(DOWN, map(1));
         resumed.recovered(map(0, 1, 2), Bitmap.all(CoreProbe.PAGES));
-        BulkFrame.HaveMap map = new BulkFrame.HaveMap(map(0, 1, 2), Bitmap.all(CoreProbe.PAGES));
+        BulkFrame.HaveMap map = new BulkFrame.HaveMap(map(0, 1, 2), Bitmap.all(CoreProbe.PAGES), false);
         assertThat(resumed.frames(UP, BulkFrame.HaveMap.class)).containsExactly(map);
         assertThat(resumed.frames(UP, BulkFrame.Upstream.class))
                 .containsExactly(new BulkFrame.Upstream(new StripeSet(1, 1)));
@@ -409,7 +409,7 @@ class TransferCoreTest {
         TransferHeader stream = Fixtures.stream(Fixtures.node("s"), 2000L * CHUNK);
         return new CoreProbe(TransferCore.source(stream, Fixtures.settings()))
                 .linkOpened(DOWN, Fixtures.node("c"), LinkRole.CHILD)
-                .frame(DOWN, new BulkFrame.HaveMap(Bitmap.none(0), Bitmap.none(0)))
+                .frame(DOWN, new BulkFrame.HaveMap(Bitmap.none(0), Bitmap.none(0), false))
                 .frame(DOWN, new BulkFrame.Upstream(new StripeSet(1, 1)));
     }
 
@@ -455,8 +455,8 @@ class TransferCoreTest {
 
     static List<BulkFrame> absurdFrames() {
         return List.of(
-                new BulkFrame.HaveMap(Bitmap.none(299), Bitmap.none(CoreProbe.PAGES)),
-                new BulkFrame.HaveMap(Bitmap.none(300), Bitmap.none(3)),
+                new BulkFrame.HaveMap(Bitmap.none(299), Bitmap.none(CoreProbe.PAGES), false),
+                new BulkFrame.HaveMap(Bitmap.none(300), Bitmap.none(3), false),
                 new BulkFrame.Have(-1, 3),
                 new BulkFrame.Have(4, 3),
                 new BulkFrame.Have(3, 300),

@@ -151,7 +151,8 @@ class FetchCoreTest {
         coordinator.neighbourUp(0, OTHER, LinkRole.PARENT);
         assertThat(core.stateChanged(header, new MemberState.Verified()))
                 .flatMap(effect -> ((FetchEffect.TellDirectory) effect).call().on(coordinator, 0))
-                .containsExactly(new CoordinatorEffect.SendMessage(OTHER, new TransferMessage.ContentKept(KEY, SELF)));
+                .containsExactly(new CoordinatorEffect.SendMessage(
+                        OTHER, new TransferMessage.ContentKept(KEY, SELF, Optional.empty())));
     }
 
     @Test

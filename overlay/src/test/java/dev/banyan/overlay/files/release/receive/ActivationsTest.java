@@ -115,7 +115,7 @@ class ActivationsTest {
             for (int chunk : seed == 0 ? passage.chunks(0).stream().sorted().toList() : passage.chunks(seed)) {
                 passage.bring(chunk, store);
             }
-            store.finish(passage.header.metadata(), CommitListener.UNHEARD);
+            store.finish(passage.header.metadata(), CommitListener.NONE);
             store.close();
             StoredVersion version = new Versions(member.resolve("app"), FileOpener.SYSTEM).get(1);
             assertThat(Integrity.damage(version, FileOpener.SYSTEM)).isEmpty();

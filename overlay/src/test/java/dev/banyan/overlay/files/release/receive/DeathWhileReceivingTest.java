@@ -103,7 +103,7 @@ class DeathWhileReceivingTest {
                 passage.bring(index, store);
                 store.claim(index, () -> new byte[passage.header.pageBytes(passage.header.pageOf(index))]);
             }
-            store.finish(passage.header.metadata(), CommitListener.UNHEARD);
+            store.finish(passage.header.metadata(), CommitListener.NONE);
             return true;
         } catch (Killed e) {
             return false;
@@ -167,7 +167,7 @@ class DeathWhileReceivingTest {
             store.claim(index, () -> new byte[passage.header.pageBytes(passage.header.pageOf(index))]);
         }
         opener.count();
-        assertThatThrownBy(() -> store.finish(passage.header.metadata(), CommitListener.UNHEARD))
+        assertThatThrownBy(() -> store.finish(passage.header.metadata(), CommitListener.NONE))
                 .isInstanceOf(Killed.class);
         store.close();
 
@@ -178,7 +178,7 @@ class DeathWhileReceivingTest {
             next.read(passage.header.chunkOffset(index), passage.header.chunkLength(index), chunk);
             assertThat(chunk).isEqualTo(passage.chunk(index));
         }
-        next.finish(passage.header.metadata(), CommitListener.UNHEARD);
+        next.finish(passage.header.metadata(), CommitListener.NONE);
         next.close();
 
         assertThat(SampleTree.listing(in.resolve("app"))).isEqualTo(SampleTree.listing(original));

@@ -40,7 +40,7 @@ class DirectoryPassageTest {
             passage.bring(index, store);
             assertThat(in.resolve("app")).doesNotExist();
         }
-        store.finish(passage.header.metadata(), CommitListener.UNHEARD);
+        store.finish(passage.header.metadata(), CommitListener.NONE);
 
         assertThat(SampleTree.listing(in.resolve("app"))).isEqualTo(SampleTree.listing(original));
         // Late members get it from here.

@@ -170,7 +170,7 @@ class HostileManifestTest {
             for (int index = 0; index < header.chunkCount(); index++) {
                 store.write(header.chunkOffset(index), bytes.readSlice(header.chunkLength(index)));
             }
-            store.finish(header.metadata(), CommitListener.UNHEARD);
+            store.finish(header.metadata(), CommitListener.NONE);
         } finally {
             store.discard();
         }
@@ -217,7 +217,7 @@ class HostileManifestTest {
                 .hasMessageContaining("a different manifest for the same version");
 
         store.write(0, Unpooled.wrappedBuffer(right));
-        store.finish(header.metadata(), CommitListener.UNHEARD);
+        store.finish(header.metadata(), CommitListener.NONE);
         store.close();
         assertThat(in.resolve("app").resolve("a")).exists();
     }

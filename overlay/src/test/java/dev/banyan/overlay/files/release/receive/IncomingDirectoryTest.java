@@ -79,7 +79,7 @@ class IncomingDirectoryTest {
         IncomingFile store = passage.open(in, measuring);
         bringAllButTheTable(passage, store);
         passage.bring(0, store);
-        store.finish(passage.header.metadata(), CommitListener.UNHEARD);
+        store.finish(passage.header.metadata(), CommitListener.NONE);
         store.close();
 
         assertThat(peak.get()).isBetween((long) FILES * FILE_BYTES, FILES * FILE_BYTES + 2_000_000L);
@@ -126,7 +126,7 @@ class IncomingDirectoryTest {
         }
 
         assertThat(store.isUntouched()).isTrue();
-        store.finish(passage.header.metadata(), CommitListener.UNHEARD);
+        store.finish(passage.header.metadata(), CommitListener.NONE);
         store.close();
         assertThat(Files.mismatch(in.resolve("app/data5-large"), original.resolve("data5-large")))
                 .isEqualTo(-1);

@@ -139,7 +139,7 @@ public final class Passage {
         for (int index : chunks(1)) {
             bring(index, store);
         }
-        store.finish(header.metadata(), CommitListener.UNHEARD);
+        store.finish(header.metadata(), CommitListener.NONE);
         store.close();
     }
 }

@@ -272,7 +272,7 @@ class VersionsTest {
         file.write(0, Unpooled.wrappedBuffer(new byte[1]));
         send(1, 0);
 
-        assertThatThrownBy(() -> file.finish(FileMetadata.UNKNOWN, CommitListener.UNHEARD))
+        assertThatThrownBy(() -> file.finish(FileMetadata.UNKNOWN, CommitListener.NONE))
                 .hasMessageContaining("a directory was received under this name");
         file.discard();
         assertThat(in.resolve("app").resolve("file")).hasContent("version 1");
@@ -302,7 +302,7 @@ class VersionsTest {
             passage.bring(index, store);
         }
         passage.bring(0, store);
-        store.finish(passage.header.metadata(), CommitListener.UNHEARD);
+        store.finish(passage.header.metadata(), CommitListener.NONE);
         store.close();
 
         assertThat(SampleTree.listing(in.resolve("app"))).isEqualTo(SampleTree.listing(app));
@@ -320,7 +320,7 @@ class VersionsTest {
             Files.delete(all.filter(path -> path.endsWith("file")).findFirst().orElseThrow());
         }
 
-        assertThatThrownBy(() -> store.finish(passage.header.metadata(), CommitListener.UNHEARD))
+        assertThatThrownBy(() -> store.finish(passage.header.metadata(), CommitListener.NONE))
                 .hasMessageContaining("was removed by another program");
         store.discard();
         assertThat(in.resolve("app")).doesNotExist();
