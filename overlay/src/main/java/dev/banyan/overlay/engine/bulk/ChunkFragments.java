@@ -33,7 +33,10 @@ final class ChunkFragments {
         return frame.payload().readableBytes() <= (head == null ? frameBytesMax : head.maxWritableBytes());
     }
 
-    /** Consumes a frame that {@link #fits}. Returns the whole chunk frame, which the caller releases, or null if more is to come. */
+    /**
+     * Consumes a frame that {@link #fits}. Returns the whole chunk frame, which the caller releases, or null if more is
+     * to come.
+     */
     @Nullable
     Frame add(Frame frame) {
         ByteBuf bytes = head == null ? allocator.ioBuffer(frame.payload().readableBytes(), frameBytesMax) : head;

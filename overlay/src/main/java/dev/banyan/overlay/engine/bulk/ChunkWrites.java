@@ -200,7 +200,10 @@ final class ChunkWrites {
         }
     }
 
-    /** As {@link #whenWritten}, at the end of the transfer. The written chunks need not be received again after a restart. */
+    /**
+     * As {@link #whenWritten}, at the end of the transfer. The written chunks need not be received again after a
+     * restart.
+     */
     void close(Runnable written) {
         closed = true;
         whenWritten(written);

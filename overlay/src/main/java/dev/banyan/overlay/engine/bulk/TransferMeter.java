@@ -7,7 +7,10 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Collects the statistics of one transfer on one node. Updated on the transfer's event loop; the source also takes snapshots on other threads. */
+/**
+ * Collects the statistics of one transfer on one node. Updated on the transfer's event loop; the source also takes
+ * snapshots on other threads.
+ */
 final class TransferMeter {
     private static final double RATE_SPAN_SECONDS = 1.0;
 

@@ -36,6 +36,8 @@ import org.slf4j.LoggerFactory;
  * Runs one transfer on one node. It connects the {@link TransferCore} to the links, the file and the chunks in memory.
  * It also accepts commands, and releases these resources at the end.
  *
+ * <p>The factories that send take a {@link TransferCore#source} core, and the others a {@code recovering} one.
+ *
  * <p>The public methods may be called from any thread and do not block. Everything else runs on one event loop, except
  * for file I/O and hashing, which run on the disk pool. The loop and the disk pool must keep running until the runner
  * has called {@link TransferListener#ended}.
@@ -50,18 +52,13 @@ public final class TransferRunner {
     /**
      * The dependencies of a runner.
      *
-     * @param loop an event loop of the link service, on which the transfer and its links run
-     * @param disk the node's threads for file I/O and hashing
-     * @param hot the node's memory budget for recent chunks
-     * @param settings the settings of {@code banyan.bulk}
+     * @param loop an event loop of the link service, on which the transfer runs
      * @param nanoClock monotonic time
      * @param limit limits this node's send rate for this transfer; changed by {@link TransferRunner#limit}
      * @param sourceLimit limits the combined send rate of all transfers whose source is this node
      * @param allocator allocates the buffers for chunks that are read from files
      * @param opener opens the temporary files of recipients
-     * @param cleaner removes expired partial copies from receive directories
      * @param budget decides whether the disk has room for a copy, and finds content that the node already stores
-     * @param directories stores received directories
      * @param listener receives the transfer's events, on {@code loop}
      */
     public record Wiring(
@@ -176,7 +173,6 @@ public final class TransferRunner {
      * Receives a file. A partial copy from before a restart or from an earlier transfer is verified, and its valid
      * chunks are not requested again.
      *
-     * @param core a recipient's core that does not yet know which chunks are stored
      * @param directory the target directory; if the file cannot be stored there, the transfer fails for this member,
      *     which still relays chunks to others
      * @param content the whole file, if it was sent inline
@@ -198,8 +194,6 @@ public final class TransferRunner {
      * Sends content while this node downloads it from an origin, starting with the first chunk. The download can resume
      * from a partial copy.
      *
-     * @param core the source's core
-     * @param directory the target directory
      * @param left as for {@link #receive}
      * @param fetch receives the writer on the transfer's event loop, and must perform the download on another thread
      */
@@ -225,7 +219,6 @@ public final class TransferRunner {
     /**
      * Sends piped input while this node is still reading it.
      *
-     * @param core the source's core
      * @param stream the input, whose length is not yet known; the runner closes it
      */
     public static TransferRunner stream(Wiring wiring, TransferCore core, StreamedFile stream) {
@@ -242,7 +235,6 @@ public final class TransferRunner {
      * Takes part in a dry run: reports how many bytes a real transfer would have to send to this node, and changes
      * nothing.
      *
-     * @param core a recipient's core that does not yet know which chunks are stored
      * @param directory the directory in which the file would be stored
      */
     public static TransferRunner dryRun(Wiring wiring, TransferCore core, Path directory) {
@@ -269,8 +261,6 @@ public final class TransferRunner {
 
     /**
      * Takes part in a transfer as a pure relay, which fails for this member with the given reason.
-     *
-     * @param core a recipient's core that does not yet know which chunks are stored
      */
     public static TransferRunner relay(Wiring wiring, TransferCore core, String reason) {
         TransferRunner runner = receiver(wiring, core, Path.of("."));
@@ -284,7 +274,6 @@ public final class TransferRunner {
     /**
      * Relays a transfer of which this node is not a recipient, using a temporary file that never gets a final name.
      *
-     * @param core a recipient's core that does not yet know which chunks are stored
      * @param directory holds the file until the transfer ends; if the file cannot be stored there, the node relays from
      *     memory
      */

@@ -3,17 +3,18 @@
  * {@code transfer} exchanges the chunks of one transfer, and {@code coordinator} announces transfers and collects their
  * results.
  *
- * <p>This package is the shell of the first. A {@link dev.banyan.overlay.engine.bulk.TransferRunner} is given links,
- * and the content to send or the directory to receive into. It sends frames and reports progress, but does not choose
- * chunks or peers, maintain the tree or use actors. Each transfer runs on one event loop and needs no locks. Blocking
- * work runs on the disk pool, which posts its results to that loop.
+ * <p>This package is the shell of {@code transfer}. A {@link dev.banyan.overlay.engine.bulk.TransferRunner} is given
+ * links, and the content to send or the directory to receive into. It sends frames and reports progress, but does not
+ * choose chunks or peers, maintain the tree or use actors. Each transfer runs on one event loop and needs no locks.
+ * Blocking work runs on the disk pool, which posts its results to that loop.
  *
  * <p>All subpackages use these terms:
  *
  * <dl>
- *   <dt>Core, shell<dd>A core is a pure state machine: it takes inputs with the current time, and returns effects. Its shell executes the effects, and performs all I/O. A method {@code nextWakeNanos} returns when the next
- *       update is due, or {@code TreeProtocol.NEVER}.
- *   <dt>Source<dd>The member that sends a transfer. Its neighbours in the group's tree pass the transfer's header on in
+ *   <dt>Core, shell<dd>A core is a pure state machine: it takes inputs with the current time, and returns effects. Its
+ *       shell executes the effects, and performs all I/O. A method {@code nextWakeNanos} returns when the next update
+ *       is due, or {@code TreeProtocol.NEVER}.
+ *   <dt>Source<dd>The member that sends a transfer. The members flood the transfer's header along the group's tree in
  *       an announcement, which contains the whole content of a small, inline file.
  *   <dt>Result<dd>A member's progress or final state. It is settled once it is final and the member's hook, the program
  *       that it runs for a received file, has ended. All results together form the outcome.

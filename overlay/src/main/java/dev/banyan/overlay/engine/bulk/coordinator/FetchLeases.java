@@ -96,7 +96,10 @@ final class FetchLeases {
         boolean mayFetch;
         /** Whether this is a preload: this node's download also goes to members that have not requested it. */
         boolean preloads;
-        /** When this node last showed that it obtains the content without chunks from its source, as with a patch or a probe. */
+        /**
+         * When this node last showed that it obtains the content without chunks from its source, as with a patch or a
+         * probe.
+         */
         long aliveNanos = NEVER_YET;
         /** The earliest time to join another member's transfer. */
         long joinNanos = NEVER_YET;
@@ -153,7 +156,6 @@ final class FetchLeases {
     /** Maps the key of each part to the key of its leased bundle, for as long as {@link #fetches} has that bundle. */
     private final TreeMap<String, String> bundleOfPart = new TreeMap<>();
 
-    /** When expired entries were last removed from {@link #fetches}. */
     private long sweptNanos = NEVER_YET;
 
     FetchLeases(
@@ -618,7 +620,10 @@ final class FetchLeases {
         }
     }
 
-    /** Accepts an offered lease, unless the download has ended or changed hands. The root learns of it from the progress reports. */
+    /**
+     * Accepts an offered lease, unless the download has ended or changed hands. The root learns of it from the progress
+     * reports.
+     */
     void takeOver(String key, long grant, long nowNanos) {
         if (mayTakeOver(key, grant)) {
             granted(new TransferMessage.FetchGranted(key, neighbourhood.self, grant), nowNanos);

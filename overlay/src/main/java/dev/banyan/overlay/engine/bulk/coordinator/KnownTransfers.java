@@ -194,7 +194,10 @@ final class KnownTransfers {
                         .toList();
     }
 
-    /** The reason to reject another transfer; empty if its quota has room. Urgent transfers may always fill a quarter of it, so that others cannot lock them out. */
+    /**
+     * The reason to reject another transfer; empty if its quota has room. Urgent transfers may always fill a quarter of
+     * it, so that others cannot lock them out.
+     */
     Optional<String> noRoom(TransferHeader header) {
         Quota quota = quotaOf(header);
         int known = count(quota);

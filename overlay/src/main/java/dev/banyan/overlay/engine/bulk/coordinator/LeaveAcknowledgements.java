@@ -23,8 +23,9 @@ final class LeaveAcknowledgements {
     /**
      * A member's LEFT entry that awaits its acknowledgement.
      *
-     * @param waiters the nodes that wait for the acknowledgement: neighbours, and this node if it is the leaving member.
-     *     There can be several, because an entry may arrive again from another neighbour while the tree changes.
+     * @param waiters the nodes that wait for the acknowledgement: neighbours, and this node if it is the leaving
+     *     member. There can be several, because an entry may arrive again from another neighbour while the tree
+     *     changes.
      */
     private record PendingLeave(NodeId member, TreeSet<NodeId> waiters) {}
 

@@ -51,8 +51,8 @@ final class PlanSchedule {
     private long gatheredNanos = NEVER_YET;
 
     /**
-     * When the next check is due, if the last job needed a new plan but deferred it until {@link PlanJob#deferralIntervals}
-     * intervals after the previous plan.
+     * When the next check is due, if the last job needed a new plan but deferred it until
+     * {@link PlanJob#deferralIntervals} intervals after the previous plan.
      */
     private long neededNanos = TreeProtocol.NEVER;
 

@@ -322,7 +322,7 @@ public final class TransferCoordinator {
 
     /**
      * Registers a local client's request for content from an origin. This node either receives the content from the
-     * group, or gets a {@link CoordinatorEffect.FetchOrigin} that tells it to download the content.
+     * group, or gets a {@link CoordinatorEffect.FetchOrigin} to download it.
      *
      * @param mayFetch whether this node may be chosen to download the content
      */
@@ -332,8 +332,8 @@ public final class TransferCoordinator {
     }
 
     /**
-     * Precedes a {@link #want} or {@link #preload} whose client has proved its right to read a blob, and not just named its digest. Members then
-     * also look for the blob outside their caches.
+     * Precedes a {@link #want} or {@link #preload} whose client has proved its right to read a blob, and not just named
+     * its digest. Members then also look for the blob outside their caches.
      */
     public List<CoordinatorEffect> authorize(long nowNanos, String key) {
         leases.authorize(key, nowNanos);
@@ -613,7 +613,9 @@ public final class TransferCoordinator {
                 .flatMap(routing -> routing.peer(member));
     }
 
-    /** The members to which this node could not open a bulk link within the last hour, oldest failure first; at most 32. */
+    /**
+     * The members to which this node could not open a bulk link within the last hour, oldest failure first; at most 32.
+     */
     public List<NodeId> unreachablePeers(long nowNanos) {
         return dialReports.unreachablePeers(nowNanos);
     }

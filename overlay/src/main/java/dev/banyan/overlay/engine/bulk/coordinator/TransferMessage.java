@@ -332,8 +332,8 @@ public sealed interface TransferMessage {
     }
 
     /**
-     * Offers the lease of a slow download to one of its recipients; see {@link Handovers}. The message travels along the
-     * tree from the download's source to that member, and has no response.
+     * Offers the lease of a slow download to one of its recipients; see {@link Handovers}. The message travels along
+     * the tree from the download's source to that member, and has no response.
      *
      * @param grant the epoch of the offered lease
      * @param bytesPerSecond the current rate of the download

@@ -63,7 +63,7 @@ final class TransferRecord {
     final TreeSet<NodeId> lostUpstreams = new TreeSet<>();
     /** Members of the plan to which a bulk link has been open. */
     final TreeSet<NodeId> reachedPeers = new TreeSet<>();
-    /** The number of open bulk links, by peer. */
+
     final TreeMap<NodeId, Integer> openLinks = new TreeMap<>();
 
     /** The consecutive failed dials, by planned peer. */
@@ -161,7 +161,6 @@ final class TransferRecord {
 
     private long prolongedUntilNanos = Long.MIN_VALUE;
 
-    /** The value of {@link #sourceBelow} in the last announcement. */
     private boolean announcedSourceBelow;
     /** The neighbours with which this node has exchanged the file inline, and therefore needs no bulk link. */
     private final TreeSet<NodeId> inlinePeers = new TreeSet<>();
@@ -462,8 +461,8 @@ final class TransferRecord {
 
     /**
      * Whether the upstream exists and a link to it is possible. A peer that accepts no connections, such as a source
-     * behind NAT, is usable only if it has connected to this node before. Such a peer is not told when it becomes this
-     * node's backup, and so will not dial.
+     * behind NAT, is usable only if it has connected to this node before. Such a peer is not notified when it becomes
+     * this node's backup, and so will not dial.
      */
     private boolean isUsable(Optional<NodeId> upstream) {
         return upstream.filter(peer -> peer.isDialable() || reachedPeers.contains(peer))

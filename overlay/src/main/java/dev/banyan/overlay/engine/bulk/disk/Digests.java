@@ -25,7 +25,10 @@ public final class Digests {
 
     private static final ThreadLocal<MessageDigest> SHA_256 = ThreadLocal.withInitial(Sha256::create);
 
-    /** The JDK hashes only arrays, and would copy a direct buffer in steps of 4 KiB. These larger steps still fit the CPU's first-level cache. */
+    /**
+     * The JDK hashes only arrays, and would copy a direct buffer in steps of 4 KiB. These larger steps still fit the
+     * CPU's first-level cache.
+     */
     private static final ThreadLocal<byte[]> STEP = ThreadLocal.withInitial(() -> new byte[32 << 10]);
 
     private Digests() {}

@@ -93,7 +93,10 @@ public final class DiskPool implements AutoCloseable {
         }
     }
 
-    /** Returns a second pool, which closes with this one. Syncing or hashing a few large files can occupy all threads of this one for minutes. */
+    /**
+     * Returns a second pool, which closes with this one. Syncing or hashing a few large files can occupy all threads of
+     * this one for minutes.
+     */
     public DiskPool forSmallContent() {
         return small == null ? this : small;
     }

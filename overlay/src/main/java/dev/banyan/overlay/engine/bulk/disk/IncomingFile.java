@@ -509,7 +509,10 @@ public final class IncomingFile implements ChunkFile {
         }
     }
 
-    /** Guards a file against other programs, for {@link #isUntouched}. Call before the first write. A directory does this by itself. */
+    /**
+     * Guards a file against other programs, for {@link #isUntouched}. Call before the first write. A directory does
+     * this by itself.
+     */
     public void watch() {
         if (sparse != null) {
             ChangeWatch.setReadOnly(temporary);

@@ -14,7 +14,6 @@ public final class SafeName {
     /** The longest file name, in UTF-8 bytes, that common file systems accept. */
     static final int NAME_BYTES_MAX = 255;
 
-    /** The suffix of a temporary file. */
     static final String PART = ".part";
 
     /** The suffix of a {@link ResumeFile}. */

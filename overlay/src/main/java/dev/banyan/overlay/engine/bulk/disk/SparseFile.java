@@ -137,7 +137,9 @@ public final class SparseFile implements CopyContent {
         }
     }
 
-    /** As {@link #write}. Returns the length that the file now has at least, unless another process has truncated it. */
+    /**
+     * As {@link #write}. Returns the length that the file now has at least, unless another process has truncated it.
+     */
     public long writeAndMeasure(long position, ByteBuf bytes) throws IOException {
         write(position, bytes);
         return writtenBytes.get();

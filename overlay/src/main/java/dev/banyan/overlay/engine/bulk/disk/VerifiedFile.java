@@ -9,8 +9,8 @@ import java.util.function.Consumer;
 
 /**
  * A file whose reads are verified. Any range can be requested, but the underlying file is always read in whole chunks.
- * Each chunk is compared with its SHA-256 or its {@link ChunkDigests#checksum checksum} before any of its bytes are returned.
- * Reads block, and may run on several threads at once.
+ * Each chunk is compared with its SHA-256 or its {@link ChunkDigests#checksum checksum} before any of its bytes are
+ * returned. Reads block, and may run on several threads at once.
  */
 public final class VerifiedFile implements ChunkFile {
     /** The expected digests. */

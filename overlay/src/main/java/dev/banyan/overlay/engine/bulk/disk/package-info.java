@@ -6,8 +6,8 @@
  * Submitting a task with the pool's {@code offer} does not block.
  *
  * <p>Callers pass in chunks with their offsets, and the paths of files to send. They get back chunks, digests, or a
- * {@link dev.banyan.overlay.engine.bulk.disk.StoreException} with an actionable message. This package must not use sockets or
- * links, choose chunks or peers, or read settings other than those of the pool.
+ * {@link dev.banyan.overlay.engine.bulk.disk.StoreException} with an actionable message. This package must not use
+ * sockets or links, choose chunks or peers, or read settings other than those of the pool.
  */
 @NullMarked
 package dev.banyan.overlay.engine.bulk.disk;

@@ -12,7 +12,6 @@ final class BulkPeer {
     final int number;
     final NodeId peer;
     final LinkRole role;
-    /** Whether the peer is in another site. */
     boolean remote;
 
     boolean toSource;

@@ -4,7 +4,7 @@ import java.util.BitSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the source of an unplanned transfer from sending chunks twice after a repair of the group's tree.
+ * Keeps the source of a transfer without a plan from sending chunks twice after a repair of the group's tree.
  *
  * <p>When a repair connects this node to the source, other members often have chunks that this node lacks. One example
  * is its previous upstream, whose process may only be paused. This node therefore leaves the new link unused for a

@@ -102,7 +102,8 @@ final class Credit {
     /**
      * Whether these stripes are far ahead of another one in a transfer on a fast LAN. If the recipients are the
      * bottleneck, the relay of a leading stripe would soon have to serve its children from its disk instead of from
-     * memory. Such a stripe therefore gets credit for one chunk at a time, and only while this node has nothing else to store.
+     * memory. Such a stripe therefore gets credit for one chunk at a time, and only while this node has nothing else to
+     * store.
      */
     private boolean runsAhead(StripeSet stripes) {
         if (state.header.chunkBytes() < LAN_CHUNK_BYTES_MIN) {

@@ -16,7 +16,6 @@ public record DirectoryHeader(int format, String version, long manifestBytes, in
     /** The only manifest format that this version of Banyan writes and reads. */
     public static final int FORMAT = 1;
 
-    /** Maximum number of previous versions that a member keeps. */
     public static final int KEEP_VERSIONS_MAX = 100;
 
     /** Maximum length of a manifest: about ten million files. */

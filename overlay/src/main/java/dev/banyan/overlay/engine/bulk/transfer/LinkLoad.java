@@ -20,7 +20,6 @@ final class LinkLoad {
     /** The moving average of the number of chunks sent per period. */
     double chunksPerPeriod;
 
-    /** The number of chunks sent in the current period. */
     int sentCount;
 
     /** One bit per period, set if the link's chunks were waiting for the network. Bit 0 is the current period. */

@@ -26,7 +26,9 @@ final class ReadBacklog {
         batchBeganNanos = TreeProtocol.NEVER;
     }
 
-    /** Returns the time until which silence is no evidence against a peer; {@link Long#MIN_VALUE} before any slow batch. */
+    /**
+     * Returns the time until which silence is no evidence against a peer; {@link Long#MIN_VALUE} before any slow batch.
+     */
     long endsNanos() {
         return endsNanos;
     }

@@ -1,6 +1,9 @@
 package dev.banyan.overlay.engine.bulk.transfer;
 
-/** Compares a node's current send rate with the highest rate that it has recently sustained. Rates are chunks per {@link SendLoad#PERIOD_NANOS}. */
+/**
+ * Compares a node's current send rate with the highest rate that it has recently sustained. Rates are chunks per
+ * {@link SendLoad#PERIOD_NANOS}.
+ */
 final class SendRate {
     /** The factor by which a peak rate decays in each period. It halves the peak in about 17 s. */
     static final double PEAK_DECAY = 0.99;

@@ -31,7 +31,6 @@ final class SiteAllowance {
      */
     private static final int UNSPENT_INSTALMENTS_MAX = 2;
 
-    /** The maximum number of instalments in one slot. */
     private static final int INSTALMENTS_MAX = 16;
 
     private record Instalment(long dueNanos, long bytes) {}

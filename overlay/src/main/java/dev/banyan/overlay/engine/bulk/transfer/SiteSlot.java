@@ -11,7 +11,6 @@ public record SiteSlot(long delayNanos, long durationNanos, long bytes) {
     /** The longest delay and duration: one day. */
     public static final long NANOS_MAX = 86_400_000_000_000L;
 
-    /** The largest slot in bytes. */
     public static final long BYTES_MAX = TransferSettings.WINDOW_BYTES_MAX;
 
     /** The time that one byte takes at one bit per second. */

@@ -10,7 +10,6 @@ public record StripeSet(int count, long stripes) {
     /** Maximum number of stripes: the width of the bit mask. */
     public static final int COUNT_MAX = Long.SIZE;
 
-    /** The empty set. */
     static final StripeSet NONE = new StripeSet(1, 0);
 
     /** Every chunk, whatever the number of stripes. */

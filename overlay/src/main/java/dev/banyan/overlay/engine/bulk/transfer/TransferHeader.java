@@ -37,7 +37,6 @@ public record TransferHeader(
     /** Content of up to this size does not wait for larger content. */
     public static final long SMALL_BYTES_MAX = 32 << 20;
 
-    /** Maximum number of chunk digests in one page. */
     public static final int CHUNKS_PER_PAGE_MAX = 64;
 
     /** Bytes of one digest (SHA-256). */
@@ -90,7 +89,8 @@ public record TransferHeader(
     }
 
     /**
-     * The smallest chunk size of at least {@code preferredChunkBytes} that keeps a file within {@link #CHUNKS_MAX} chunks.
+     * The smallest chunk size of at least {@code preferredChunkBytes} that keeps a file within {@link #CHUNKS_MAX}
+     * chunks.
      *
      * @throws IllegalArgumentException if the file is too large even for the largest chunks
      */
@@ -149,7 +149,10 @@ public record TransferHeader(
         return kind.announcesLength() ? fileBytes : 0;
     }
 
-    /** Whether a chunk can have this length. Any chunk of piped input may turn out to be the last, and therefore shorter. */
+    /**
+     * Whether a chunk can have this length. Any chunk of piped input may turn out to be the last, and therefore
+     * shorter.
+     */
     public boolean allowsChunkLength(int index, int bytes) {
         return kind.announcesLength() ? bytes == chunkLength(index) : bytes <= chunkLength(index);
     }

@@ -4,11 +4,11 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * The kind of a transfer, with the data and the rules that are specific to it. The codec derives the kind from the wire fields when it
- * decodes a header.
+ * The kind of a transfer, with the data and the rules that are specific to it. The codec derives the kind from the wire
+ * fields when it decodes a header.
  *
- * <p>The default methods describe a single file. Code that needs a different implementation for each kind, such as a source or a sink,
- * selects it once with a {@link Visitor}.
+ * <p>The default methods describe a single file. Code that needs a different implementation for each kind, such as a
+ * source or a sink, selects it once with a {@link Visitor}.
  */
 public sealed interface TransferKind {
     <R> R accept(Visitor<R> visitor);
@@ -37,7 +37,9 @@ public sealed interface TransferKind {
         return true;
     }
 
-    /** Whether the header states the exact length. If not, it states an upper bound, and {@link BulkFrame.End} follows. */
+    /**
+     * Whether the header states the exact length. If not, it states an upper bound, and {@link BulkFrame.End} follows.
+     */
     default boolean announcesLength() {
         return true;
     }

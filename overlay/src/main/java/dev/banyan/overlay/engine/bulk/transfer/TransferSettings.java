@@ -47,7 +47,6 @@ public record TransferSettings(
     /** The maximum of {@link #windowBytes}, and of the unused credit that a peer may grant. */
     public static final long WINDOW_BYTES_MAX = 1L << 30;
 
-    /** Maximum number of chunks in one request. */
     public static final int REQUEST_WINDOW_MAX = 1024;
 
     private static final long WINDOW_BYTES_MIN = 1L << 20;

@@ -12,8 +12,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Chooses the upstream of each stripe. A peer offers the chunks that it is known to have and that this node lacks. A
- * pure relay offers none.
+ * Chooses the upstream of each stripe. A peer <em>offers</em> the chunks that it is known to have and that this node
+ * lacks. A pure relay offers none.
  *
  * <p>The planned parent is preferred. Without a plan, the first choice is the neighbour that announced the transfer,
  * then the parent in the group's tree, and then any neighbour that offers chunks. An upstream is replaced when its link
@@ -76,8 +76,8 @@ final class UpstreamChoice {
         /** Whether the stripe had an upstream at the last update. */
         boolean served;
         /**
-         * When the current upstream was chosen. {@link #silentUpstreamCount} counts the consecutive upstreams before it that delivered
-         * nothing.
+         * When the current upstream was chosen. {@link #silentUpstreamCount} counts the consecutive upstreams before it
+         * that delivered nothing.
          */
         long takenNanos;
 
@@ -272,7 +272,7 @@ final class UpstreamChoice {
             return;
         }
         link.requestedStripes = stripes;
-        // If one of the stripes that this peer pushed is now pulled, tell the peer to stop pushing altogether; its
+        // If one of the stripes that this peer pushed is now pulled, stop all its pushing; its
         // remaining stripes are requested again below. The peer acknowledges only such a complete stop. This node needs
         // the acknowledgement to know when no more pushed chunks are in flight.
         if (stripes.isEmpty() || previous.overlaps(state.puller.stripes())) {
@@ -333,8 +333,8 @@ final class UpstreamChoice {
 
     /**
      * Whether the stripe's upstream has been silent for {@link #idleNanos}, although it has credit for a chunk. A
-     * planned parent that has no chunks to offer must also have been silent for {@link #parentTimeoutNanos}. For exceptions,
-     * see {@link #excusedUntilNanos}.
+     * planned parent that has no chunks to offer must also have been silent for {@link #parentTimeoutNanos}. For
+     * exceptions, see {@link #excusedUntilNanos}.
      */
     boolean isIdle(int stripe, BulkPeer current) {
         boolean waitsForCredit =
@@ -406,8 +406,8 @@ final class UpstreamChoice {
 
     /**
      * Returns how long a stripe's upstream must be silent before the source may supply the chunks that the upstream
-     * lacks. Once this node has a chunk, this timeout is longer than {@link #parentTimeoutNanos}. Otherwise all descendants
-     * of a failed member would time out together and switch to the source at once.
+     * lacks. Once this node has a chunk, this timeout is longer than {@link #parentTimeoutNanos}. Otherwise all
+     * descendants of a failed member would time out together and switch to the source at once.
      */
     private long sourceTimeoutNanos() {
         return scaledTimeoutNanos(SOURCE_TIMEOUT_FACTOR);
@@ -445,8 +445,8 @@ final class UpstreamChoice {
 
     /**
      * Returns the upstream that follows from the plan, or null for no change. That is the planned parent if it has not
-     * been tried yet, or if the stripe should return to it ({@link #shouldReturnToPlanned}). A peer in this node's site is
-     * returned instead if the planned parent is remote and {@link SiteBorder#holder} finds such a peer, or if the
+     * been tried yet, or if the stripe should return to it ({@link #shouldReturnToPlanned}). A peer in this node's site
+     * is returned instead if the planned parent is remote and {@link SiteBorder#holder} finds such a peer, or if the
      * planned parent is the source and {@link #neighbourAhead} finds one.
      */
     private @Nullable BulkPeer asPlanned(int stripe, @Nullable BulkPeer current) {
