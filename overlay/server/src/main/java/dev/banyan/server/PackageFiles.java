@@ -1,5 +1,6 @@
 package dev.banyan.server;
 
+import dev.banyan.overlay.base.digest.Sha256;
 import dev.banyan.overlay.group.status.BuildVersion;
 import dev.banyan.server.cli.Console;
 import dev.banyan.server.cli.help.CompletionScript;
@@ -13,7 +14,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.DigestOutputStream;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
@@ -80,7 +80,7 @@ public final class PackageFiles {
 
     /** Returns a digest of all classes and resources. */
     private static String buildName(String classPath) throws IOException {
-        MessageDigest digest = sha256();
+        MessageDigest digest = Sha256.create();
         try (OutputStream out = new DigestOutputStream(OutputStream.nullOutputStream(), digest)) {
             for (String entry : classPath.split(File.pathSeparator, -1)) {
                 try (Stream<Path> files = Files.walk(Path.of(entry))) {
@@ -91,14 +91,6 @@ public final class PackageFiles {
             }
         }
         return HexFormat.of().formatHex(digest.digest(), 0, BUILD_NAME_BYTES);
-    }
-
-    private static MessageDigest sha256() {
-        try {
-            return MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException(e);
-        }
     }
 
     /** Debian policy requires maximum compression, and lintian checks the header for it. */

@@ -1,14 +1,11 @@
 package dev.banyan.overlay.node;
 
 import com.typesafe.config.Config;
+import dev.banyan.overlay.base.threads.LeasedExecutor;
 import dev.banyan.overlay.base.threads.LibraryThreads;
 import dev.banyan.overlay.base.threads.Shared;
-import java.util.List;
-import java.util.concurrent.AbstractExecutorService;
-import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.ThreadFactory;
-import java.util.concurrent.TimeUnit;
 import org.apache.pekko.dispatch.DispatcherPrerequisites;
 import org.apache.pekko.dispatch.ExecutorServiceConfigurator;
 import org.apache.pekko.dispatch.ExecutorServiceFactory;
@@ -46,42 +43,6 @@ public final class SharedPool extends ExecutorServiceConfigurator {
 
     @Override
     public ExecutorServiceFactory createExecutorServiceFactory(String id, ThreadFactory threadFactory) {
-        return Lease::new;
-    }
-
-    /** One dispatcher's use of the pool, which ends with the dispatcher. */
-    private static final class Lease extends AbstractExecutorService implements ExecutorService {
-        private final Shared<ForkJoinPool>.Lease lease = POOL.lease();
-
-        @Override
-        public void execute(Runnable task) {
-            lease.get().execute(task);
-        }
-
-        @Override
-        public void shutdown() {
-            lease.end();
-        }
-
-        @Override
-        public List<Runnable> shutdownNow() {
-            lease.end();
-            return List.of();
-        }
-
-        @Override
-        public boolean isShutdown() {
-            return lease.hasEnded();
-        }
-
-        @Override
-        public boolean isTerminated() {
-            return lease.hasEnded();
-        }
-
-        @Override
-        public boolean awaitTermination(long timeout, TimeUnit unit) {
-            return lease.hasEnded();
-        }
+        return () -> new LeasedExecutor<>(POOL);
     }
 }

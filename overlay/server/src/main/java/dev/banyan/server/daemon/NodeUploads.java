@@ -13,6 +13,7 @@ import dev.banyan.server.admin.json.SendReport;
 import dev.banyan.server.admin.upload.UploadCommands;
 import dev.banyan.server.admin.upload.UploadLimits;
 import dev.banyan.server.admin.upload.UploadStore;
+import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
@@ -37,11 +38,8 @@ record NodeUploads(
                 limits,
                 node.storage().budget(),
                 System::nanoTime);
-        ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(task -> {
-            Thread thread = new Thread(task, "banyan-upload-expiry");
-            thread.setDaemon(true);
-            return thread;
-        });
+        ScheduledExecutorService timer =
+                Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("banyan-upload-expiry", true));
         var unused = timer.scheduleWithFixedDelay(
                 store::expire, EXPIRY_INTERVAL.toSeconds(), EXPIRY_INTERVAL.toSeconds(), TimeUnit.SECONDS);
         var unusedEnd = node.ended().whenComplete((done, failure) -> {

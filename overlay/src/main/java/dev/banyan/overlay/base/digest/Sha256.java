@@ -23,7 +23,7 @@ public final class Sha256 {
 
     /** The digest of a text in UTF-8, as 64 hexadecimal digits. */
     public static String hex(String text) {
-        return HexFormat.of().formatHex(create().digest(text.getBytes(StandardCharsets.UTF_8)));
+        return hex(text.getBytes(StandardCharsets.UTF_8));
     }
 
     /** Formats a hash as {@link #PREFIX} and hexadecimal digits. */

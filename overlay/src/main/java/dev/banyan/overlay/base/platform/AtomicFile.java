@@ -39,7 +39,7 @@ public final class AtomicFile {
     private static final Set<StandardOpenOption> CREATE =
             Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
 
-    /** Beyond this many directories that cannot be synced, each is logged again. */
+    /** Bounds {@link #UNSYNCABLE}. When it is full it is cleared, so warnings may repeat. */
     private static final int UNSYNCABLE_MAX = 1000;
 
     private static final Set<Path> UNSYNCABLE = ConcurrentHashMap.newKeySet();
@@ -278,7 +278,7 @@ public final class AtomicFile {
     /**
      * Replaces a file atomically for its readers, but not durably. Only for a cache, or other content whose damage is detected and whose loss is harmless.
      *
-     * @param temporary a file of this call alone, in the same directory; it is gone afterwards
+     * @param temporary a path in the same directory that only this call uses; it does not exist afterwards
      */
     public static void writeUnsynced(Path file, Path temporary, Content content) throws IOException {
         try {

@@ -26,7 +26,7 @@ public final class FileModes {
         }
     }
 
-    /** The mode that the umask and the default ACL give a new file in a directory, or {@link #NONE}. Only creating one tells. */
+    /** The mode that the umask and the default ACL give a new file in a directory, or {@link #NONE}. Creates a file to find out. */
     public static int ofNewFiles(Path directory) throws IOException {
         return UnixAttributes.exist(directory) ? ofProbe(Files.createFile(Links.probeIn(directory))) : NONE;
     }

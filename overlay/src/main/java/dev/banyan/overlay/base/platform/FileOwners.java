@@ -12,7 +12,7 @@ import java.nio.file.attribute.UserPrincipalNotFoundException;
 import java.util.HashMap;
 import java.util.Map;
 
-/** Gives files to users and groups, and caches their IDs. Blocking; one thread. */
+/** Sets the owners of files, and caches the lookups of users and groups. Blocking; one thread. */
 public final class FileOwners {
     private final Map<String, UserPrincipal> users = new HashMap<>();
     private final Map<String, GroupPrincipal> groups = new HashMap<>();

@@ -16,10 +16,10 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the file system says of a file; of a symbolic link itself, not of where it leads.
+ * The attributes of a file, as {@code lstat(2)} reports them: symbolic links are not followed.
  *
- * @param mode POSIX bits, 0..07777; -1 where there are none
- * @param identity equal for all names of one file; null if there is no other name
+ * @param mode POSIX bits, 0..07777; -1 on a system without modes
+ * @param identity equal for all hard links to one file; null if the file has only one
  */
 public record FileStatus(
         Type type,
@@ -27,7 +27,7 @@ public record FileStatus(
         Instant modified,
         long sizeBytes,
         @Nullable Identity identity) {
-    /** Kinds of files that matter here. */
+    /** The type of a file. */
     public enum Type {
         DIRECTORY,
         FILE,
@@ -36,18 +36,14 @@ public record FileStatus(
         OTHER
     }
 
-    /**
-     * Tells a file from all others of the system.
-     *
-     * @param names how many it has
-     */
-    public record Identity(long device, long number, int names) {}
+    /** Identifies a file on this machine. */
+    public record Identity(long device, long inode, int names) {}
 
     private static final int TYPE_BITS = 0170000;
     private static final int MODE_BITS = 07777;
 
-    /** Linux's file systems that write-protect a clean page, and update the times on the next store. tmpfs does neither. */
-    private static final Set<String> TIMING_STORES = Set.of("ext3", "ext4", "xfs", "btrfs", "f2fs");
+    /** Linux's file systems that write-protect a clean page, and update the timestamps on the next write to it. tmpfs does neither. */
+    private static final Set<String> TRACKING_MAPPED_WRITES = Set.of("ext3", "ext4", "xfs", "btrfs", "f2fs");
 
     public static FileStatus of(Path file) throws IOException {
         if (!UnixAttributes.exist(file)) {
@@ -68,19 +64,19 @@ public record FileStatus(
             default -> Type.OTHER;
         };
         Instant modified = value(unix, "lastModifiedTime", FileTime.class).toInstant();
-        int names = value(unix, "nlink", Integer.class);
+        int linkCount = value(unix, "nlink", Integer.class);
         return new FileStatus(
                 type,
                 mode & MODE_BITS,
                 // No JDK gives a link a finer time.
                 type == Type.LINK ? modified.truncatedTo(ChronoUnit.MICROS) : modified,
                 value(unix, "size", Long.class),
-                type == Type.FILE && names > 1
-                        ? new Identity(value(unix, "dev", Long.class), value(unix, "ino", Long.class), names)
+                type == Type.FILE && linkCount > 1
+                        ? new Identity(value(unix, "dev", Long.class), value(unix, "ino", Long.class), linkCount)
                         : null);
     }
 
-    /** When the file was last written, renamed or given other attributes; where that is not recorded, when it was last written. */
+    /** The file's change time (ctime), or its modification time on a system without one. Follows no link. */
     public static Instant changed(Path file) throws IOException {
         return changed(file, LinkOption.NOFOLLOW_LINKS);
     }
@@ -102,11 +98,15 @@ public record FileStatus(
         return new Change(value(unix, "ctime", FileTime.class).toInstant(), value(unix, "dev", Long.class));
     }
 
-    /** Whether a store through a memory mapping moves the change time of a synced file here, and that time is finer than seconds. */
-    public static boolean timesStores(Path path) throws IOException {
+    /** Whether writing to a synced file through a memory mapping updates its change time here, with sub-second precision. */
+    public static boolean tracksMappedWrites(Path path) throws IOException {
         return OperatingSystem.current() == OperatingSystem.LINUX
-                && TIMING_STORES.contains(Files.getFileStore(path).type())
+                && TRACKING_MAPPED_WRITES.contains(Files.getFileStore(path).type())
                 && targetChanged(path).get(ChronoField.NANO_OF_SECOND) != 0;
+    }
+
+    public static boolean timesStores(Path path) throws IOException {
+        return tracksMappedWrites(path);
     }
 
     private static Instant changed(Path file, LinkOption... options) throws IOException {
@@ -118,9 +118,9 @@ public record FileStatus(
         return type.cast(Objects.requireNonNull(attributes.get(name), name));
     }
 
-    /** User and group by their names, where the system has them. */
+    /** The names of a file's user and group. */
     public record Owner(String user, String group) {
-        public static final Owner UNTOLD = new Owner("", "");
+        public static final Owner NONE = new Owner("", "");
 
         public static Owner of(Path file) throws IOException {
             if (!Permissions.arePosix(file)) {

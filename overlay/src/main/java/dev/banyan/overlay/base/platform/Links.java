@@ -14,7 +14,7 @@ import java.util.concurrent.ThreadLocalRandom;
 
 /** Symbolic and hard links. A received directory is committed by replacing a symbolic link. Blocking; thread-safe. */
 public final class Links {
-    /** Beyond this many directories, all are probed again. */
+    /** Bounds {@link #probed}, which is cleared when it is full. */
     private static final int PROBED_MAX = 1000;
 
     private static final Links SYSTEM = new Links(OperatingSystem.current(), Links::createSymbolic);
@@ -50,7 +50,7 @@ public final class Links {
         }
     }
 
-    /** Gives an existing file another name, and returns that. */
+    /** Creates a hard link, and returns its path. */
     public static Path createHard(Path link, Path existing) throws IOException {
         try {
             return Files.createLink(link, existing);
@@ -65,7 +65,7 @@ public final class Links {
     }
 
     /**
-     * Why directories, deployments and images cannot be received here, with the remedy. Empty also if the directory is missing, full or read-only,
+     * Returns the reason why directories, deployments and images cannot be received here, with the remedy. Empty also if the directory is missing, full or read-only,
      * which the next write reports more precisely.
      */
     public Optional<String> obstacle(Path directory) {
@@ -108,7 +108,7 @@ public final class Links {
         }
     }
 
-    /** With content, because a link may need a block too. */
+    /** Writes a byte, because on a full disk a link may also fail for lack of a block. */
     private static boolean canCreate(Path file) {
         try (FileChannel channel = FileChannel.open(
                 file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE, StandardOpenOption.DELETE_ON_CLOSE)) {

@@ -55,7 +55,7 @@ public record NameRules(OperatingSystem system, Charset encoding) {
         return isUnicode() || encoding.newEncoder().canEncode(name) ? Optional.empty() : Optional.of(localeRemedy());
     }
 
-    /** As {@link #violation}, for a name that is to have its own file beside the files of other names. */
+    /** As {@link #violation}, but also rejects a name that this system would confuse with one of {@code others}. */
     public Optional<String> violation(String name, Collection<String> others) {
         return violation(name)
                 .or(() -> others.stream()
@@ -122,7 +122,7 @@ public record NameRules(OperatingSystem system, Charset encoding) {
         return Normalizer.normalize(name.toUpperCase(Locale.ROOT).toLowerCase(Locale.ROOT), Normalizer.Form.NFD);
     }
 
-    /** The existing file that the file system takes for this absolute path, although its name is spelled differently. Blocking. */
+    /** Finds an existing file to which this absolute path resolves although its name differs, for example in case. Blocking. */
     public static Optional<Path> namesake(Path target) throws IOException {
         Path directory = target.getParent();
         if (directory == null || !Files.exists(target, LinkOption.NOFOLLOW_LINKS)) {
@@ -149,7 +149,7 @@ public record NameRules(OperatingSystem system, Charset encoding) {
         }
         // FUSE and SMB mounts can give each spelling its own inode number.
         return others.stream()
-                .filter(file -> areOne(file, target))
+                .filter(file -> isSameFile(file, target))
                 .findFirst()
                 .or(() -> others.stream()
                         .filter(file -> folded(file.toString()).equals(folded(target.toString())))
@@ -157,16 +157,16 @@ public record NameRules(OperatingSystem system, Charset encoding) {
                         .filter(file -> Files.exists(target, LinkOption.NOFOLLOW_LINKS)));
     }
 
-    private static boolean areOne(Path file, Path other) {
+    private static boolean isSameFile(Path file, Path other) {
         try {
             return Files.isSameFile(file, other);
         } catch (IOException e) {
-            // It is gone by now, or a link that leads nowhere.
+            // The file has been deleted, or is a dangling link.
             return folded(file.toString()).equals(folded(other.toString()));
         }
     }
 
-    /** Tests whether the file system takes two {@link RawNames} for one, in a temporary subdirectory. Blocking. */
+    /** Tests whether the file system treats two {@link RawNames} as the same name, in a temporary subdirectory. Blocking. */
     public static boolean areConfused(Path directory, String raw, String otherRaw) throws IOException {
         Path probe = Files.createTempDirectory(directory, "names");
         Path file = probe.resolve(RawNames.toPath(raw));

@@ -111,13 +111,13 @@ public final class NativeLibraries {
 
     /**
      * Windows refuses to delete a loaded library, so a later process does it. In a shared temporary directory, another user could plant a junction,
-     * which Java walks like a directory; so only directories with the owner of this process's own one are deleted.
+     * which Java walks like a directory; so only directories that have the same owner as {@code own} are deleted.
      */
     static void deleteLeftovers(Path parent, Path own) {
         long limitMillis = System.currentTimeMillis() - LEFTOVER_AGE.toMillis();
         try (DirectoryStream<Path> directories = Files.newDirectoryStream(parent, PREFIX + "[0-9]*")) {
             for (Path directory : directories) {
-                if (directory.toFile().lastModified() < limitMillis && isLike(own, directory)) {
+                if (directory.toFile().lastModified() < limitMillis && isDirectoryOfSameOwner(own, directory)) {
                     delete(directory);
                 }
             }
@@ -126,7 +126,7 @@ public final class NativeLibraries {
         }
     }
 
-    private static boolean isLike(Path own, Path directory) {
+    private static boolean isDirectoryOfSameOwner(Path own, Path directory) {
         try {
             BasicFileAttributes attributes =
                     Files.readAttributes(directory, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS);

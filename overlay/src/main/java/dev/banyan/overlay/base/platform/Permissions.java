@@ -126,7 +126,7 @@ public final class Permissions {
         view.setPermissions(wanted.permissions());
     }
 
-    /** The owner of a directory could replace a new file with a link. */
+    /** Follows no link, because the owner of the directory could replace a new file with one. */
     private static @Nullable PosixFileAttributeView viewWithoutLinks(Path path) {
         return Files.getFileAttributeView(path, PosixFileAttributeView.class, LinkOption.NOFOLLOW_LINKS);
     }

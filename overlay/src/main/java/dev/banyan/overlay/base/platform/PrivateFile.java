@@ -18,8 +18,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Opens what only this node's user may read and write: an unfinished copy may be one of a private file, and so may the digests of its
- * chunks. File systems without modes of their own are left as they are: there the finished file has no other readers either.
+ * Opens files that only the node's user may read and write. A partial copy and the digests of its chunks may belong to a private
+ * file. On a file system without modes, permissions are left unchanged. All methods block.
  */
 public final class PrivateFile {
     private static final Logger LOG = LoggerFactory.getLogger(PrivateFile.class);
@@ -30,13 +30,9 @@ public final class PrivateFile {
 
     private PrivateFile() {}
 
-    /**
-     * Opens the file, or creates it. One that was there may still have readers: {@link #closeToOthers}.
-     *
-     * @throws IOException whatever the file system says; it is no link and no directory
-     */
+    /** Opens or creates a file, and follows no link. An existing file may still need {@link #closeToOthers}. */
     public static FileChannel open(Path path, AtomicFile.Opener opener) throws IOException {
-        PosixFileAttributeView posix = modeOf(path);
+        PosixFileAttributeView posix = posixView(path);
         if (posix == null) {
             return opener.open(path, OPTIONS);
         }
@@ -44,8 +40,8 @@ public final class PrivateFile {
         try {
             return opener.open(path, OPTIONS, ownerOnly);
         } catch (AccessDeniedException e) {
-            // A copy of a read-only file is read-only before it gets its name: who died in between has left one that is
-            // to be written again.
+            // A copy of a read-only file becomes read-only before its final rename. After a crash between those steps,
+            // it must be made writable again.
             if (!Files.isRegularFile(path, LinkOption.NOFOLLOW_LINKS)) {
                 throw e;
             }
@@ -55,13 +51,12 @@ public final class PrivateFile {
     }
 
     /**
-     * Takes the file from all other readers, before more is written to it: earlier versions of Banyan left unfinished copies that all could
-     * read, and a copy that only lacked its name has the mode of its original. Whoever calls this has the file locked.
+     * Restricts an existing file to its owner before more is written to it. A partial copy may already have its final mode, or
+     * come from a release that left it readable by all. The caller holds the file's lock.
      */
     public static void closeToOthers(Path path) {
-        // Never by a view that does not follow links: it opens and closes the file, and a process loses its lock with
-        // that.
-        PosixFileAttributeView posix = modeOf(path);
+        // A view with NOFOLLOW_LINKS would open and close the file, which releases this process's lock.
+        PosixFileAttributeView posix = posixView(path);
         try {
             if (posix != null && isOpenToOthers(path)) {
                 posix.setPermissions(OWNER_ONLY);
@@ -74,13 +69,13 @@ public final class PrivateFile {
         }
     }
 
-    /** Whether the file has another mode than one that was created here. */
+    /** Whether the mode of the file differs from 600. */
     public static boolean isOpenToOthers(Path path) throws IOException {
-        PosixFileAttributeView posix = modeOf(path);
+        PosixFileAttributeView posix = posixView(path);
         return posix != null && !OWNER_ONLY.equals(posix.readAttributes().permissions());
     }
 
-    private static @Nullable PosixFileAttributeView modeOf(Path path) {
+    private static @Nullable PosixFileAttributeView posixView(Path path) {
         return Files.getFileAttributeView(path, PosixFileAttributeView.class);
     }
 }

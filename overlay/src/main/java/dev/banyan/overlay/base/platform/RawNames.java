@@ -8,16 +8,16 @@ import java.nio.file.Path;
 import java.util.HexFormat;
 
 /**
- * Names of files as the file system has them: bytes, which need not be text. Each character of a raw name is one byte, 0 to 255.
+ * File names as the bytes that the file system stores, which need not be valid text. Each character of a raw name is one byte, 0 to 255.
  *
- * <p>A {@link Path} keeps such bytes, but shows them as text in the encoding of this process. Only its URI has them all.
+ * <p>A {@link Path} keeps such bytes, but shows them as text in the encoding of this process. Only its URI preserves every byte.
  */
 public final class RawNames {
     private static final boolean HAS_BYTES = File.separatorChar == '/';
     private static final Path ROOT = Path.of(File.separator);
     private static final char ASCII_MAX = 0x7F;
 
-    /** Whether names that are UTF-8 need no URI, which is slow. Java on macOS would normalize them. */
+    /** Whether UTF-8 names can skip the slow conversion through a URI. Java on macOS would normalize them. */
     private static final boolean KEEPS_UTF_8 =
             NameRules.current().equals(new NameRules(OperatingSystem.LINUX, StandardCharsets.UTF_8));
 
@@ -28,9 +28,9 @@ public final class RawNames {
         return ofRelative(file.getFileName());
     }
 
-    /** What a symbolic link says, which need not exist. */
+    /** The raw form of the target of a symbolic link. The target need not exist. */
     public static String ofTarget(Path target) {
-        // Not made relative: that would drop "x/..", which is no detour where x is a link.
+        // Path.relativize would drop "x/..", which changes the meaning if x is a link.
         String raw = ofRelative(target);
         return target.isAbsolute() && HAS_BYTES && !raw.startsWith("/") ? "/" + raw : raw;
     }
@@ -85,7 +85,7 @@ public final class RawNames {
         return bytes[0] == '/' ? absolute : absolute.subpath(0, absolute.getNameCount());
     }
 
-    /** Whether the text of a name tells all its bytes. */
+    /** Whether a name's text determines its bytes. */
     private static boolean isExact(String text) {
         return !HAS_BYTES || (KEEPS_UTF_8 && text.indexOf('\uFFFD') < 0);
     }
@@ -100,7 +100,7 @@ public final class RawNames {
         return new String(raw.getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8);
     }
 
-    /** How a raw name reads, for messages. */
+    /** The text of a raw name without control characters, for messages. */
     public static String text(String raw) {
         return decoded(raw)
                 .codePoints()

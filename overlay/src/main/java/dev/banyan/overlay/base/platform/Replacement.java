@@ -28,7 +28,7 @@ public final class Replacement {
                     Files.move(source, target, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING),
             PAUSE);
 
-    /** One attempt. Tests imitate Windows here. */
+    /** One attempt to rename a file. Tests imitate Windows here. */
     @FunctionalInterface
     public interface Rename {
         void apply(Path source, Path target) throws IOException;
@@ -59,9 +59,9 @@ public final class Replacement {
     }
 
     /**
-     * Registers a file that stays open for long, and whose reader can cope with losing it.
+     * Registers a file that stays open for long, and whose reader tolerates its being closed.
      *
-     * @param path the name that the file has
+     * @param path the current path of the file
      * @param file closed with the result, and earlier if that is necessary to replace it
      */
     public Handle track(Path path, Closeable file) {
@@ -72,7 +72,7 @@ public final class Replacement {
         return handle;
     }
 
-    /** An open file that gives way to its replacement. */
+    /** An open file that is closed if it must be replaced. */
     public final class Handle implements Closeable {
         private final Path path;
         private final Closeable file;

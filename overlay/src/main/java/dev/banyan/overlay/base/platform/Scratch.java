@@ -17,7 +17,7 @@ public final class Scratch {
 
     private Scratch() {}
 
-    /** Offers the existing state directory of a starting node. It replaces an earlier offer, whose node may have been removed. */
+    /** Makes the existing state directory of a starting node the fallback. It replaces that of an earlier node, which may have been removed. */
     public static void offer(Path stateDirectory) {
         fallback = stateDirectory.toAbsolutePath();
     }

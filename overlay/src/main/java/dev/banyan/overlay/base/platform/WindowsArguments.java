@@ -28,7 +28,7 @@ public final class WindowsArguments {
                 .orElse(given);
     }
 
-    /** Empty if Java's own arguments are right. Otherwise, wildcards are not expanded. */
+    /** Returns the arguments without expanding wildcards; empty if those that Java has parsed are correct. */
     static Optional<List<String>> recover(String line, Charset codePage) {
         Optional<List<String>> standard = split(line, false);
         if (standard.isEmpty()) {

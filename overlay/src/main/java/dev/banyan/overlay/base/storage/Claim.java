@@ -56,20 +56,20 @@ public final class Claim implements AutoCloseable {
         remainingBytes.addAndGet(-bytes);
     }
 
-    /** The file system has refused a write although the claim covers it. Evicts, so that another attempt may succeed. Blocking. */
+    /** Evicts content after the file system has refused a write that the claim covers, so that a retry may succeed. Blocking. */
     public void exhausted() {
-        budget.relieve(this);
+        budget.evictAfterFailedWrite(this);
     }
 
     long remainingBytes() {
         return Math.max(0, remainingBytes.get());
     }
 
-    void granted(long bytes) {
+    void setRemainingBytes(long bytes) {
         remainingBytes.set(bytes);
     }
 
-    /** Gives back the rest. Idempotent; does not block. */
+    /** Releases the unused space. Idempotent; does not block. */
     @Override
     public void close() {
         budget.release(this);

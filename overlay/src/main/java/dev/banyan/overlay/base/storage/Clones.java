@@ -18,10 +18,10 @@ import org.slf4j.LoggerFactory;
 public final class Clones {
     private static final Logger LOG = LoggerFactory.getLogger(Clones.class);
 
-    /** Other file systems are spared the attempt. */
+    /** The file system types on which cloning is attempted. */
     private static final Set<String> TYPES = Set.of("xfs", "btrfs", "bcachefs", "zfs", "ocfs2");
 
-    /** By file system, so the mounts bound it. */
+    /** One entry per mounted file system. */
     private static final Map<Object, Boolean> SUPPORTED = new ConcurrentHashMap<>();
 
     private Clones() {}

@@ -32,10 +32,10 @@ public final class ContentIndex {
     /** Shorter files are cheaper to transfer than to find, unless their digest is known. */
     public static final long FILE_BYTES_MIN = 1 << 20;
 
-    /** The entries of one directory that a search by length examines. */
+    /** The maximum number of entries of one directory that a search by length examines. */
     public static final int LISTED_MAX = 10_000;
 
-    /** The candidates of one length or digest. */
+    /** The maximum number of candidates for one length or digest. */
     private static final int CANDIDATES_MAX = 1024;
 
     private static final Pattern HEX = Pattern.compile("[0-9a-f]{64}");

@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
 public final class DiskBudget {
     private static final Logger LOG = LoggerFactory.getLogger(DiskBudget.class);
 
-    /** The largest users of space that a refusal names. */
+    /** The number of largest entries that a refusal names. */
     private static final int NAMED_MAX = 2;
 
     /** An eviction frees this share of the reserve in addition, so that not every small download needs one. */
@@ -35,7 +35,7 @@ public final class DiskBudget {
 
     private static final int LIMIT_HEADROOM_DIVISOR = 256;
 
-    /** How long small claims rely on the last count of the content. */
+    /** The time for which claims that fit below the limit rely on the last count of the content. */
     private static final long COUNT_VALID_NANOS = Duration.ofSeconds(5).toNanos();
 
     private static final int CLOSING_POLLS_MAX = 200;
@@ -83,7 +83,7 @@ public final class DiskBudget {
     }
 
     /**
-     * Returns the claim for a file or tree; an empty one unless it has one already. The caller closes it.
+     * Returns the existing claim for a file or tree, or else a new one of 0 bytes. The caller closes it.
      *
      * @param name describes the content in a refusal
      */
@@ -141,7 +141,7 @@ public final class DiskBudget {
             return;
         }
         synchronized (evicting) {
-            // Counts at once, so that other writers do not take the space that is evicted for this one.
+            // Recorded first, so that other writers do not take the space that is evicted for this one.
             long before = claims.containsKey(claim.file) ? claim.remainingBytes() : 0;
             record(claim, bytes);
             try {
@@ -169,7 +169,7 @@ public final class DiskBudget {
     }
 
     private synchronized void record(Claim claim, long bytes) {
-        claim.granted(bytes);
+        claim.setRemainingBytes(bytes);
         if (bytes > 0) {
             claims.put(claim.file, claim);
         } else {
@@ -255,8 +255,8 @@ public final class DiskBudget {
                 + text(settings.limitBytes()) + usage(content));
     }
 
-    /** A write has failed although there seemed to be room, as when inodes or a quota run out. Frees what the node would delete anyway. */
-    void relieve(Claim claim) {
+    /** Evicts the unprotected versions, images and partial copies, for when inodes or a quota have run out despite free space. */
+    void evictAfterFailedWrite(Claim claim) {
         synchronized (evicting) {
             Set<StorageKind> kinds = Set.of(StorageKind.VERSION, StorageKind.IMAGE, StorageKind.PARTIAL);
             evict(
@@ -270,7 +270,8 @@ public final class DiskBudget {
         if (settings.limitBytes() == 0) {
             return;
         }
-        // Before the count, so that bytes which are written meanwhile count twice rather than not at all.
+        // Read before the content is counted, so that bytes which are written meanwhile count twice rather than not at
+        // all.
         long claimed = claimedBytes(otherThan(claim));
         List<StoredItem> content = content();
         if (!evictBeyondLimit(content, claimed + bytes, mayEvict, false)) {
@@ -316,7 +317,7 @@ public final class DiskBudget {
         }
     }
 
-    /** Evicts what it can until a directory's file system has its reserve again. Returns whether it has. */
+    /** Evicts items until a directory's file system has its reserve again, and returns whether that succeeded. */
     public boolean restoreReserve(Path directory) {
         return restoreReserve(directory, 0);
     }
@@ -335,7 +336,7 @@ public final class DiskBudget {
         return !isBreached.getAsBoolean();
     }
 
-    /** Evicts what it can until the content is within a limit that has been lowered since the last run. */
+    /** Evicts items until the content is within a limit that has been lowered since the last run. */
     public void restoreLimit() {
         synchronized (evicting) {
             if (settings.limitBytes() > 0 && !hasCounted) {

@@ -21,7 +21,7 @@ final class Eviction {
     private long freedBytes;
     private long cacheBytes;
 
-    /** @param candidates those that are protected are left out */
+    /** @param candidates the items to consider; protected ones are skipped */
     Eviction(Stream<StoredItem> candidates) {
         this.sizes = new Footprints(candidates
                 .filter(item -> item.removal().isPresent())

@@ -1,7 +1,6 @@
 package dev.banyan.overlay.base.storage;
 
 import dev.banyan.overlay.base.platform.UnixAttributes;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.OptionalLong;
 
@@ -14,20 +13,12 @@ import java.util.OptionalLong;
 record FileSystemSpace(Object id, long sizeBytes, OptionalLong freeBytes) {
     /** Blocking. */
     static FileSystemSpace of(Path path) {
-        Path existing = nearestExisting(path);
+        Path existing = FreeSpace.nearestExisting(path);
         return new FileSystemSpace(idOf(existing), existing.toFile().getTotalSpace(), FreeSpace.of(existing.toFile()));
     }
 
     /** Blocking. */
     static Object idOf(Path path) {
-        return UnixAttributes.device(nearestExisting(path));
-    }
-
-    private static Path nearestExisting(Path path) {
-        Path existing = path.toAbsolutePath();
-        while (!Files.exists(existing) && existing.getParent() != null) {
-            existing = existing.getParent();
-        }
-        return existing;
+        return UnixAttributes.device(FreeSpace.nearestExisting(path));
     }
 }

@@ -23,7 +23,7 @@ final class Footprints {
     /** A shorter file is assumed to have no holes. */
     private static final long SPARSE_BYTES_MIN = 16 << 20;
 
-    /** A file that is large or has several names. */
+    /** A file that is large or has several hard links. */
     private static final class Inode {
         final int linkCount;
         final List<StoredItem> owners = new ArrayList<>();
@@ -36,7 +36,7 @@ final class Footprints {
     }
 
     private final List<StoredItem> items;
-    private final Map<StoredItem, Long> own = new HashMap<>();
+    private final Map<StoredItem, Long> used = new HashMap<>();
     private final Map<StoredItem, Long> freed = new HashMap<>();
     private final Map<Object, Inode> inodes = new HashMap<>();
     private final Map<Path, Inode> large = new HashMap<>();
@@ -50,9 +50,9 @@ final class Footprints {
             // XFS allocates beyond the end of a growing file, and takes that back when it needs the space.
             inode.bytes = Math.min(inode.bytes, bytes);
         });
-        freed.putAll(own);
+        freed.putAll(used);
         for (Inode inode : inodes.values()) {
-            own.merge(inode.owners.get(0), inode.bytes, Long::sum);
+            used.merge(inode.owners.get(0), inode.bytes, Long::sum);
             if (inode.owners.size() >= inode.linkCount) {
                 freed.merge(inode.owners.get(inode.owners.size() - 1), inode.bytes, Long::sum);
             }
@@ -63,9 +63,9 @@ final class Footprints {
         return items;
     }
 
-    /** The space of an item. A file with several names counts for the first item that has one. */
+    /** The space of an item. A file with several hard links counts for the first item that contains one. */
     long bytes(StoredItem item) {
-        return own.getOrDefault(item, 0L);
+        return used.getOrDefault(item, 0L);
     }
 
     /** The space that removing an item frees, once all items before it have been removed. */
@@ -79,7 +79,7 @@ final class Footprints {
                 @Override
                 public FileVisitResult preVisitDirectory(Path directory, BasicFileAttributes attributes) {
                     // A directory whose entries fit into its inode has no block.
-                    own.merge(item, attributes.size() / BLOCK_BYTES * BLOCK_BYTES, Long::sum);
+                    used.merge(item, attributes.size() / BLOCK_BYTES * BLOCK_BYTES, Long::sum);
                     return FileVisitResult.CONTINUE;
                 }
 
@@ -117,7 +117,7 @@ final class Footprints {
     private void add(StoredItem item, Path file, BasicFileAttributes attributes, int linkCount) {
         long bytes = (attributes.size() + BLOCK_BYTES - 1) / BLOCK_BYTES * BLOCK_BYTES;
         if (linkCount == 1 && bytes < SPARSE_BYTES_MIN) {
-            own.merge(item, bytes, Long::sum);
+            used.merge(item, bytes, Long::sum);
             return;
         }
         Inode inode = inodes.computeIfAbsent(

@@ -1,22 +1,30 @@
 package dev.banyan.overlay.base.storage;
 
 import java.io.File;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.OptionalLong;
 
-/** How much a file system still takes, where it can tell. */
+/** Measures the free space of file systems. Blocking. */
 public final class FreeSpace {
     private FreeSpace() {}
 
     /**
-     * Bytes that this user may still write to a directory.
+     * Returns the number of bytes that this user may still write to a directory.
      *
-     * @return empty if nobody knows: some file systems count nothing (ramfs, some of FUSE), and some do not answer
+     * @return empty if the file system does not report its size, as ramfs and some FUSE file systems do not
      */
     public static OptionalLong of(File directory) {
-        // Not by Files.getFileStore, which looks for a mount point and finds none in a chroot.
-        if (directory.getTotalSpace() <= 0) {
-            return OptionalLong.empty();
+        // Files.getFileStore would fail in a chroot, where it finds no mount point.
+        return directory.getTotalSpace() <= 0 ? OptionalLong.empty() : OptionalLong.of(directory.getUsableSpace());
+    }
+
+    /** Returns the absolute path if it exists, and otherwise its nearest existing ancestor. */
+    public static Path nearestExisting(Path path) {
+        Path existing = path.toAbsolutePath();
+        while (!Files.exists(existing) && existing.getParent() != null) {
+            existing = existing.getParent();
         }
-        return OptionalLong.of(directory.getUsableSpace());
+        return existing;
     }
 }

@@ -6,7 +6,7 @@ import java.util.List;
  * The items that a pruning has removed, or would remove. The components are fields of the admin API.
  *
  * @param removed the first {@value #LISTED_MAX} items, in the order of removal
- * @param failures why items could not be removed; as many at most
+ * @param failures the first {@value #LISTED_MAX} errors
  */
 public record PruneReport(boolean dryRun, int count, long freedBytes, List<Item> removed, List<String> failures) {
     /** Bounds the size of the report. */

@@ -9,7 +9,7 @@ import java.util.Optional;
 /**
  * Files that are counted and removed together.
  *
- * @param name what users call it; empty if reports show only its kind
+ * @param name the name that users know; empty if reports show only its kind
  * @param paths files and directory trees, all on one file system; at least one
  * @param lastUse the least recently used item of a kind is evicted first
  * @param removal empty if the item is protected

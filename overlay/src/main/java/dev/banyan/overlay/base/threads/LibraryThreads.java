@@ -28,7 +28,7 @@ public final class LibraryThreads {
 
     private static final Object LOCK = new Object();
 
-    /** Weak, like the pools, so it is bounded by the threads that exist. */
+    /** Holds weak references, so the number of existing threads bounds it. */
     private static final Set<Thread> THREADS = Collections.newSetFromMap(new WeakHashMap<>());
 
     /** The pools with their usual keep-alive times, in nanoseconds. */

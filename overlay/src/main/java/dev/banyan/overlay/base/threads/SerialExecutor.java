@@ -4,25 +4,25 @@ import java.util.ArrayDeque;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
-/** Runs one task after the other on an executor that may have many threads. */
+/** Runs tasks one at a time and in order, on an executor that may have many threads. Thread-safe. */
 public final class SerialExecutor implements Executor {
     private final Executor executor;
-    private final ArrayDeque<Runnable> line = new ArrayDeque<>();
-    private boolean runs;
+    private final ArrayDeque<Runnable> queue = new ArrayDeque<>();
+    private boolean isRunning;
 
     public SerialExecutor(Executor executor) {
         this.executor = executor;
     }
 
-    /** Queues a task, which must not fail. */
+    /** Queues a task, which must not throw. */
     @Override
     public void execute(Runnable task) {
-        synchronized (line) {
-            line.add(task);
-            if (runs) {
+        synchronized (queue) {
+            queue.add(task);
+            if (isRunning) {
                 return;
             }
-            runs = true;
+            isRunning = true;
         }
         executor.execute(this::runAll);
     }
@@ -34,9 +34,9 @@ public final class SerialExecutor implements Executor {
     }
 
     private @Nullable Runnable next() {
-        synchronized (line) {
-            Runnable next = line.poll();
-            runs = next != null;
+        synchronized (queue) {
+            Runnable next = queue.poll();
+            isRunning = next != null;
             return next;
         }
     }

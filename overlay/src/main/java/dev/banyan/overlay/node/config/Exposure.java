@@ -25,45 +25,45 @@ public final class Exposure {
     /** Pekko's equivalents of {@code banyan.security}. */
     private static final List<String> TLS_KEYS = List.of("transport", "ssl.ssl-engine-provider");
 
-    private static final String CHANNEL =
+    private static final String CHANNEL_REFUSAL =
             "without certificates, traffic is not encrypted, and anyone who can reach the port can read it and join;"
                     + " listen on a loopback address, set banyan.security.certificate, key and trusted, or set"
                     + " banyan.security.insecure = on if the network is trusted";
 
-    private static final String ADMIN =
+    private static final String ADMIN_REFUSAL =
             "the admin API is never encrypted, so anyone who can observe its traffic obtains the admin token;"
                     + " listen on a loopback address, or set banyan.security.insecure = on if the network is trusted";
 
-    private static final String NAMES =
+    private static final String HOOK_REFUSAL =
             "must be empty without certificates if a hook or health check is set, because any node that joins can claim any name; set"
                     + " banyan.security.certificate, key and trusted, or set banyan.security.insecure = on if everyone"
                     + " who can reach the ports may trigger them";
-    /** Parts of the names that are meant to be loopback. */
+    /** A host name that contains one of these is meant to resolve to a loopback address. */
     private static final List<String> LOOPBACK_NAMES = List.of("localhost", "loopback");
 
     private Exposure() {}
 
-    /** Refuses an address to listen on that is not loopback, unless it is allowed, and one that cannot be looked up. */
+    /** Rejects listen addresses that do not resolve, and settings that would expose a node without encryption. */
     static void check(Section banyan, NodeSettings settings) {
         boolean insecure = settings.security().insecure();
         boolean encrypted = settings.security().credentials().isPresent();
         if (!settings.edge().isEdge()) {
-            check(banyan.section("control"), settings.control().host(), insecure || encrypted, CHANNEL);
+            check(banyan.section("control"), settings.control().host(), insecure || encrypted, CHANNEL_REFUSAL);
         }
         if (settings.edge().inbound()) {
-            check(banyan.section("link"), settings.link().listen().host(), insecure || encrypted, CHANNEL);
+            check(banyan.section("link"), settings.link().listen().host(), insecure || encrypted, CHANNEL_REFUSAL);
         }
         if (settings.edge().isEdge() && !insecure && !encrypted) {
             requireLocalSeeds(banyan, settings.edge().seeds());
         }
-        check(banyan.section("admin"), banyan.section("admin").text("host"), insecure, ADMIN);
+        check(banyan.section("admin"), banyan.section("admin").text("host"), insecure, ADMIN_REFUSAL);
         if (settings.hook().isUsed() && !insecure && !encrypted) {
             throw banyan.section("receive")
-                    .bad("hook-from", NAMES + ", was " + settings.hook().from());
+                    .bad("hook-from", HOOK_REFUSAL + ", was " + settings.hook().from());
         }
         if (settings.deploy().runsPrograms() && !insecure && !encrypted) {
             throw banyan.section("deploy")
-                    .bad("from", NAMES + ", was " + settings.deploy().from());
+                    .bad("from", HOOK_REFUSAL + ", was " + settings.deploy().from());
         }
         Section artery = banyan.section("pekko.remote.artery");
         refuse(artery, ADDRESS_KEYS, "banyan.control sets the listen and advertised addresses");
@@ -141,7 +141,7 @@ public final class Exposure {
         }
     }
 
-    /** Says once per start what the operator may not expect: a name that only this machine reaches, and a node without encryption. */
+    /** Logs warnings about valid but surprising settings, such as an address that only this machine can reach, or missing encryption. */
     public static void warn(NodeSettings settings) {
         if (!settings.edge().isEdge()) {
             warnOfLoopback(settings, "banyan.control.host", settings.control());
@@ -186,7 +186,7 @@ public final class Exposure {
 
     private static void warnOfLoopback(NodeSettings settings, String key, ListenSettings listen) {
         try {
-            onlyThisMachine(key, listen, InetAddress.getByName(listen.host()))
+            loopbackWarning(key, listen, InetAddress.getByName(listen.host()))
                     .ifPresent(reason -> LOG.warn("node {}: {}", settings.name(), reason));
         } catch (UnknownHostException e) {
             LOG.warn("node {}: {} is {}, which no longer resolves", settings.name(), key, listen.host());
@@ -201,7 +201,7 @@ public final class Exposure {
      * @param resolved the name's address on this machine
      * @return the message for the operator; empty if there is no problem
      */
-    public static Optional<String> onlyThisMachine(String key, ListenSettings listen, InetAddress resolved) {
+    public static Optional<String> loopbackWarning(String key, ListenSettings listen, InetAddress resolved) {
         String host = listen.host();
         boolean isAddress = NetUtil.createInetAddressFromIpAddressString(host) != null;
         boolean isIntended = LOOPBACK_NAMES.stream().anyMatch(host.toLowerCase(Locale.ROOT)::contains);

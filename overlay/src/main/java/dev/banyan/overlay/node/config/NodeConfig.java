@@ -105,7 +105,7 @@ public final class NodeConfig {
         return OverlaySettings.of(parse(file)).config();
     }
 
-    /** Of the many {@code reference.conf} of the class path the one beside this class. */
+    /** Returns Banyan's own {@code reference.conf}, which is in the same jar as this class. */
     private static URL ownDefaults() {
         String name = '/' + NodeConfig.class.getName().replace('.', '/') + ".class";
         String here = Objects.requireNonNull(NodeConfig.class.getResource(name)).toString();
@@ -169,7 +169,7 @@ public final class NodeConfig {
         checkKeys(config.withOnlyPath(ROOT), ConfigFactory.systemProperties());
     }
 
-    /** Lists the advanced settings only if reference.conf lacks a key, because few configurations have any. */
+    /** Tries the keys of reference.conf first, because listing the advanced settings is slow and rarely needed. */
     private static void checkKeys(Config config, Config exempt) {
         try {
             new KnownKeys(exempt.withFallback(ConfigFactory.defaultReference(ApplicationLoader.own())), ROOT, FREE_FORM)
@@ -233,7 +233,7 @@ public final class NodeConfig {
         for (String host : List.of("banyan.link.host", "banyan.control.host")) {
             named = named.config().getString(host).isEmpty() ? named.with(host, "localhost") : named;
         }
-        // These need the certificate that joining brings. Their form is checked here.
+        // These rules need a certificate, which the node does not have yet, so only their syntax is checked.
         TopicPermissions unused = TopicPermissions.from(banyan(configured).section("topic"));
         for (String rules : List.of("banyan.topic.from", "banyan.topic.stores", "banyan.topic.purge-from")) {
             named = new OverlaySettings(named.config().withValue(rules, ConfigValueFactory.fromMap(Map.of())));
@@ -251,10 +251,9 @@ public final class NodeConfig {
     }
 
     /**
-     * Creates the state directory and the receive directory of a standalone node where they are missing; the state directory for
-     * this user alone (mode 700).
+     * Creates the missing directories of a standalone node. The state directory gets mode 700.
      *
-     * @throws ConfigException for the first setting that is wrong, or if a directory cannot be created or written
+     * @throws ConfigException for the first invalid setting, or if a directory cannot be created or written
      */
     public static void prepareDirectories(OverlaySettings settings) {
         standaloneDirectories(settings).prepare();

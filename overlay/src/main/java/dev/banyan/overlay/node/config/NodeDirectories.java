@@ -2,6 +2,7 @@ package dev.banyan.overlay.node.config;
 
 import com.typesafe.config.ConfigException;
 import dev.banyan.overlay.base.platform.AtomicFile;
+import dev.banyan.overlay.base.storage.FreeSpace;
 import dev.banyan.tree.config.Section;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -16,7 +17,7 @@ import java.util.stream.Stream;
 
 /** Checks and creates the directories in a node's settings. All methods block. */
 public final class NodeDirectories {
-    /** @param isPrivate whether only the node's user may look into it */
+    /** @param isPrivate whether only the node's user may access it */
     private record Directory(Section section, String key, Path path, boolean isPrivate) {
         ConfigException unusable(String why) {
             return section.unavailable(key, reason(why));
@@ -51,15 +52,15 @@ public final class NodeDirectories {
         Optional<Directory> fetched = banyan.section("origin")
                 .optionalPath("directory")
                 .map(path -> new Directory(banyan.section("origin"), "directory", path, true));
-        refuseTheSame("banyan.state-directory", state, receive);
-        refuseTheSame("banyan.origin.directory", fetched, receive);
+        requireDistinct("banyan.state-directory", state, receive);
+        requireDistinct("banyan.origin.directory", fetched, receive);
         return new NodeDirectories(Stream.of(state, receive, spool, fetched)
                 .flatMap(Optional::stream)
                 .toList());
     }
 
-    /** Whoever sends a file chooses its name, and must not replace what this node keeps for itself. */
-    private static void refuseTheSame(String key, Optional<Directory> own, Optional<Directory> receive) {
+    /** A sender chooses the name of its file, so it could otherwise replace the node's own files. */
+    private static void requireDistinct(String key, Optional<Directory> own, Optional<Directory> receive) {
         if (own.isPresent()
                 && receive.isPresent()
                 && absolute(own.get().path()).equals(absolute(receive.get().path()))) {
@@ -89,7 +90,7 @@ public final class NodeDirectories {
     public List<ConfigException> faults(Predicate<Path> mayUse) {
         List<ConfigException> faults = new ArrayList<>();
         for (Directory directory : directories) {
-            Path existing = nearestExisting(directory.path());
+            Path existing = FreeSpace.nearestExisting(absolute(directory.path()));
             if (!Files.isDirectory(existing)) {
                 faults.add(directory.unusable(existing + " is a file; choose another path or move the file away"));
             } else if (!mayUse.test(existing)) {
@@ -101,22 +102,14 @@ public final class NodeDirectories {
     }
 
     /** Returns each directory, or its nearest existing ancestor, by the full key of its setting. */
-    public SortedMap<String, Path> places() {
-        SortedMap<String, Path> places = new TreeMap<>();
-        directories.forEach(
-                directory -> places.put(directory.section().full(directory.key()), nearestExisting(directory.path())));
-        return places;
+    public SortedMap<String, Path> existingPaths() {
+        SortedMap<String, Path> existingPaths = new TreeMap<>();
+        directories.forEach(directory -> existingPaths.put(
+                directory.section().full(directory.key()), FreeSpace.nearestExisting(absolute(directory.path()))));
+        return existingPaths;
     }
 
-    private static Path nearestExisting(Path path) {
-        Path existing = absolute(path);
-        while (!Files.exists(existing) && existing.getParent() != null) {
-            existing = existing.getParent();
-        }
-        return existing;
-    }
-
-    /** Creates what is missing. */
+    /** Checks the directories, and creates the missing ones. */
     public void prepare() {
         check();
         for (Directory directory : directories) {

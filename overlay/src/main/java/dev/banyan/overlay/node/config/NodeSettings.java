@@ -123,8 +123,8 @@ public record NodeSettings(
                 deploy,
                 authorized,
                 banyan.positiveDuration("close-timeout", Duration.ofSeconds(10)),
-                // Shorter: more is forgiven on a busy machine, and a neighbour that is really lost is given up
-                // later there. Longer: the node's own pauses are taken for failures of its neighbours.
+                // A lower value counts more delays as local pauses, so a busy machine detects failed neighbours later.
+                // With a higher value, the node mistakes its own pauses for failures of its neighbours.
                 banyan.durationBetween(LOCAL_PAUSE_MIN, LOCAL_PAUSE_MAX, "local-pause", Duration.ofMillis(250)),
                 LinkSettings.from(banyan.section("link"), edge.isEdge()),
                 MembershipSettings.from(banyan.section("membership")),

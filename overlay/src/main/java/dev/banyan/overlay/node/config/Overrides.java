@@ -18,7 +18,7 @@ final class Overrides {
 
     private Overrides() {}
 
-    /** All of them as one configuration; of two for the same key the later wins. Perhaps with substitutions to resolve. */
+    /** Merges the overrides into one unresolved configuration. The last one for a key wins. */
     static Config parse(List<String> overrides) {
         Config all = ConfigFactory.empty();
         for (String override : overrides) {
@@ -53,7 +53,7 @@ final class Overrides {
         }
     }
 
-    /** What is no HOCON is a text: an address with its port needs no quotes within those of the shell. */
+    /** Treats a value that is not valid HOCON as a string, so that {@code host:port} needs no second pair of quotes. */
     private static ConfigValue value(String text, ConfigOrigin origin) {
         try {
             Config parsed = ConfigFactory.parseString(

@@ -19,9 +19,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** The configuration of a node's ActorSystem: what Banyan needs of Pekko over Pekko's defaults, isolated from the application's. */
+/** Builds the configuration of a node's ActorSystem from Banyan's settings and Pekko's defaults, isolated from the application's own. */
 public final class PekkoConfig {
-    /** Pekko's defaults, whatever the reference.conf of another library says; and the JVM belongs to the application. */
+    /** Restores defaults that another library's reference.conf may override, and keeps Pekko from exiting the application's JVM. */
     private static final Config ISOLATION = ConfigFactory.parseString("""
             pekko {
               jvm-exit-on-fatal-error = off
@@ -40,7 +40,7 @@ public final class PekkoConfig {
     private static final String EXTENSIONS = "pekko.library-extensions";
     private static final String TYPED_EXTENSIONS = "pekko.actor.typed.library-extensions";
 
-    /** An edge node can run without these extensions. That for serialization would load the serializers of remoting and the cluster. */
+    /** An edge node can run without these extensions. The serialization extension would load the serializers of remoting and the cluster. */
     private static final List<String> LOADED_ON_DEMAND = List.of(
             "org.apache.pekko.serialization.SerializationExtension$",
             "org.apache.pekko.stream.SystemMaterializer$",
@@ -48,7 +48,7 @@ public final class PekkoConfig {
 
     private PekkoConfig() {}
 
-    /** The configuration with what {@code banyan.light} means for Banyan's own threads. */
+    /** Turns on {@code banyan.link.shared} if {@code banyan.light} is on. */
     public static Config light(Config config) {
         return Section.at(config, "banyan").flag("light")
                 ? ConfigFactory.parseString("banyan.link.shared = on").withFallback(config)
@@ -56,7 +56,7 @@ public final class PekkoConfig {
     }
 
     /**
-     * Whatever {@code banyan.pekko} says wins over all else, except that its cluster roles are added.
+     * The configuration of a core node. {@code banyan.pekko} overrides all else, except that its cluster roles are added to Banyan's.
      *
      * @param port to listen on; 0 for any free one
      */
@@ -75,12 +75,12 @@ public final class PekkoConfig {
                 BuildVersion.get(),
                 JoinCheck.KEY,
                 WireVersions.OWN.toString()));
-        return over(needed, settings, config).withValue("pekko.cluster.roles", roles(settings, config));
+        return withDefaults(needed, settings, config).withValue("pekko.cluster.roles", roles(settings, config));
     }
 
     /** The configuration of an edge node's local ActorSystem. */
     public static Config ofEdge(NodeSettings settings, Config config) {
-        Config local = over(ConfigFactory.parseString("pekko.actor.provider = local"), settings, config);
+        Config local = withDefaults(ConfigFactory.parseString("pekko.actor.provider = local"), settings, config);
         return without(without(local, EXTENSIONS, LOADED_ON_DEMAND), TYPED_EXTENSIONS, LOADED_ON_DEMAND);
     }
 
@@ -91,7 +91,7 @@ public final class PekkoConfig {
         return config.withValue(key, ConfigValueFactory.fromIterable(kept));
     }
 
-    private static Config over(Config needed, NodeSettings settings, Config config) {
+    private static Config withDefaults(Config needed, NodeSettings settings, Config config) {
         return config.getConfig("banyan.pekko")
                 .atPath("pekko")
                 .withFallback(needed)
@@ -108,7 +108,7 @@ public final class PekkoConfig {
                 .resolve();
     }
 
-    /** Roles that the application sets are added to Banyan's own, without which a node counts as one that is too old. */
+    /** Keeps Banyan's own roles beside the application's, because peers treat a node without them as too old. */
     private static ConfigValue roles(NodeSettings settings, Config config) {
         List<String> roles = new ArrayList<>(Membership.rolesOf(settings.name()));
         if (config.hasPath("banyan.pekko.cluster.roles")) {

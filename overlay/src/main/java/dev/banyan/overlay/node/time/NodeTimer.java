@@ -1,9 +1,8 @@
 package dev.banyan.overlay.node.time;
 
+import dev.banyan.overlay.base.threads.LeasedExecutor;
 import dev.banyan.overlay.base.threads.LibraryThreads;
 import dev.banyan.overlay.base.threads.Shared;
-import java.util.List;
-import java.util.concurrent.AbstractExecutorService;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.Executors;
@@ -59,8 +58,11 @@ public final class NodeTimer {
     }
 
     /** One owner's use of the shared thread. After a shutdown, its tasks are dropped when they become due. */
-    private static final class Lease extends AbstractExecutorService implements ScheduledExecutorService {
-        private final Shared<ScheduledThreadPoolExecutor>.Lease lease = SHARED.lease();
+    private static final class Lease extends LeasedExecutor<ScheduledThreadPoolExecutor>
+            implements ScheduledExecutorService {
+        Lease() {
+            super(SHARED);
+        }
 
         private ScheduledThreadPoolExecutor shared() {
             if (lease.hasEnded()) {
@@ -112,32 +114,6 @@ public final class NodeTimer {
         @Override
         public ScheduledFuture<?> scheduleWithFixedDelay(Runnable task, long first, long delay, TimeUnit unit) {
             return shared().scheduleWithFixedDelay(guarded(task), first, delay, unit);
-        }
-
-        @Override
-        public void shutdown() {
-            lease.end();
-        }
-
-        @Override
-        public List<Runnable> shutdownNow() {
-            lease.end();
-            return List.of();
-        }
-
-        @Override
-        public boolean isShutdown() {
-            return lease.hasEnded();
-        }
-
-        @Override
-        public boolean isTerminated() {
-            return lease.hasEnded();
-        }
-
-        @Override
-        public boolean awaitTermination(long timeout, TimeUnit unit) {
-            return lease.hasEnded();
         }
     }
 }

@@ -167,7 +167,7 @@ class PageHasherTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void onlyTheBytesBeforeTheFlushAreReadAgain(boolean directory) throws IOException {
-        assumeTrue(FileStatus.timesStores(path));
+        assumeTrue(FileStatus.tracksMappedWrites(path));
         open(directory);
         hash(0, 1);
         flush();
@@ -183,7 +183,7 @@ class PageHasherTest {
         assumeTrue(
                 Files.isDirectory(memory) && Files.getFileStore(memory).type().equals("tmpfs"));
 
-        assertThat(FileStatus.timesStores(memory)).isFalse();
+        assertThat(FileStatus.tracksMappedWrites(memory)).isFalse();
     }
 
     private void open(boolean directory) throws IOException {

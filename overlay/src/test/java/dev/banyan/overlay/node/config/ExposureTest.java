@@ -14,7 +14,7 @@ class ExposureTest {
 
     private static String warning(String host, String advertisedHost, byte[] address) throws UnknownHostException {
         ListenSettings listen = new ListenSettings(host, 7350, advertisedHost, 0);
-        return Exposure.onlyThisMachine("banyan.control.host", listen, InetAddress.getByAddress(host, address))
+        return Exposure.loopbackWarning("banyan.control.host", listen, InetAddress.getByAddress(host, address))
                 .orElse("");
     }
 

@@ -179,7 +179,7 @@ public final class Doctor {
     private boolean host(String section, ListenSettings listen) {
         try {
             InetAddress own = InetAddress.getByName(listen.host());
-            Optional<String> loopback = Exposure.onlyThisMachine(section + ".host", listen, own);
+            Optional<String> loopback = Exposure.loopbackWarning(section + ".host", listen, own);
             if (loopback.isPresent()) {
                 problem("host", loopback.get());
                 return false;
@@ -270,7 +270,7 @@ public final class Doctor {
             return;
         }
         directories.faults(machine::mayUse).forEach(fault -> problem("directory", String.valueOf(fault.getMessage())));
-        directories.places().forEach(this::disk);
+        directories.existingPaths().forEach(this::disk);
     }
 
     private void disk(String key, Path directory) {

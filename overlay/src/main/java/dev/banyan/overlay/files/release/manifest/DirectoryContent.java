@@ -191,7 +191,7 @@ public final class DirectoryContent implements SourceContent {
     @Override
     public boolean flush() {
         try {
-            return FileStatus.timesStores(root) && FileSystemSync.run(root);
+            return FileStatus.tracksMappedWrites(root) && FileSystemSync.run(root);
         } catch (IOException e) {
             return false;
         }

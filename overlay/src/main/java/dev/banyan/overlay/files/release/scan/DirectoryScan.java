@@ -237,7 +237,7 @@ public final class DirectoryScan {
         };
         boolean dropsBits = !withOwners && mode >= 0 && (mode & SPECIAL_BITS) != 0;
         specialCount += dropsBits ? 1 : 0;
-        FileStatus.Owner owner = withOwners ? FileStatus.Owner.of(file) : FileStatus.Owner.UNTOLD;
+        FileStatus.Owner owner = withOwners ? FileStatus.Owner.of(file) : FileStatus.Owner.NONE;
         return new ManifestEntry(
                 kind,
                 path,
