@@ -21,7 +21,7 @@ public final class LoopStalls {
 
     LoopStalls() {}
 
-    /** The number of stalls of at least {@value #LEAST_NANOS} ns. */
+    /** The number of stalls of at least 100 ms. */
     public long count() {
         return count.sum();
     }

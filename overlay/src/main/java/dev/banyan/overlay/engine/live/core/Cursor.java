@@ -20,7 +20,7 @@ final class Cursor {
     private long paceSinceNanos;
     private long paceBytes;
 
-    /** The last stall ({@link StreamState#stallNumber}) for which this reader was reported to operators as the cause. */
+    /** The last stall ({@link StreamState#stallNumber}) for which this reader was reported as the cause. */
     long reportedStall;
 
     /** The memory that the ended stream adds to the subscription's backlog; otherwise 0. */
