@@ -3,7 +3,7 @@ package dev.banyan.bench.chaos;
 import dev.banyan.bench.chaos.check.Verdict;
 import dev.banyan.bench.chaos.check.Violation;
 import dev.banyan.bench.fleet.LogSummary;
-import dev.banyan.server.cli.text.Columns;
+import dev.banyan.bench.live.FigureTable;
 import dev.banyan.server.cli.text.Format;
 import java.util.ArrayList;
 import java.util.List;
@@ -55,15 +55,13 @@ public record ChaosReport(
         lines.add("seed " + seed + ": " + nodes + " nodes, " + seconds + " s of faults, "
                 + Format.count(operations, "operation", "operations"));
         lines.add("");
-        List<List<String>> rows = new ArrayList<>();
-        rows.add(List.of("workload", "operations", "succeeded", "median", "slowest"));
-        workloads.forEach(each -> rows.add(List.of(
-                each.name(),
-                Long.toString(each.operations()),
-                Long.toString(each.succeeded()),
-                Format.seconds(each.medianMillis() / 1e3),
-                Format.seconds(each.maxMillis() / 1e3))));
-        lines.addAll(Columns.lines(Columns.figures(rows.get(0).size()), rows));
+        lines.addAll(new FigureTable<>(workloads)
+                .text("workload", Workload::name)
+                .figure("operations", Workload::operations)
+                .figure("succeeded", Workload::succeeded)
+                .figure("median", each -> Format.seconds(each.medianMillis() / 1e3))
+                .figure("slowest", each -> Format.seconds(each.maxMillis() / 1e3))
+                .lines());
         lines.add("");
         lines.add(faults.stream()
                 .filter(fault -> fault.notRun() == null)

@@ -1,12 +1,62 @@
 package dev.banyan.bench.cli;
 
-import org.jspecify.annotations.Nullable;
+import dev.banyan.bench.chaos.ChaosBench;
+import dev.banyan.bench.chaos.ChaosOptions;
+import dev.banyan.bench.chaos.ChaosReport;
+import dev.banyan.bench.cli.BenchmarkCommand.Reporter;
+import dev.banyan.bench.distribute.DistributeBench;
+import dev.banyan.bench.distribute.DistributeOptions;
+import dev.banyan.bench.distribute.DistributeReport;
+import dev.banyan.bench.distribute.NetworksBench;
+import dev.banyan.bench.distribute.NetworksChart;
+import dev.banyan.bench.distribute.NetworksOptions;
+import dev.banyan.bench.distribute.NetworksOptions.Tool;
+import dev.banyan.bench.distribute.NetworksReport;
+import dev.banyan.bench.distribute.RebuiltBench;
+import dev.banyan.bench.distribute.RebuiltOptions;
+import dev.banyan.bench.distribute.RebuiltReport;
+import dev.banyan.bench.distribute.ReceiveBench;
+import dev.banyan.bench.distribute.ReceiveOptions;
+import dev.banyan.bench.distribute.ReceiveReport;
+import dev.banyan.bench.fleet.FleetBench;
+import dev.banyan.bench.fleet.FleetOptions;
+import dev.banyan.bench.fleet.FleetPlots;
+import dev.banyan.bench.fleet.FleetReport;
+import dev.banyan.bench.live.Watcher;
+import dev.banyan.bench.live.fanout.FanoutBench;
+import dev.banyan.bench.live.fanout.FanoutOptions;
+import dev.banyan.bench.live.fanout.FanoutReport;
+import dev.banyan.bench.live.fetch.FetchBench;
+import dev.banyan.bench.live.fetch.FetchBenchOptions;
+import dev.banyan.bench.live.fetch.FetchReport;
+import dev.banyan.bench.live.node.NodeBench;
+import dev.banyan.bench.live.node.NodeBenchOptions;
+import dev.banyan.bench.live.node.NodeReport;
+import dev.banyan.bench.live.overload.OverloadBench;
+import dev.banyan.bench.live.overload.OverloadOptions;
+import dev.banyan.bench.live.overload.OverloadReport;
+import dev.banyan.bench.live.relay.RelayBench;
+import dev.banyan.bench.live.relay.RelayOptions;
+import dev.banyan.bench.live.relay.RelayReport;
+import dev.banyan.bench.live.repair.RepairBench;
+import dev.banyan.bench.live.repair.RepairOptions;
+import dev.banyan.bench.live.repair.RepairReport;
+import dev.banyan.bench.options.BenchOptions;
+import dev.banyan.server.cli.CommandFailedException;
+import dev.banyan.server.cli.Console;
+import dev.banyan.server.cli.text.Format;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** {@code banyan bench}: how Banyan compares, on this machine, side by side. */
+/** {@code banyan bench}: connects the options of each benchmark with its measurement and its report. */
 @Command(
         name = "bench",
         description = {
@@ -14,32 +64,131 @@ import picocli.CommandLine.Spec;
             "Each benchmark runs its nodes as separate processes, and most measure Banyan next to other"
                     + " systems. Compare the ratios within one run; absolute results vary between runs and machines."
         },
-        footer = {"banyan bench fanout", "banyan bench receive --json"},
-        subcommands = {
-            DistributeBenchCommand.class,
-            ReceiveBenchCommand.class,
-            FetchBenchCommand.class,
-            RelayBenchCommand.class,
-            FanoutBenchCommand.class,
-            NodeBenchCommand.class,
-            FleetBenchCommand.class,
-            ChaosBenchCommand.class,
-            RepairBenchCommand.class,
-            OverloadBenchCommand.class
-        })
+        footer = {"banyan bench fanout", "banyan bench receive --json"})
 final class BenchCommand implements Runnable {
+    private final Console console;
+
+    @Mixin
+    private final CommandSpec benchmarks = CommandSpec.create();
+
     @Spec
-    private @Nullable CommandSpec spec;
+    @SuppressWarnings("NullAway.Init") // picocli sets it before any method runs
+    private CommandSpec spec;
 
-    BenchCommand() {}
+    BenchCommand(Console console) {
+        this.console = console;
+        CommandSpec distribute = command(
+                        DistributeOptions.class,
+                        (options, watcher) -> new DistributeBench(options, watcher).run(),
+                        text(DistributeReport::lines))
+                .addTo(benchmarks);
+        command(
+                        NetworksOptions.class,
+                        (options, watcher) -> new NetworksBench(options, watcher).run(),
+                        BenchCommand::networks)
+                .addTo(distribute);
+        command(RebuiltOptions.class, RebuiltBench::run, text(RebuiltReport::lines))
+                .addTo(distribute);
+        command(
+                        ReceiveOptions.class,
+                        (options, watcher) -> new ReceiveBench(options, watcher).run(),
+                        text(ReceiveReport::lines))
+                .addTo(benchmarks);
+        command(FetchBenchOptions.class, FetchBench::run, text(FetchReport::lines))
+                .addTo(benchmarks);
+        command(
+                        RelayOptions.class,
+                        (options, watcher) -> new RelayBench(options, watcher).run(),
+                        text(RelayReport::lines))
+                .addTo(benchmarks);
+        command(
+                        FanoutOptions.class,
+                        (options, watcher) -> new FanoutBench(options, watcher).run(),
+                        text(FanoutReport::lines))
+                .addTo(benchmarks);
+        command(NodeBenchOptions.class, (options, watcher) -> new NodeBench(options, watcher).run(), BenchCommand::node)
+                .addTo(benchmarks);
+        command(FleetOptions.class, (options, watcher) -> new FleetBench(options, watcher).run(), BenchCommand::fleet)
+                .addTo(benchmarks);
+        new BenchmarkCommand<>(console, ChaosOptions.class, BenchCommand::runChaos, BenchCommand::chaos)
+                .addTo(benchmarks);
+        command(RepairOptions.class, RepairBench::run, text(RepairReport::lines))
+                .addTo(benchmarks);
+        command(
+                        OverloadOptions.class,
+                        (options, watcher) -> new OverloadBench(options, watcher).run(),
+                        BenchCommand::overload)
+                .addTo(benchmarks);
+    }
 
-    /** Without a benchmark there is nothing to do. */
+    /** Runs only if no benchmark was named. */
     @Override
     public void run() {
-        CommandSpec own = java.util.Objects.requireNonNull(spec);
         throw new ParameterException(
-                own.commandLine(),
+                spec.commandLine(),
                 "missing benchmark; choose one of "
-                        + String.join(", ", own.subcommands().keySet()));
+                        + String.join(", ", spec.subcommands().keySet()));
+    }
+
+    private <O extends BenchOptions, R> BenchmarkCommand<O, R> command(
+            Class<O> type, BiFunction<O, Watcher, R> measure, Reporter<O, R> reporter) {
+        return new BenchmarkCommand<>(
+                console, type, (options, watcher, typed) -> measure.apply(options, watcher), reporter);
+    }
+
+    private static <O, R> Reporter<O, R> text(Function<R, List<String>> lines) {
+        return (options, report, output) -> output.print(report, lines);
+    }
+
+    private static void networks(NetworksOptions options, NetworksReport report, ReportOutput output) {
+        output.print(report, NetworksReport::lines);
+        ReportOutput.write("--chart", options.chart(), () -> NetworksChart.svg(report));
+        for (Tool tool : List.of(Tool.BANYAN, Tool.MIXED)) {
+            NetworksReport.Overall overall = report.summary().get(tool.label());
+            if (overall != null && overall.overCount() > 0) {
+                throw new CommandFailedException(tool.label() + " did not finish on "
+                        + Format.count(overall.overCount(), "network", "networks"));
+            }
+        }
+    }
+
+    private static void node(NodeBenchOptions options, NodeReport report, ReportOutput output) {
+        output.print(report, costs -> costs.lines(options.threads()));
+    }
+
+    private static void fleet(FleetOptions options, FleetReport report, ReportOutput output) {
+        output.print(report, FleetReport::lines);
+        ReportOutput.write("--html", options.html(), () -> FleetPlots.page(report, output.commandLine()));
+        if (!report.failures().isEmpty()) {
+            throw new CommandFailedException(report.failures().stream()
+                    .map(failure -> "the phase " + failure.phase() + " failed: " + failure.reason())
+                    .collect(Collectors.joining("; ")));
+        }
+    }
+
+    private static ChaosBench.Outcome runChaos(ChaosOptions options, Watcher watcher, String commandLine) {
+        ChaosBench.Places places = new ChaosBench.Places(
+                Optional.ofNullable(options.build()),
+                Optional.ofNullable(options.upgradeFrom()),
+                options.directory(),
+                options.keep());
+        return new ChaosBench(options, places, watcher).run(commandLine);
+    }
+
+    private static void chaos(ChaosOptions options, ChaosBench.Outcome outcome, ReportOutput output) {
+        ChaosReport report = outcome.report();
+        output.print(report, ChaosReport::lines);
+        ReportOutput.write("--html", options.html(), outcome::page);
+        if (!report.violations().isEmpty()) {
+            throw new CommandFailedException("seed " + report.seed() + " " + report.verdict()
+                    + (options.keep() ? "" : "; repeat the run with --keep for the logs and the whole history"));
+        }
+    }
+
+    private static void overload(OverloadOptions options, OverloadReport report, ReportOutput output) {
+        output.print(report, OverloadReport::lines);
+        if (!report.survived()) {
+            throw new CommandFailedException("the publisher's process ran out of memory");
+        }
     }
 }

@@ -2,106 +2,82 @@ package dev.banyan.bench.cli;
 
 import dev.banyan.bench.live.BenchException;
 import dev.banyan.bench.live.Watcher;
+import dev.banyan.bench.options.BenchOptions;
+import dev.banyan.bench.options.RecordOptions;
 import dev.banyan.server.cli.CommandFailedException;
 import dev.banyan.server.cli.Console;
 import dev.banyan.server.cli.text.Format;
-import java.time.Duration;
-import java.util.List;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /**
- * A benchmark as a command: measures with a line of progress where somebody watches, then prints a table or JSON.
+ * The command of one benchmark. It validates the options, measures while it shows the progress, and then reports.
  *
- * @param <O> what is measured
- * @param <R> what was found
+ * @param <O> the record that declares the command's name, help and options
+ * @param <R> the result
  */
-abstract class BenchmarkCommand<O, R> implements Runnable {
-    static final double MILLIS = 1e3;
-    private static final double SECONDS_OF_A_MINUTE = 60;
+final class BenchmarkCommand<O extends BenchOptions, R> implements Runnable {
+    /** The measurement of a benchmark. It throws {@link BenchException} if it cannot be completed. */
+    interface Measurement<O, R> {
+        R run(O options, Watcher watcher, String commandLine);
+    }
+
+    /** The output of a benchmark. It throws {@link CommandFailedException} if the result is a failure. */
+    interface Reporter<O, R> {
+        void report(O options, R result, ReportOutput output);
+    }
 
     private final Console console;
+    private final RecordOptions<O> options;
+    private final Measurement<O, R> measurement;
+    private final Reporter<O, R> reporter;
 
-    @Option(names = "--json", description = "Print the results as one JSON object.")
-    private boolean json;
+    @Mixin
+    private final ReportOutput output;
 
-    @Spec
-    @SuppressWarnings("NullAway.Init") // picocli sets it before any method runs
-    private CommandSpec spec;
+    @Mixin
+    private final CommandSpec declaration;
 
-    BenchmarkCommand(Console console) {
+    BenchmarkCommand(Console console, Class<O> type, Measurement<O, R> measurement, Reporter<O, R> reporter) {
         this.console = console;
+        this.options = new RecordOptions<>(type);
+        this.measurement = measurement;
+        this.reporter = reporter;
+        this.output = new ReportOutput(console);
+        this.declaration = options.mixin();
+    }
+
+    /** Adds this command below {@code parent}, and returns its own model. */
+    CommandSpec addTo(CommandSpec parent) {
+        CommandSpec spec = CommandSpec.forAnnotatedObject(this);
+        parent.addSubcommand(declaration.name(), spec);
+        return spec;
+    }
+
+    O options() {
+        return output.checked(options::parsed);
     }
 
     @Override
-    public final void run() {
-        R report = measureWatched(checkedOptions());
-        if (json) {
-            console.printJson(report);
-        } else {
-            table(report).forEach(console::print);
+    public void run() {
+        CommandSpec spec = output.spec();
+        // A subcommand would ignore the options of its parent.
+        if (spec.parent().commandLine().getParseResult().matchedOptions().stream()
+                .anyMatch(option -> !option.inherited())) {
+            throw output.usageError("options must follow '" + spec.name() + "'");
         }
-        judge(report);
+        O checked = options();
+        reporter.report(checked, measure(checked, spec.qualifiedName().replaceFirst("^banyan ", "")), output);
     }
 
-    private O checkedOptions() {
-        try {
-            return options();
-        } catch (IllegalArgumentException | ArithmeticException e) {
-            throw new ParameterException(spec.commandLine(), String.valueOf(e.getMessage()), e);
-        }
-    }
-
-    private R measureWatched(O options) {
-        String name = spec.qualifiedName().replaceFirst("^banyan ", "");
+    private R measure(O checked, String name) {
+        long minutes = Math.max(1, Math.round(checked.expectedTime().toSeconds() / 60.0));
         try (ProgressWatcher watcher = new ProgressWatcher(console, name)) {
-            watcher.note(name + " takes about " + minutes(expected(options)) + " on an otherwise idle machine");
-            return measure(options, watcher);
+            watcher.note(name + " takes about " + Format.count(minutes, "minute", "minutes")
+                    + " on an otherwise idle machine");
+            return measurement.run(checked, watcher, output.commandLine());
         } catch (BenchException e) {
             throw new CommandFailedException(String.valueOf(e.getMessage()), e);
         }
-    }
-
-    /**
-     * What the command line asks for.
-     *
-     * @throws IllegalArgumentException if that cannot be
-     * @throws ArithmeticException if it is too much
-     */
-    abstract O options();
-
-    private static String minutes(Duration time) {
-        return Format.count(Math.max(1, Math.round(time.toSeconds() / SECONDS_OF_A_MINUTE)), "minute", "minutes");
-    }
-
-    /** About how long it takes with two processors that nobody else wants; from runs and what they waited for. */
-    abstract Duration expected(O options);
-
-    /** @throws BenchException if it cannot be done */
-    abstract R measure(O options, Watcher watcher);
-
-    /** What people read, in lines. */
-    abstract List<String> table(R report);
-
-    /** @throws CommandFailedException if what was found is a failure of the command */
-    void judge(R report) {}
-
-    /** Throws an {@link IllegalArgumentException} if the parent command was given options, which a subcommand would ignore. */
-    final void rejectOptionsOfParent() {
-        if (spec.parent().commandLine().getParseResult().matchedOptions().stream()
-                .anyMatch(option -> !option.inherited())) {
-            throw new IllegalArgumentException("options must follow '" + spec.name() + "'");
-        }
-    }
-
-    /** Returns the command as the user typed it. */
-    final String commandLine() {
-        return "banyan " + String.join(" ", spec.commandLine().getParseResult().originalArgs());
-    }
-
-    static Duration seconds(double seconds) {
-        return Duration.ofMillis(Math.round(seconds * MILLIS));
     }
 }

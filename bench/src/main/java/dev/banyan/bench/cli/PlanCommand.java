@@ -16,13 +16,10 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 import picocli.CommandLine.TypeConversionException;
 
-/** {@code banyan plan}: a forest planned with all delays known; stdout depends on the options alone. */
+/** {@code banyan plan}: plans a forest with all delays known. The output on stdout is deterministic. */
 @Command(
         name = "plan",
         description = {
@@ -87,18 +84,15 @@ final class PlanCommand implements Runnable {
                     + " (default: ${DEFAULT-VALUE}).")
     private long seed;
 
-    @Option(names = "--json", description = "Print the results as one JSON object.")
-    private boolean json;
-
-    @Spec
-    @SuppressWarnings("NullAway.Init") // picocli sets it before any method runs
-    private CommandSpec spec;
+    @Mixin
+    private final ReportOutput output;
 
     PlanCommand(Console console) {
         this.console = console;
+        this.output = new ReportOutput(console);
     }
 
-    /** Reads a percentage as a part of one. */
+    /** Parses a percentage as a fraction. */
     static final class Percent implements ITypeConverter<Double> {
         private static final String SIGN = "%";
 
@@ -109,7 +103,7 @@ final class PlanCommand implements Runnable {
                     return Double.parseDouble(text.substring(0, text.length() - 1)) / 100;
                 }
             } catch (NumberFormatException e) {
-                // The form is the same mistake with or without a number.
+                // Reported below, like a missing sign.
             }
             throw new TypeConversionException("'" + text + "' is not a percentage such as 10%");
         }
@@ -118,18 +112,9 @@ final class PlanCommand implements Runnable {
     @Override
     public void run() {
         long begun = System.nanoTime();
-        ForestMetrics figures;
-        try {
-            figures = scenario().run();
-        } catch (IllegalArgumentException e) {
-            throw wrongUsage(e);
-        }
+        ForestMetrics figures = output.checked(() -> scenario().run());
         console.note(String.format(Locale.ROOT, "planned in %.1f s", (System.nanoTime() - begun) / SECOND_NANOS));
-        if (json) {
-            console.printJson(figures);
-        } else {
-            lines(figures).forEach(console::print);
-        }
+        output.print(figures, PlanCommand::lines);
     }
 
     private ForestScenario scenario() {
@@ -149,12 +134,6 @@ final class PlanCommand implements Runnable {
             throw new IllegalArgumentException("members must be 1.." + ForestScenario.MEMBERS_MAX + ", was " + count);
         }
         return matrix.map(m -> Topology.ofMatrix(m, count, seed)).orElseGet(() -> Topology.cities(count, seed));
-    }
-
-    private ParameterException wrongUsage(IllegalArgumentException e) {
-        String reason = String.valueOf(e.getMessage());
-        boolean namesAnOption = reason.matches("\\w+ must be .*");
-        return new ParameterException(spec.commandLine(), namesAnOption ? "--" + reason : reason, e);
     }
 
     private static List<String> lines(ForestMetrics f) {

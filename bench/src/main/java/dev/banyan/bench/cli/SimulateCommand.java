@@ -1,5 +1,6 @@
 package dev.banyan.bench.cli;
 
+import dev.banyan.bench.options.ProtocolConverter;
 import dev.banyan.bench.simulate.Scenario;
 import dev.banyan.bench.simulate.SimulationMetrics;
 import dev.banyan.bench.simulate.SimulationPlan;
@@ -18,7 +19,6 @@ import dev.banyan.tree.member.BuilderProtocol;
 import dev.banyan.tree.sim.SimViolation;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -29,12 +29,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
-/** {@code banyan simulate}: the tree protocol with many members on a simulated network; stdout depends on the options alone. */
+/** {@code banyan simulate}: runs the tree protocol on a simulated network. The output on stdout is deterministic. */
 @Command(
         name = "simulate",
         description = {
@@ -67,7 +64,7 @@ import picocli.CommandLine.Spec;
             "banyan simulate --sweep 8..512 --html report.html"
         })
 final class SimulateCommand implements Runnable {
-    /** Where members can be without a file. */
+    /** The generated topologies. */
     enum TopologyKind {
         /** World cities, delays by great circle. */
         CITIES("cities"),
@@ -88,7 +85,7 @@ final class SimulateCommand implements Runnable {
 
     private static final int DEFAULT_MEMBERS = 100;
     private static final int DEFAULT_ROUTERS = 10_000;
-    /** What Narada is meant for; its control traffic grows with the square of the members. */
+    /** Narada is designed for small groups: its control traffic is quadratic in the number of members. */
     private static final int SWEPT_NARADA_MEMBERS_MAX = 128;
 
     private static final int CHURN_MEMBERS = 128;
@@ -218,74 +215,66 @@ final class SimulateCommand implements Runnable {
                     + " --csv). Differences do not affect the exit code.")
     private @Nullable Path compare;
 
-    @Option(names = "--json", description = "Print the results as one JSON object.")
-    private boolean json;
-
-    @Spec
-    @SuppressWarnings("NullAway.Init") // picocli sets it before any method runs
-    private CommandSpec spec;
+    @Mixin
+    private final ReportOutput output;
 
     SimulateCommand(Console console) {
         this.console = console;
+        this.output = new ReportOutput(console);
     }
 
     @Override
     public void run() {
-        requireSense();
+        requireCompatibleOptions();
         if (sites != null) {
-            siteSimulation(sites).run(console, json);
+            siteSimulation(sites).run(output);
             return;
         }
         Optional<Comparison> comparison = Optional.ofNullable(compare).map(this::comparison);
         List<SimulationRun> runs = new ArrayList<>();
-        for (SimulationPlan plan : plans()) {
+        for (SimulationPlan plan : output.checked(this::plans)) {
             runs.add(simulate(plan));
         }
         List<SimulationMetrics> figures =
                 runs.stream().map(SimulationRun::figures).toList();
         print(figures);
-        comparison.ifPresent(c -> c.lines(figures).forEach(json || csv ? console::note : console::print));
-        if (html != null) {
-            write(html, HtmlReport.of(runs, command()));
-        }
+        comparison.ifPresent(c -> c.lines(figures).forEach(output.json() || csv ? console::note : console::print));
+        ReportOutput.write("--html", html, () -> HtmlReport.of(runs, "./" + output.commandLine()));
         runs.stream().flatMap(run -> run.broken().stream()).findFirst().ifPresent(why -> {
             throw new CommandFailedException(why);
         });
     }
 
     private SiteSimulation siteSimulation(String layout) {
-        spec.commandLine().getParseResult().matchedOptions().stream()
+        output.spec().commandLine().getParseResult().matchedOptions().stream()
                 .filter(option -> !option.inherited() && !SiteSimulation.OPTIONS.contains(option.longestName()))
                 .findFirst()
                 .ifPresent(option -> {
-                    throw wrongUsage("--sites and " + option.longestName() + " cannot be combined; omit one of them");
+                    throw output.usageError(
+                            "--sites and " + option.longestName() + " cannot be combined; omit one of them");
                 });
-        try {
-            return new SiteSimulation(layout, plans().get(0));
-        } catch (IllegalArgumentException e) {
-            throw wrongUsage(String.valueOf(e.getMessage()), e);
-        }
+        return output.checked(() -> new SiteSimulation(layout, plans().get(0)));
     }
 
-    private void requireSense() {
+    private void requireCompatibleOptions() {
         if (rtt.file().isPresent() && topology != TopologyKind.CITIES) {
-            throw wrongUsage("--topology and --rtt cannot be combined; omit one of them");
+            throw output.usageError("--topology and --rtt cannot be combined; omit one of them");
         }
         if (routers != null && topology != TopologyKind.TRANSIT_STUB) {
-            throw wrongUsage("--routers requires --topology transit-stub");
+            throw output.usageError("--routers requires --topology transit-stub");
         }
         if (sweep != null && members != null) {
-            throw wrongUsage("--sweep and --members cannot be combined; omit one of them");
+            throw output.usageError("--sweep and --members cannot be combined; omit one of them");
         }
-        if (json && csv) {
-            throw wrongUsage("--json and --csv cannot be combined; omit one of them");
+        if (output.json() && csv) {
+            throw output.usageError("--json and --csv cannot be combined; omit one of them");
         }
     }
 
     private void print(List<SimulationMetrics> figures) {
         if (csv) {
             FlatMetrics.csv(figures).forEach(console::print);
-        } else if (json) {
+        } else if (output.json()) {
             console.printJson(sweep == null ? figures.get(0) : Map.of("runs", figures));
             figures.stream()
                     .filter(f -> f.meanDelayToCompactTree() == null)
@@ -298,7 +287,7 @@ final class SimulateCommand implements Runnable {
     }
 
     private SimulationRun simulate(SimulationPlan plan) {
-        TreeScenario tree = scenario(plan);
+        TreeScenario tree = output.checked(() -> new TreeScenario(plan, world(plan)));
         long begun = System.nanoTime();
         String which = plan.members() + " members with " + plan.protocol().settingName();
         String task = sweep == null ? "simulating" : "simulating " + which;
@@ -323,15 +312,11 @@ final class SimulateCommand implements Runnable {
         List<Integer> counts = sweep != null ? sweep.members() : List.of(memberCount());
         Duration time = duration != null ? duration : scenario == Scenario.JOIN_STORM ? STORM_TIME : USUAL_TIME;
         Duration beat = heartbeat != null ? heartbeat : scenario == Scenario.CHURN ? CHURN_HEARTBEAT : null;
-        try {
-            return counts.stream()
-                    .flatMap(count -> protocols(count).stream()
-                            .map(by -> new SimulationPlan(
-                                    by, count, seed, fanOut, time, Optional.ofNullable(beat), scenario)))
-                    .toList();
-        } catch (IllegalArgumentException e) {
-            throw wrongUsage("--" + e.getMessage(), e);
-        }
+        return counts.stream()
+                .flatMap(count -> protocols(count).stream()
+                        .map(by ->
+                                new SimulationPlan(by, count, seed, fanOut, time, Optional.ofNullable(beat), scenario)))
+                .toList();
     }
 
     private List<BuilderProtocol> protocols(int count) {
@@ -347,7 +332,7 @@ final class SimulateCommand implements Runnable {
         if (members != null) {
             return members;
         }
-        Optional<LatencyMatrix> matrix = matrix();
+        Optional<LatencyMatrix> matrix = rtt.matrix();
         return switch (scenario) {
             case CHURN -> CHURN_MEMBERS;
             case JOIN_STORM -> STORM_MEMBERS;
@@ -355,70 +340,23 @@ final class SimulateCommand implements Runnable {
         };
     }
 
-    private TreeScenario scenario(SimulationPlan plan) {
-        Optional<LatencyMatrix> matrix = matrix();
+    private SimulationWorld world(SimulationPlan plan) {
+        Optional<LatencyMatrix> matrix = rtt.matrix();
         Optional<String> at = Optional.ofNullable(source);
-        try {
-            SimulationWorld world;
-            if (matrix.isPresent()) {
-                world = SimulationWorld.ofMatrix(plan, matrix.get(), rtt.file().orElseThrow(), at);
-            } else if (topology == TopologyKind.TRANSIT_STUB) {
-                world = SimulationWorld.ofTransitStub(plan, routers != null ? routers : DEFAULT_ROUTERS, at);
-            } else {
-                world = SimulationWorld.ofCities(plan, at);
-            }
-            return new TreeScenario(plan, world);
-        } catch (IllegalArgumentException e) {
-            throw wrongUsage("--" + e.getMessage(), e);
+        if (matrix.isPresent()) {
+            return SimulationWorld.ofMatrix(plan, matrix.get(), rtt.file().orElseThrow(), at);
         }
-    }
-
-    private String command() {
-        return "./banyan "
-                + String.join(
-                        " ",
-                        spec.commandLine().getParent() == null
-                                ? spec.commandLine().getParseResult().originalArgs()
-                                : spec.commandLine()
-                                        .getParent()
-                                        .getParseResult()
-                                        .originalArgs());
+        return topology == TopologyKind.TRANSIT_STUB
+                ? SimulationWorld.ofTransitStub(plan, routers != null ? routers : DEFAULT_ROUTERS, at)
+                : SimulationWorld.ofCities(plan, at);
     }
 
     private Comparison comparison(Path file) {
         try {
             return Comparison.with(Files.readString(file));
         } catch (IOException | IllegalArgumentException e) {
-            throw wrongUsage("--compare must be a file written with --json, was " + file + ": " + reason(e), e);
+            throw output.usageError(
+                    "--compare must be a file written with --json, was " + file + ": " + ReportOutput.reason(e));
         }
-    }
-
-    private static void write(Path file, String page) {
-        try {
-            Files.writeString(file, page);
-        } catch (IOException e) {
-            throw new CommandFailedException(
-                    "cannot write the report to " + file + ": " + reason(e) + "; specify another file with --html", e);
-        }
-    }
-
-    private static String reason(Exception e) {
-        return e instanceof NoSuchFileException ? "no such file or directory" : String.valueOf(e.getMessage());
-    }
-
-    private Optional<LatencyMatrix> matrix() {
-        try {
-            return rtt.matrix();
-        } catch (IllegalArgumentException e) {
-            throw wrongUsage("--" + e.getMessage(), e);
-        }
-    }
-
-    private ParameterException wrongUsage(String message, Exception cause) {
-        return new ParameterException(spec.commandLine(), message, cause);
-    }
-
-    private ParameterException wrongUsage(String message) {
-        return new ParameterException(spec.commandLine(), message);
     }
 }

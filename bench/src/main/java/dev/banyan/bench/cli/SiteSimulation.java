@@ -1,12 +1,10 @@
 package dev.banyan.bench.cli;
 
+import dev.banyan.bench.live.FigureTable;
 import dev.banyan.bench.simulate.SimulationPlan;
 import dev.banyan.bench.simulate.SiteScenario;
 import dev.banyan.server.cli.CommandFailedException;
-import dev.banyan.server.cli.Console;
-import dev.banyan.server.cli.text.Columns;
 import dev.banyan.server.cli.text.Format;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Matcher;
@@ -35,13 +33,9 @@ final class SiteSimulation {
     }
 
     /** @throws CommandFailedException if a member did not get the file */
-    void run(Console console, boolean json) {
+    void run(ReportOutput output) {
         SiteScenario.Report report = scenario.run();
-        if (json) {
-            console.printJson(report);
-        } else {
-            lines(report).forEach(console::print);
-        }
+        output.print(report, SiteSimulation::lines);
         if (report.verified() < report.members() - 1) {
             throw new CommandFailedException(
                     "only " + report.verified() + " of " + (report.members() - 1) + " recipients received the file");
@@ -49,18 +43,14 @@ final class SiteSimulation {
     }
 
     private static List<String> lines(SiteScenario.Report report) {
-        List<List<String>> rows = new ArrayList<>();
-        rows.add(List.of("", "members", "tree entries", "copies in", "minimum", "unicast"));
-        report.sites()
-                .forEach(row -> rows.add(List.of(
-                        row.name(),
-                        "" + row.members(),
-                        "" + row.treeEntries(),
-                        Format.decimal(row.copies(), 2),
-                        "" + row.minimum(),
-                        "" + row.unicast())));
-        List<String> lines =
-                new ArrayList<>(Columns.lines(Columns.figures(rows.get(0).size()), rows));
+        List<String> lines = new FigureTable<>(report.sites())
+                .text("", row -> row.name())
+                .figure("members", row -> row.members())
+                .figure("tree entries", row -> row.treeEntries())
+                .decimal("copies in", 2, row -> row.copies())
+                .figure("minimum", row -> row.minimum())
+                .figure("unicast", row -> row.unicast())
+                .lines();
         lines.add(Format.bytes(report.fileBytes()) + " reached " + report.verified() + " recipients in "
                 + Format.decimal(report.seconds(), 2) + " virtual s; the source sent "
                 + Format.decimal(report.sourceCopies(), 2) + " copies");

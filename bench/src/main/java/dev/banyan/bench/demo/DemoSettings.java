@@ -37,7 +37,7 @@ final class DemoSettings {
                 .with("banyan.tree.attach.beacon-timeout", LATE_AT_MOST)
                 .with("banyan.tree.attach.claim-after", LATE_AT_MOST)
                 .with("banyan.tree.nice.peer-timeout-beats", LATE_BEATS)
-                .with("banyan.tree.protocol", options.protocol())
+                .with("banyan.tree.protocol", options.protocol().settingName())
                 .with("banyan.tree.fan-out", options.fanOut());
     }
 

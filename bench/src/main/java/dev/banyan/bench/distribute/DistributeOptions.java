@@ -1,56 +1,155 @@
 package dev.banyan.bench.distribute;
 
-import dev.banyan.bench.live.Bounds;
+import dev.banyan.bench.options.BenchOptions;
+import dev.banyan.bench.options.FileSizeConverter;
+import dev.banyan.bench.options.Require;
+import dev.banyan.server.cli.DurationConverter;
 import dev.banyan.tree.config.BitRate;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
-/**
- * What {@code bench distribute} measures.
- *
- * @param contestants in the order of their turns
- * @param members receivers, each a host, 1 to 64
- * @param rate of every host's link, in each direction; 1 Mbit/s to 10 Gbit/s
- * @param killed receivers that are killed in mid-transfer in as many runs more, Banyan's only; 0 for no such runs
- * @param slowQuarter whether the last quarter of the receivers, rounded down, has a quarter of that rate
- * @param delay of one way between any two hosts; 0 to 1 s
- * @param sizeBytes of the file, 1 to 2^40
- * @param runs measured of each contestant; 1 to 100
- * @param warmUpsMax most unmeasured transfers before the warm runs; 0 to 100. With 0, Banyan is measured only with fresh nodes
- * @param sites 1 for none; otherwise the hosts are spread over so many sites, and the rate and the delay apply to the link of each site
- * @param baseline the directory of the build that {@link Contestant#BASELINE} runs
- */
+/** The options of {@code banyan bench distribute}. */
+@Command(
+        name = "distribute",
+        description = {
+            "Measure file distribution over rate-limited links.",
+            "Sends a file from one host to many and compares the time with the theoretical lower bound. The"
+                    + " other systems are a chain of pipes (chain), one copy per recipient (star), the BitTorrent"
+                    + " clients that are installed (aria2, libtorrent) and, on request, a chain that also hashes the data (hashing-chain)"
+                    + " and Banyan with edge nodes as recipients, without TLS (edge) or with it (edge-tls).",
+            "Banyan is measured first with new nodes for each run (fresh), and then after warm-up transfers (warm). These"
+                    + " nodes are embedded. To measure new standalone nodes with TLS and default settings, as 'banyan init' and"
+                    + " 'banyan join' set them up, select this build (installed) or another (baseline).",
+            "The hosts are network namespaces that the command creates and removes. It requires root, ip and tc."
+        },
+        footer = {
+            "sudo banyan bench distribute",
+            "sudo banyan bench distribute --members 16 --rate 200mbit --kill 2",
+            "sudo banyan bench distribute --members 23 --sites 3 --rate 50mbit --size 64MiB",
+            "# Compare edge nodes with core nodes",
+            "sudo banyan bench distribute --contestants banyan,edge"
+        })
 public record DistributeOptions(
-        List<Contestant> contestants,
+        @Option(
+                names = "--members",
+                paramLabel = "N",
+                defaultValue = "8",
+                description = "Number of receiving hosts, 1 to 64 (default: ${DEFAULT-VALUE}).")
         int members,
-        BitRate rate,
+
+        @Option(
+                names = "--rate",
+                paramLabel = "RATE",
+                defaultValue = "100mbit",
+                description = "Upload and download rate of each host, 1mbit to 10gbit (default: ${DEFAULT-VALUE}).")
+        String rateText,
+
+        @Option(
+                names = "--kill",
+                paramLabel = "N",
+                defaultValue = "0",
+                description = "Repeat the runs with N recipients killed in mid-transfer and restarted after the"
+                        + " others have finished (default: ${DEFAULT-VALUE}).")
         int killed,
+
+        @Option(
+                names = "--slow-quarter",
+                description = "Limit a quarter of the recipients to a quarter of the rate, and report fast and slow"
+                        + " recipients separately.")
         boolean slowQuarter,
-        Duration delay,
-        long sizeBytes,
-        int runs,
-        int warmUpsMax,
+
+        @Option(
+                names = "--sites",
+                paramLabel = "N",
+                defaultValue = "1",
+                description =
+                        "Spread the hosts over N labelled sites, and count the copies that cross between them. --rate and --delay then"
+                                + " apply to each site's link (default: ${DEFAULT-VALUE}).")
         int sites,
-        Optional<Path> baseline) {
+
+        @Option(
+                names = "--delay",
+                paramLabel = "TIME",
+                defaultValue = "0s",
+                converter = DurationConverter.class,
+                description =
+                        "One-way delay between any two hosts, 0s to 1s; requires netem (default: ${DEFAULT-VALUE}).")
+        Duration delay,
+
+        @Option(
+                names = "--size",
+                paramLabel = "SIZE",
+                defaultValue = "32MiB",
+                converter = FileSizeConverter.class,
+                description = "File size, in bytes or with a unit such as 64MiB or 2GiB (default: ${DEFAULT-VALUE}).")
+        long sizeBytes,
+
+        @Option(
+                names = "--runs",
+                paramLabel = "N",
+                defaultValue = "3",
+                description =
+                        "Measured transfers per system, 1 to 100; the median is reported (default: ${DEFAULT-VALUE}).")
+        int runs,
+
+        @Option(
+                names = "--warm-ups",
+                paramLabel = "N",
+                defaultValue = "16",
+                description = "Maximum number of warm-up transfers, 0 to 100; warm-up ends when JIT compilation has"
+                        + " settled. With 0, only fresh nodes are measured (default: ${DEFAULT-VALUE}).")
+        int warmUpsMax,
+
+        @Option(
+                names = "--contestants",
+                paramLabel = "NAME",
+                split = ",",
+                description =
+                        "Systems to measure, in this order (default: banyan,chain,star and, if present, aria2,libtorrent).")
+        List<String> contestantLabels,
+
+        @Option(
+                names = "--baseline",
+                paramLabel = "DIR",
+                description = "Checkout or unpacked archive for the contestant baseline, 0.3.0 or later.")
+        Optional<Path> baseline)
+        implements BenchOptions {
     static final int MEMBERS_MAX = 64;
-    private static final int QUARTER = 4;
     static final int RUNS_MAX = 100;
-    private static final long RATE_MIN = 1_000_000;
-    private static final long RATE_MAX = 10_000_000_000L;
-    private static final Duration DELAY_MAX = Duration.ofSeconds(1);
     static final long SIZE_MAX = 1L << 40;
+    private static final int QUARTER = 4;
+
+    /** The start of all processes of a contestant. */
+    private static final double START_SECONDS = 10;
+
+    /** The set-up of one standalone node. */
+    private static final double INSTALL_SECONDS = 5;
+
+    private static final double TURN_OVERHEAD_SECONDS = 0.5;
+    private static final int USUAL_WARM_UPS = 16;
+    private static final int USUAL_WARM_UPS_OF_OTHERS = 2;
+
+    /** One run with kills, including its warm-up. */
+    private static final double KILL_RUN_SECONDS = 60;
 
     public DistributeOptions {
-        contestants = List.copyOf(contestants);
-        Bounds.requireBetween("--members", 1, MEMBERS_MAX, members);
-        Bounds.requireBetween("--size", 1, SIZE_MAX, sizeBytes);
-        Bounds.requireBetween("--runs", 1, RUNS_MAX, runs);
-        Bounds.requireBetween("--warm-ups", 0, RUNS_MAX, warmUpsMax);
-        Bounds.requireBetween("--kill", 0, members - 1, killed);
-        Bounds.requireBetween("--sites", 1, members + 1, sites);
+        if (contestantLabels.isEmpty()) {
+            contestantLabels =
+                    Contestant.usual().stream().map(Contestant::label).toList();
+        }
+        List<Contestant> contestants =
+                contestantLabels.stream().map(Contestant::of).toList();
+        Require.between("--members", 1, MEMBERS_MAX, members);
+        Require.between("--size", 1, SIZE_MAX, sizeBytes);
+        Require.between("--runs", 1, RUNS_MAX, runs);
+        Require.between("--warm-ups", 0, RUNS_MAX, warmUpsMax);
+        Require.between("--kill", 0, members - 1, killed);
+        Require.between("--sites", 1, members + 1, sites);
         if (sites > 1 && slowQuarter) {
             throw new IllegalArgumentException("--sites and --slow-quarter cannot be combined; omit one of them");
         }
@@ -73,50 +172,57 @@ public record DistributeOptions(
         if (slowQuarter && members < QUARTER) {
             throw new IllegalArgumentException("--slow-quarter requires at least 4 --members, was " + members);
         }
-        requireRate(rate);
-        if (delay.isNegative() || delay.compareTo(DELAY_MAX) > 0) {
+        requireRate(rateText);
+        if (delay.isNegative() || delay.compareTo(Duration.ofSeconds(1)) > 0) {
             throw new IllegalArgumentException("--delay must be 0s to 1s, was " + delay.toMillis() + "ms");
         }
-        if (contestants.isEmpty() || contestants.stream().distinct().count() < contestants.size()) {
-            throw new IllegalArgumentException("--contestants must name at least one system, without duplicates");
-        }
+        Require.distinctContestants(contestants);
     }
 
-    static void requireRate(BitRate rate) {
-        if (rate.bitsPerSecond() < RATE_MIN || rate.bitsPerSecond() > RATE_MAX) {
+    static void requireRate(String text) {
+        BitRate rate = BitRate.parse(text);
+        if (rate.bitsPerSecond() < 1_000_000 || rate.bitsPerSecond() > 10_000_000_000L) {
             throw new IllegalArgumentException("--rate must be 1mbit to 10gbit, was " + rate);
         }
     }
 
-    /** Receivers with a quarter of the rate: the last ones. */
+    List<Contestant> contestants() {
+        return contestantLabels.stream().map(Contestant::of).toList();
+    }
+
+    BitRate rate() {
+        return BitRate.parse(rateText);
+    }
+
+    /** Returns the number of slow recipients, which are the last hosts. */
     int slowMembers() {
         return slowQuarter ? members / QUARTER : 0;
     }
 
-    /** The receivers outside the source's site. */
+    /** Returns the number of recipients outside the source's site. */
     int remoteMembers() {
         return members - members / sites;
     }
 
-    /** Rate of a host; 0 is the source. */
+    /** Returns the link rate of a host; host 0 is the source. */
     BitRate rateOf(int host) {
-        return host > members - slowMembers() ? new BitRate(rate.bitsPerSecond() / QUARTER) : rate;
+        return host > members - slowMembers() ? new BitRate(rate().bitsPerSecond() / QUARTER) : rate();
     }
 
     /**
-     * The shortest time in which a file can be everywhere, in seconds, if bytes flowed like water and packets had no headers: the
-     * source must send it once, each must receive it, and all together must send it to each.
+     * Returns the lower bound of the distribution time in a fluid model without packet headers: the source uploads the
+     * file once, each recipient downloads it, and all hosts together upload one copy per recipient.
      */
-    public double boundSeconds() {
+    double boundSeconds() {
         return Math.max(fastBoundSeconds(), Math.max(slowBoundSeconds(), togetherSeconds(members)));
     }
 
-    /** The same for the receivers of full rate alone, whom the others may help. */
+    /** Returns the lower bound for the fast recipients alone; the slow ones may upload to them. */
     double fastBoundSeconds() {
-        return Math.max(onceSeconds(rate), togetherSeconds(members - slowMembers()));
+        return Math.max(onceSeconds(rate()), togetherSeconds(members - slowMembers()));
     }
 
-    /** What a receiver of a quarter of the rate needs to receive the file; 0 if there is none. */
+    /** Returns the lower bound for a slow recipient; 0 if there is none. */
     double slowBoundSeconds() {
         return slowMembers() == 0 ? 0 : onceSeconds(rateOf(members));
     }
@@ -130,5 +236,22 @@ public record DistributeOptions(
                 .mapToDouble(host -> rateOf(host).bitsPerSecond())
                 .sum();
         return receivers * sizeBytes * 8.0 / all;
+    }
+
+    @Override
+    public Duration expectedTime() {
+        return BenchOptions.ofSeconds(
+                contestants().stream().mapToDouble(this::expectedSeconds).sum());
+    }
+
+    private double expectedSeconds(Contestant contestant) {
+        double turn = boundSeconds() * (contestant == Contestant.STAR ? members : 1) + TURN_OVERHEAD_SECONDS;
+        if (contestant.isStandalone()) {
+            return (INSTALL_SECONDS * (members + 1) + turn) * runs;
+        }
+        int warmUps = Math.min(contestant.isBanyan() ? USUAL_WARM_UPS : USUAL_WARM_UPS_OF_OTHERS, warmUpsMax);
+        double freshRuns = contestant.isBanyan() ? START_SECONDS * (runs - 1) + (warmUps == 0 ? 0 : turn * runs) : 0;
+        double killRuns = contestant.runsWithKills() && killed > 0 ? runs * KILL_RUN_SECONDS : 0;
+        return START_SECONDS + turn * (warmUps + runs) + freshRuns + killRuns;
     }
 }

@@ -2,13 +2,17 @@ package dev.banyan.bench.distribute;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import dev.banyan.bench.live.FigureTable;
 import dev.banyan.bench.live.Machine;
 import dev.banyan.bench.live.Summary;
+import dev.banyan.server.cli.text.Format;
+import dev.banyan.tree.config.BitRate;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -212,5 +216,69 @@ public record DistributeReport(
     private static @Nullable Killed killed(
             DistributeOptions options, @Nullable List<KillTurn> turns, @Nullable Figures undisturbed) {
         return turns == null || undisturbed == null ? null : Killed.of(options.killed(), turns, undisturbed.seconds());
+    }
+
+    /** Returns the report as text. */
+    public List<String> lines() {
+        Map<String, Figures> rows = new LinkedHashMap<>();
+        if (own != null) {
+            addRows(rows, "banyan", own);
+        }
+        peers.forEach((name, figures) -> addRows(rows, name, figures));
+        List<String> lines = FigureTable.byName("", rows)
+                .decimal("last s", 2, Figures::seconds)
+                .figure("min..max", row -> FigureTable.range(row.secondsMin(), row.secondsMax(), 2))
+                .decimal("half s", 2, Figures::secondsP50)
+                .decimal("to bound", 3, Figures::ratioToBound)
+                .decimal("source copies", 3, Figures::sourceCopies)
+                .decimal("CPU s/GB", 2, Figures::cpuSecondsPerGB)
+                .lines();
+        rows.forEach((name, row) -> {
+            if (row.fast != null && row.slow != null) {
+                lines.add(name + ": fast recipients " + text(row.fast) + "; slow recipients " + text(row.slow));
+            }
+        });
+        rows.forEach((name, row) ->
+                Optional.ofNullable(row.crossings()).ifPresent(copies -> lines.add(name + ": " + text(copies))));
+        Optional.ofNullable(killed).ifPresent(deaths -> lines.add("banyan " + text(deaths)));
+        Optional.ofNullable(edgeKilled).ifPresent(deaths -> lines.add("edge " + text(deaths)));
+        if (edgeToCore != null) {
+            lines.add("edge nodes took " + Format.decimal(edgeToCore, 3) + " times as long as core nodes");
+        }
+        lines.add("the lower bound is " + Format.decimal(boundSeconds, 2) + " s: " + Format.bytes(fileBytes) + " to "
+                + members + " recipients at " + new BitRate(rateBitsPerSecond) + " per second");
+        return lines;
+    }
+
+    private void addRows(Map<String, Figures> rows, String name, Figures figures) {
+        if (figures.fresh == null) {
+            rows.put(name, figures);
+            return;
+        }
+        rows.put(name + ", fresh", figures.fresh);
+        if (warmUpsMax > 0) {
+            rows.put(name + ", warm", figures);
+        }
+    }
+
+    private static String text(Crossings crossings) {
+        return Format.decimal(crossings.copies(), 2) + " copies crossed between sites (at most "
+                + Format.decimal(crossings.intoSiteMax(), 2) + " into one, "
+                + Format.decimal(crossings.backToSource(), 2)
+                + " back); the minimum is " + crossings.minimum() + ", unicast needs " + crossings.unicast();
+    }
+
+    private static String text(Killed deaths) {
+        return "with " + deaths.members() + " killed in mid-transfer: the others took "
+                + Format.decimal(deaths.seconds(), 2) + " s ("
+                + FigureTable.range(deaths.secondsMin(), deaths.secondsMax(), 2) + "), "
+                + Format.decimal(deaths.ratioToUndisturbed(), 3)
+                + " times the undisturbed time; restarted nodes received at most "
+                + Format.decimal(deaths.refetchedMost(), 3) + " times their missing bytes";
+    }
+
+    private static String text(Part part) {
+        return Format.decimal(part.seconds(), 2) + " s, " + Format.decimal(part.ratioToBound(), 3)
+                + " times their lower bound";
     }
 }

@@ -1,29 +1,114 @@
 package dev.banyan.bench.distribute;
 
+import dev.banyan.bench.options.BenchOptions;
+import dev.banyan.bench.options.FileSizeConverter;
+import dev.banyan.bench.options.Require;
 import dev.banyan.sim.NetworkShape;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
-/**
- * The options of {@code bench distribute networks}.
- *
- * @param tools the constructor removes repetitions and puts Banyan first
- * @param build the directory of the measured build; empty for the running one
- * @param baseline the directory of the build to compare with
- * @param peerLimit the multiple of the bound at which other tools than Banyan are stopped; 1 to 100
- * @param concurrent whether the tools run at the same time, each on its own copy of the network
- */
+/** The options of {@code banyan bench distribute networks}. */
+@Command(
+        name = "networks",
+        description = {
+            "Measure file distribution over unequal links.",
+            "Sends a file on emulated networks, and compares the time with the lower bound. The systems are new Banyan nodes"
+                    + " (banyan), BitTorrent (aria2) and one copy per recipient (star). With --baseline, another build runs on"
+                    + " all hosts (baseline) and on every second host (mixed).",
+            "Requires root, ip, curl and a kernel with VXLAN and CUBIC. Exits with 1 if a copy is wrong or Banyan does not finish."
+        },
+        footer = {
+            "sudo banyan bench distribute networks",
+            "sudo banyan bench distribute networks --random 20 --seed 100 --concurrent",
+            "sudo banyan bench distribute networks --shapes equal --baseline /opt/banyan"
+        })
 public record NetworksOptions(
-        List<NetworkShape> shapes,
-        List<Tool> tools,
+        @Option(
+                names = "--shapes",
+                paramLabel = "NAME",
+                split = ",",
+                description =
+                        "Named networks: equal, asymmetric, slow-member, becomes-slow, long-lossy (default: all, or none with --random).")
+        List<String> shapeNames,
+
+        @Option(
+                names = "--random",
+                paramLabel = "N",
+                defaultValue = "0",
+                description = "Number of random networks of 6 to 8 hosts, 0 to 1000 (default: ${DEFAULT-VALUE}).")
+        int randomCount,
+
+        @Option(
+                names = "--seed",
+                paramLabel = "N",
+                defaultValue = "1",
+                description =
+                        "Seed of the first random network; the others have the following seeds (default: ${DEFAULT-VALUE}).")
+        long firstSeed,
+
+        @Option(names = "--changing", description = "Change some rates of the random networks in mid-transfer.")
+        boolean changing,
+
+        @Option(
+                names = "--size",
+                paramLabel = "SIZE",
+                converter = FileSizeConverter.class,
+                description = "File size, up to 256MiB (default: depends on the network).")
+        @Nullable
+        Long sizeBytes,
+
+        @Option(
+                names = "--contestants",
+                paramLabel = "NAME",
+                split = ",",
+                description =
+                        "Systems to measure: banyan, mixed, baseline, aria2, star (default: all that are available).")
+        List<String> toolLabels,
+
+        @Option(
+                names = "--build",
+                paramLabel = "DIR",
+                description = "Checkout or unpacked archive to measure (default: this one).")
         Optional<Path> build,
+
+        @Option(
+                names = "--baseline",
+                paramLabel = "DIR",
+                description = "Checkout or unpacked archive to compare with, 0.3.0 or later.")
         Optional<Path> baseline,
+
+        @Option(
+                names = "--peer-limit",
+                paramLabel = "FACTOR",
+                defaultValue = "2",
+                description =
+                        "Stop aria2 and star at this multiple of the bound, 1 to 100, but not before Banyan's time (default: ${DEFAULT-VALUE}).")
         double peerLimit,
-        boolean concurrent) {
-    private static final int PEER_LIMIT_MAX = 100;
+
+        @Option(
+                names = "--concurrent",
+                description =
+                        "Run the systems at the same time, each on its own copy of the network. They then share the CPU.")
+        boolean concurrent,
+
+        @Option(
+                names = "--chart",
+                paramLabel = "FILE",
+                description = "Also write the times as an SVG bar chart to this file.")
+        @Nullable
+        Path chart)
+        implements BenchOptions {
+    private static final List<Integer> RANDOM_HOST_COUNTS = List.of(6, 7, 8);
+    private static final double START_SECONDS = 8;
+    private static final double USUAL_RATIO_TO_BOUND = 2;
 
     /** A measured distribution system. */
     public enum Tool {
@@ -65,16 +150,66 @@ public record NetworksOptions(
         }
     }
 
-    /** @throws IllegalArgumentException naming the invalid option */
     public NetworksOptions {
-        shapes = List.copyOf(shapes);
-        tools = tools.stream().distinct().sorted().toList();
-        if (tools.stream().anyMatch(Tool::needsBaseline) != baseline.isPresent()) {
+        Require.writable("--chart", chart);
+        Require.between("--random", 0, 1000, randomCount);
+        if (randomCount == 0 && (changing || firstSeed != 1)) {
+            throw new IllegalArgumentException("--seed and --changing require --random");
+        }
+        shapeNames.forEach(NetworksOptions::named);
+        if (sizeBytes != null) {
+            Require.between("--size", 1, 256 << 20, sizeBytes);
+        }
+        if (toolLabels.isEmpty()) {
+            toolLabels = Tool.available(baseline.isPresent()).stream()
+                    .map(Tool::label)
+                    .toList();
+        }
+        if (toolLabels.stream().map(Tool::of).toList().stream().anyMatch(Tool::needsBaseline) != baseline.isPresent()) {
             throw new IllegalArgumentException(
                     "--baseline and the contestants 'baseline' or 'mixed' require each other");
         }
-        if (!(peerLimit >= 1 && peerLimit <= PEER_LIMIT_MAX)) {
-            throw new IllegalArgumentException("--peer-limit must be 1 to " + PEER_LIMIT_MAX + ", was " + peerLimit);
+        if (!(peerLimit >= 1 && peerLimit <= 100)) {
+            throw new IllegalArgumentException("--peer-limit must be 1 to 100, was " + peerLimit);
         }
+    }
+
+    /** Returns the tools without duplicates, Banyan first. */
+    List<Tool> tools() {
+        return toolLabels.stream().map(Tool::of).distinct().sorted().toList();
+    }
+
+    /** Returns the named networks, followed by the random ones. */
+    List<NetworkShape> shapes() {
+        Stream<NetworkShape> named = shapeNames.isEmpty() && randomCount == 0
+                ? NetworkShape.named().stream()
+                : shapeNames.stream().map(NetworksOptions::named);
+        return Stream.concat(named, IntStream.range(0, randomCount).mapToObj(i -> random(firstSeed + i)))
+                .map(shape -> sizeBytes == null ? shape : shape.withFileBytes(sizeBytes))
+                .toList();
+    }
+
+    private NetworkShape random(long seed) {
+        int hostCount = RANDOM_HOST_COUNTS.get(Math.floorMod(seed, RANDOM_HOST_COUNTS.size()));
+        return changing ? NetworkShape.randomChanging(seed, hostCount) : NetworkShape.random(seed, hostCount);
+    }
+
+    private static NetworkShape named(String name) {
+        List<String> names =
+                NetworkShape.named().stream().map(NetworkShape::name).toList();
+        if (!names.contains(name)) {
+            throw new IllegalArgumentException(
+                    "--shapes must be chosen from " + String.join(", ", names) + ", was " + name);
+        }
+        return NetworkShape.named().get(names.indexOf(name));
+    }
+
+    @Override
+    public Duration expectedTime() {
+        int tools = tools().size();
+        return BenchOptions.ofSeconds(shapes().stream()
+                .mapToDouble(shape ->
+                        START_SECONDS * tools + USUAL_RATIO_TO_BOUND * shape.boundSeconds() * (concurrent ? 1 : tools))
+                .sum());
     }
 }

@@ -2,13 +2,17 @@ package dev.banyan.bench.distribute;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import dev.banyan.bench.distribute.NetworksOptions.Tool;
+import dev.banyan.bench.live.FigureTable;
 import dev.banyan.bench.live.Machine;
 import dev.banyan.bench.live.Summary;
+import dev.banyan.server.cli.text.Format;
 import dev.banyan.sim.NetworkShape;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -140,5 +144,51 @@ public record NetworksReport(
 
     static double round(double value) {
         return Summary.round(value, 3);
+    }
+
+    /** Returns the report as text. */
+    public List<String> lines() {
+        record Row(String name, double boundSeconds, Result result) {
+            String atLeast(double value, int digits) {
+                return (result.over ? "over " : "") + Format.decimal(value, digits);
+            }
+        }
+        List<Row> rows = new ArrayList<>();
+        networks.forEach(network -> network.results.forEach(
+                (tool, result) -> rows.add(new Row(network.name + ", " + tool, network.boundSeconds, result))));
+        List<String> lines = new FigureTable<>(rows)
+                .text("", Row::name)
+                .decimal("bound s", 1, Row::boundSeconds)
+                .figure("last s", row -> row.atLeast(row.result.seconds, 1))
+                .figure("to bound", row -> row.atLeast(row.result.ratioToBound, 2))
+                .figure("source copies", row -> row.atLeast(row.result.sourceCopies, 2))
+                .figure("duplicates", row -> percent(row.result.duplicateShare))
+                .figure("CPU busy", row -> percent(row.result.cpuBusyShare))
+                .lines();
+        summary.forEach((tool, overall) -> lines.add(tool + ": " + text(overall)));
+        rows.stream()
+                .filter(row -> row.result.unreliable())
+                .forEach(row -> lines.add(row.name + " is unreliable: the emulated network stalled for up to "
+                        + row.result.routerStallMillis + " ms and missed " + row.result.routerOverrunPackets
+                        + " packets"));
+        return lines;
+    }
+
+    private static String text(Overall overall) {
+        List<String> parts = new ArrayList<>();
+        parts.add("median " + Format.decimal(overall.ratioToBound().median(), 2) + " and worst "
+                + Format.decimal(overall.ratioToBound().max(), 2) + " times the bound"
+                + (overall.overCount() == 0 ? "" : ", or more (" + overall.overCount() + " stopped)"));
+        if (overall.overCount() == 0) {
+            overall.worstRatioTo()
+                    .forEach((other, ratio) -> parts.add("at most " + Format.decimal(ratio, 2) + " times " + other));
+        }
+        Optional.ofNullable(overall.duplicateShareMax())
+                .ifPresent(share -> parts.add("at most " + percent(share) + " duplicates"));
+        return String.join("; ", parts);
+    }
+
+    private static String percent(@Nullable Double share) {
+        return share == null ? "-" : Format.decimal(100 * share, 1) + " %";
     }
 }

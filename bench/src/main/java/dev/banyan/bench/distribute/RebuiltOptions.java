@@ -1,28 +1,88 @@
 package dev.banyan.bench.distribute;
 
-import dev.banyan.bench.live.Bounds;
 import dev.banyan.bench.live.Programs;
+import dev.banyan.bench.options.BenchOptions;
+import dev.banyan.bench.options.FileSizeConverter;
+import dev.banyan.bench.options.Require;
 import dev.banyan.tree.config.BitRate;
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
-/**
- * What {@code bench distribute rebuilt} measures.
- *
- * @param rate of each host's link, or of each site's; empty for loopback
- * @param sizeBytes of the jar, approximately
- * @param changedBytes the size of the class that changes
- */
+/** The options of {@code banyan bench distribute rebuilt}. */
+@Command(
+        name = "rebuilt",
+        description = {
+            "Measure the distribution of a rebuilt application.",
+            "Generates two builds of a fat jar and its image, with one class changed and all timestamps new, and times the second."
+                    + " Banyan sends the jar, or preloads or pushes the image, with patches (send-auto, preload-auto, push-auto) and without (send-never, preload-never, push-never)."
+                    + " The baselines are one copy of the layer per recipient (pull) and 'rsync -z' of the jar (rsync).",
+            "Requires tar and, except on loopback, root, ip and tc."
+        },
+        footer = {"sudo banyan bench distribute rebuilt", "banyan bench distribute rebuilt --rate loopback --runs 3"})
 public record RebuiltOptions(
-        List<Method> contestants,
+        @Option(
+                names = "--members",
+                paramLabel = "N",
+                defaultValue = "8",
+                description = "Number of receiving hosts, 1 to 64 (default: ${DEFAULT-VALUE}).")
         int members,
-        Optional<BitRate> rate,
+
+        @Option(
+                names = "--rate",
+                paramLabel = "RATE",
+                defaultValue = "20mbit",
+                description =
+                        "Upload and download rate of each host, 1mbit to 10gbit, or 'loopback' for no limit (default: ${DEFAULT-VALUE}).")
+        String rateText,
+
+        @Option(
+                names = "--sites",
+                paramLabel = "N",
+                defaultValue = "1",
+                description =
+                        "Spread the hosts over N labelled sites, and count the copies of the patch that enter one. --rate then applies to each site's link (default: ${DEFAULT-VALUE}).")
         int sites,
+
+        @Option(
+                names = "--size",
+                paramLabel = "SIZE",
+                defaultValue = "57MiB",
+                converter = FileSizeConverter.class,
+                description = "Approximate size of the jar, 2MiB to 256MiB (default: ${DEFAULT-VALUE}).")
         long sizeBytes,
+
+        @Option(
+                names = "--changed",
+                paramLabel = "SIZE",
+                defaultValue = "2KiB",
+                converter = FileSizeConverter.class,
+                description = "Size of the changed class, up to half of --size (default: ${DEFAULT-VALUE}).")
         long changedBytes,
-        int runs) {
+
+        @Option(
+                names = "--runs",
+                paramLabel = "N",
+                defaultValue = "1",
+                description =
+                        "Runs per system, each with new nodes, 1 to 100; the median is reported (default: ${DEFAULT-VALUE}).")
+        int runs,
+
+        @Option(
+                names = "--contestants",
+                paramLabel = "NAME",
+                split = ",",
+                description =
+                        "Systems to measure, in this order (default: all; rsync only if installed, and pushes only with curl).")
+        List<String> contestantLabels)
+        implements BenchOptions {
+    private static final String LOOPBACK = "loopback";
+    private static final double OVERHEAD_SECONDS_PER_HOST = 4;
+
     /** A way to deliver a build. */
     public enum Method {
         SEND_AUTO,
@@ -70,21 +130,43 @@ public record RebuiltOptions(
     }
 
     public RebuiltOptions {
-        contestants = contestants.stream().distinct().toList();
-        Bounds.requireBetween("--members", 1, DistributeOptions.MEMBERS_MAX, members);
-        Bounds.requireBetween("--sites", 1, members + 1, sites);
-        Bounds.requireBetween("--size", 2 << 20, 256 << 20, sizeBytes);
-        Bounds.requireBetween("--changed", 1, sizeBytes / 2, changedBytes);
-        Bounds.requireBetween("--runs", 1, DistributeOptions.RUNS_MAX, runs);
-        rate.ifPresent(DistributeOptions::requireRate);
-        if (rate.isEmpty() && sites > 1) {
+        Require.between("--members", 1, DistributeOptions.MEMBERS_MAX, members);
+        Require.between("--sites", 1, members + 1, sites);
+        Require.between("--size", 2 << 20, 256 << 20, sizeBytes);
+        Require.between("--changed", 1, sizeBytes / 2, changedBytes);
+        Require.between("--runs", 1, DistributeOptions.RUNS_MAX, runs);
+        if (!rateText.equals(LOOPBACK)) {
+            DistributeOptions.requireRate(rateText);
+        } else if (sites > 1) {
             throw new IllegalArgumentException("--sites and --rate loopback cannot be combined; omit one of them");
         }
-        for (Method method : contestants) {
-            method.missingProgram().ifPresent(program -> {
-                throw new IllegalArgumentException("--contestants includes " + method.label() + ", but " + program
+        for (String label : contestantLabels) {
+            Method.of(label).missingProgram().ifPresent(program -> {
+                throw new IllegalArgumentException("--contestants includes " + label + ", but " + program
                         + " is not on the PATH; install it or omit the contestant");
             });
         }
+    }
+
+    List<Method> contestants() {
+        return contestantLabels.isEmpty()
+                ? Method.available()
+                : contestantLabels.stream().map(Method::of).distinct().toList();
+    }
+
+    /** Returns the rate of each host's link, or of each site's; empty for loopback. */
+    Optional<BitRate> rate() {
+        return rateText.equals(LOOPBACK) ? Optional.empty() : Optional.of(BitRate.parse(rateText));
+    }
+
+    @Override
+    public Duration expectedTime() {
+        double copySeconds =
+                rate().map(link -> sizeBytes * 8.0 / link.bitsPerSecond()).orElse(0.0);
+        return BenchOptions.ofSeconds(contestants().stream()
+                .mapToDouble(method -> runs
+                        * (OVERHEAD_SECONDS_PER_HOST * (members + 1)
+                                + copySeconds * (method == Method.PULL ? members : 1)))
+                .sum());
     }
 }

@@ -1,9 +1,12 @@
 package dev.banyan.bench.distribute;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import dev.banyan.bench.live.FigureTable;
 import dev.banyan.bench.live.Machine;
 import dev.banyan.bench.live.Summary;
 import dev.banyan.overlay.Savings;
+import dev.banyan.server.cli.text.Format;
+import dev.banyan.tree.config.BitRate;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -41,4 +44,31 @@ public record RebuiltReport(
      * @param bytes the size of the patch; 0 if it made none
      */
     public record Patch(long bytes, Savings savings) {}
+
+    /** Returns the report as text. */
+    public List<String> lines() {
+        List<String> lines = new FigureTable<>(results)
+                .text("", Row::name)
+                .medianAndRange("last s", 2, Row::seconds)
+                .figure("per member", row -> row.bytesPerMember == null ? "-" : Format.bytes(row.bytesPerMember))
+                .figure("patch", row -> row.patch == null || row.patch.bytes == 0 ? "-" : Format.bytes(row.patch.bytes))
+                .figure(
+                        "copies into a site",
+                        row -> row.patchCopiesIntoSite == null ? "-" : Format.decimal(row.patchCopiesIntoSite, 2))
+                .lines();
+        for (Row row : results) {
+            if (row.patch != null) {
+                row.patch
+                        .savings()
+                        .notPatched()
+                        .forEach((reason, count) -> lines.add(row.name() + ": no patch for "
+                                + Format.count(count, "recipient", "recipients") + ": " + reason));
+            }
+        }
+        lines.add("the second build of a jar of " + Format.bytes(jarBytes) + " (layer: " + Format.bytes(layerBytes)
+                + ") to "
+                + Format.count(members, "recipient", "recipients")
+                + (rateBitsPerSecond == 0 ? " on loopback" : " at " + new BitRate(rateBitsPerSecond) + " per second"));
+        return lines;
+    }
 }

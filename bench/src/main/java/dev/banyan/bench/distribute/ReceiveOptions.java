@@ -1,18 +1,64 @@
 package dev.banyan.bench.distribute;
 
-import dev.banyan.bench.live.Bounds;
+import dev.banyan.bench.options.BenchOptions;
+import dev.banyan.bench.options.FileSizeConverter;
+import dev.banyan.bench.options.Require;
+import java.time.Duration;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
-/**
- * What {@code bench receive} measures.
- *
- * @param sizeBytes of the file, 1 to 2^40
- * @param rounds turns of each contestant that count; 1 to 100
- * @param warmUpsMax most turns before them that do not count, until the compilers of all its processes rest; 0 to 100
- */
-public record ReceiveOptions(long sizeBytes, int rounds, int warmUpsMax) {
+/** The options of {@code banyan bench receive}. */
+@Command(
+        name = "receive",
+        description = {
+            "Measure the CPU cost of receiving and relaying a file.",
+            "Measures the CPU seconds per GB that a node uses to receive a file, write it and forward it to"
+                    + " one child. The baseline is a plain relay on blocking NIO channels that hashes the file once and"
+                    + " writes it.",
+            "Traffic uses the loopback interface, and files are written to a memory file system if there is"
+                    + " one. In the JSON output, cpuToNio is Banyan's CPU time divided by the baseline's in the same"
+                    + " round."
+        },
+        footer = {"banyan bench receive", "banyan bench receive --size 256MiB --rounds 10"})
+public record ReceiveOptions(
+        @Option(
+                names = "--size",
+                paramLabel = "SIZE",
+                defaultValue = "64MiB",
+                converter = FileSizeConverter.class,
+                description = "File size, in bytes or with a unit such as 64MiB or 2GiB (default: ${DEFAULT-VALUE}).")
+        long sizeBytes,
+
+        @Option(
+                names = "--rounds",
+                paramLabel = "N",
+                defaultValue = "25",
+                description = "Measurements per system, 1 to 100 (default: ${DEFAULT-VALUE}).")
+        int rounds,
+
+        @Option(
+                names = "--warm-ups",
+                paramLabel = "N",
+                defaultValue = "100",
+                description = "Maximum number of warm-up transfers, 0 to 100; warm-up ends when JIT compilation has"
+                        + " settled (default: ${DEFAULT-VALUE}).")
+        int warmUpsMax)
+        implements BenchOptions {
+    private static final int CONTESTANTS = 2;
+    private static final int USUAL_WARM_UPS = 50;
+    private static final double START_SECONDS = 10;
+    private static final double TURN_OVERHEAD_SECONDS = 0.2;
+    private static final double BYTES_PER_SECOND = 200e6;
+
     public ReceiveOptions {
-        Bounds.requireBetween("--size", 1, DistributeOptions.SIZE_MAX, sizeBytes);
-        Bounds.requireBetween("--rounds", 1, DistributeOptions.RUNS_MAX, rounds);
-        Bounds.requireBetween("--warm-ups", 0, DistributeOptions.RUNS_MAX, warmUpsMax);
+        Require.between("--size", 1, DistributeOptions.SIZE_MAX, sizeBytes);
+        Require.between("--rounds", 1, DistributeOptions.RUNS_MAX, rounds);
+        Require.between("--warm-ups", 0, DistributeOptions.RUNS_MAX, warmUpsMax);
+    }
+
+    @Override
+    public Duration expectedTime() {
+        double turns = CONTESTANTS * (rounds + Math.min(USUAL_WARM_UPS, warmUpsMax));
+        return BenchOptions.ofSeconds(START_SECONDS + turns * (TURN_OVERHEAD_SECONDS + sizeBytes / BYTES_PER_SECOND));
     }
 }

@@ -1,8 +1,12 @@
 package dev.banyan.bench.distribute;
 
+import dev.banyan.bench.live.FigureTable;
 import dev.banyan.bench.live.Machine;
 import dev.banyan.bench.live.Summary;
+import dev.banyan.server.cli.text.Format;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.IntStream;
 
 /**
@@ -47,5 +51,16 @@ public record ReceiveReport(
                 options.sizeBytes(),
                 options.rounds(),
                 Machine.current());
+    }
+
+    /** Returns the report as text. */
+    public List<String> lines() {
+        List<String> lines = FigureTable.byName("", new TreeMap<>(Map.of("banyan", banyan, "nio", nio)))
+                .medianAndRange("CPU s/GB", 2, Figures::cpuSecondsPerGb)
+                .median("seconds", 2, Figures::seconds)
+                .lines();
+        lines.add("Banyan's relay uses " + Format.decimal(cpuToNio.median(), 2)
+                + " times the CPU of the plain NIO relay (" + Format.bytes(fileBytes) + ", " + rounds + " rounds)");
+        return lines;
     }
 }

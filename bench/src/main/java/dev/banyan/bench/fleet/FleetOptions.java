@@ -1,37 +1,148 @@
 package dev.banyan.bench.fleet;
 
-import dev.banyan.bench.live.Bounds;
+import dev.banyan.bench.options.BenchOptions;
+import dev.banyan.bench.options.FileSizeConverter;
+import dev.banyan.bench.options.Require;
+import dev.banyan.bench.options.SecondsConverter;
 import dev.banyan.tree.config.Durations;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Collections;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
-/**
- * What to run.
- *
- * @param phases the phases to run; {@link Phase#TREE} is always added
- * @param fileBytes the size of each file that is sent
- * @param directory where the run creates its working directory
- * @param keep whether the working directory remains after the run
- */
-public record FleetOptions(Nodes nodes, Set<Phase> phases, long fileBytes, Times times, Path directory, boolean keep) {
+/** The options of {@code banyan bench fleet}. */
+@Command(
+        name = "fleet",
+        description = {
+            "Run and verify a fleet of real nodes.",
+            "Starts core and edge nodes with the default settings, each with its own actor system, sockets and"
+                    + " directories. Measures the time to one tree, a member listing, a file, a topic, a state change"
+                    + " and the idle cost. Then lets half of the nodes catch up on a durable topic, kills a quarter of the nodes, the core nodes and all nodes, and"
+                    + " partitions the network. Exits with 1 if a phase fails.",
+            "The partition requires root, and is skipped otherwise."
+        },
+        footer = {
+            "banyan bench fleet --nodes 1000 --html fleet.html",
+            "banyan bench fleet --nodes 250 --tls --phases file,idle",
+            "banyan bench fleet --nodes 48 --nodes-per-jvm 1 --phases file"
+        })
+public record FleetOptions(
+        @Option(
+                names = "--nodes",
+                paramLabel = "N",
+                defaultValue = "200",
+                description = "Number of nodes, including the core nodes, 4 to 5000 (default: ${DEFAULT-VALUE}).")
+        int nodeCount,
+
+        @Option(
+                names = "--core-nodes",
+                paramLabel = "N",
+                defaultValue = "3",
+                description =
+                        "Number of core nodes that are the seeds of the others, 1 to 20 (default: ${DEFAULT-VALUE}).")
+        int coreNodes,
+
+        @Option(
+                names = "--role",
+                paramLabel = "ROLE",
+                defaultValue = "edge",
+                description = "Role of the other nodes: ${COMPLETION-CANDIDATES} (default: ${DEFAULT-VALUE}).")
+        Role role,
+
+        @Option(
+                names = "--nodes-per-jvm",
+                paramLabel = "N",
+                defaultValue = "250",
+                description =
+                        "Maximum number of nodes in one JVM, 1 to 1000. With 1, each node is a 'banyan node' process (default: ${DEFAULT-VALUE}).")
+        int nodesPerJvm,
+
+        @Option(names = "--tls", description = "Give each node a certificate, and encrypt all connections.")
+        boolean tls,
+
+        @Option(
+                names = "--phases",
+                paramLabel = "PHASE",
+                split = ",",
+                description =
+                        "Phases to run: ${COMPLETION-CANDIDATES}. They run in this order, and tree always runs (default: all but durable).")
+        List<Phase> phases,
+
+        @Option(
+                names = "--size",
+                paramLabel = "SIZE",
+                defaultValue = "4MiB",
+                converter = FileSizeConverter.class,
+                description = "Size of each file, such as 64MiB (default: ${DEFAULT-VALUE}).")
+        long fileBytes,
+
+        @Option(
+                names = "--timeout",
+                paramLabel = "TIME",
+                defaultValue = "5m",
+                converter = SecondsConverter.class,
+                description = "Timeout for each step of a phase (default: ${DEFAULT-VALUE}).")
+        Duration timeout,
+
+        @Option(
+                names = "--settle",
+                paramLabel = "TIME",
+                converter = SecondsConverter.class,
+                description = "Wait before the idle fleet is measured (default: 60s; 120s above "
+                        + FleetOptions.SMALL_FLEET_NODES + " nodes).")
+        @Nullable
+        Duration givenSettle,
+
+        @Option(
+                names = "--idle",
+                paramLabel = "TIME",
+                defaultValue = "30s",
+                converter = SecondsConverter.class,
+                description = "Duration of the idle measurement (default: ${DEFAULT-VALUE}).")
+        Duration idle,
+
+        @Option(
+                names = "--partition",
+                paramLabel = "TIME",
+                defaultValue = "30s",
+                converter = SecondsConverter.class,
+                description = "Minimum duration of the partition (default: ${DEFAULT-VALUE}).")
+        Duration partition,
+
+        @Option(
+                names = "--html",
+                paramLabel = "FILE",
+                description = "Also write an HTML report with plots of members, CPU and sockets to this file.")
+        @Nullable
+        Path html,
+
+        @Option(
+                names = "--dir",
+                paramLabel = "DIR",
+                defaultValue = "${sys:java.io.tmpdir}",
+                description = "Directory for the nodes' files and logs (default: the temporary directory).")
+        Path directory,
+
+        @Option(names = "--keep", description = "Keep the nodes' files and logs after the run.")
+        boolean keep)
+        implements BenchOptions {
     /** A smaller file has too few chunks to be interrupted reliably. */
     private static final long KILL_BYTES_MIN = 1 << 20;
 
-    private static final long FILE_BYTES_MAX = 1L << 36;
+    private static final int SMALL_FLEET_NODES = 250;
+    private static final Duration TIME_MAX = Duration.ofDays(1);
+    private static final double PHASE_SECONDS = 8;
+    private static final double PHASE_SECONDS_PER_NODE = 0.04;
+    private static final double PHASE_SECONDS_PER_PROCESS = 1;
 
-    /** @throws IllegalArgumentException if an option is out of range */
-    public FleetOptions {
-        Set<Phase> all = EnumSet.of(Phase.TREE);
-        all.addAll(phases);
-        phases = Collections.unmodifiableSet(all);
-        Bounds.requireBetween("--size", 1, FILE_BYTES_MAX, fileBytes);
-        if (phases.contains(Phase.KILL) && fileBytes < KILL_BYTES_MIN) {
-            throw new IllegalArgumentException("--size must be at least 1MiB for the phase kill, was " + fileBytes
-                    + "; use a larger file or other --phases");
-        }
+    /** The role of the nodes that are not seeds. */
+    public enum Role {
+        edge,
+        core
     }
 
     /**
@@ -43,19 +154,6 @@ public record FleetOptions(Nodes nodes, Set<Phase> phases, long fileBytes, Times
      * @param perJvm the maximum number of nodes in one JVM; with 1, each node is a {@code banyan node} process
      */
     public record Nodes(int count, int seeds, boolean edges, int perJvm, boolean tls) {
-        private static final int COUNT_MIN = 4;
-        private static final int COUNT_MAX = 5_000;
-        private static final int SEEDS_MAX = 20;
-        private static final int PER_JVM_MAX = 1_000;
-
-        /** @throws IllegalArgumentException if an option is out of range */
-        public Nodes {
-            Bounds.requireBetween("--nodes", COUNT_MIN, COUNT_MAX, count);
-            // The quarter that is killed and the source are not seeds.
-            Bounds.requireBetween("--core-nodes", 1, Math.min(SEEDS_MAX, count - quarterOf(count) - 1), seeds);
-            Bounds.requireBetween("--nodes-per-jvm", 1, PER_JVM_MAX, perJvm);
-        }
-
         /** Returns whether each node is a {@code banyan node} process. */
         public boolean standalone() {
             return perJvm == 1;
@@ -66,30 +164,53 @@ public record FleetOptions(Nodes nodes, Set<Phase> phases, long fileBytes, Times
         }
     }
 
-    /**
-     * The durations of a run.
-     *
-     * @param timeout the limit for each step of a phase
-     * @param settle the wait before the idle fleet is measured
-     * @param idle the duration of that measurement
-     * @param partition the minimum duration of the partition
-     */
-    public record Times(Duration timeout, Duration settle, Duration idle, Duration partition) {
-        private static final Duration MAX = Duration.ofDays(1);
-
-        /** @throws IllegalArgumentException if an option is out of range */
-        public Times {
-            require("--timeout", Duration.ofSeconds(1), timeout);
-            require("--settle", Duration.ZERO, settle);
-            require("--idle", Duration.ofSeconds(1), idle);
-            require("--partition", Duration.ZERO, partition);
+    /** Puts the phases into their order of execution, and adds {@link Phase#TREE}. */
+    public FleetOptions {
+        Require.workingDirectory(directory);
+        Require.writable("--html", html);
+        Require.between("--nodes", 4, 5000, nodeCount);
+        // The quarter that is killed and the source are not seeds.
+        Require.between("--core-nodes", 1, Math.min(20, nodeCount - Nodes.quarterOf(nodeCount) - 1), coreNodes);
+        Require.between("--nodes-per-jvm", 1, 1000, nodesPerJvm);
+        requireTime("--timeout", Duration.ofSeconds(1), timeout);
+        requireTime("--settle", Duration.ZERO, givenSettle);
+        requireTime("--idle", Duration.ofSeconds(1), idle);
+        requireTime("--partition", Duration.ZERO, partition);
+        Set<Phase> all = phases.isEmpty() ? EnumSet.complementOf(EnumSet.of(Phase.DURABLE)) : EnumSet.copyOf(phases);
+        all.add(Phase.TREE);
+        phases = List.copyOf(all);
+        Require.between("--size", 1, 1L << 36, fileBytes);
+        if (phases.contains(Phase.KILL) && fileBytes < KILL_BYTES_MIN) {
+            throw new IllegalArgumentException("--size must be at least 1MiB for the phase kill, was " + fileBytes
+                    + "; use a larger file or other --phases");
         }
+    }
 
-        private static void require(String option, Duration min, Duration value) {
-            if (value.compareTo(min) < 0 || value.compareTo(MAX) > 0) {
-                throw new IllegalArgumentException(option + " must be " + Durations.text(min) + " to "
-                        + Durations.text(MAX) + ", was " + Durations.text(value));
-            }
+    private static void requireTime(String option, Duration min, @Nullable Duration value) {
+        if (value != null && (value.compareTo(min) < 0 || value.compareTo(TIME_MAX) > 0)) {
+            throw new IllegalArgumentException(option + " must be " + Durations.text(min) + " to "
+                    + Durations.text(TIME_MAX) + ", was " + Durations.text(value));
         }
+    }
+
+    Nodes nodes() {
+        return new Nodes(nodeCount, coreNodes, role == Role.edge, nodesPerJvm, tls);
+    }
+
+    /** A large fleet saturates the machine, and its nodes stay starved for up to 80 s afterwards. */
+    Duration settle() {
+        return givenSettle != null ? givenSettle : Duration.ofSeconds(nodeCount > SMALL_FLEET_NODES ? 120 : 60);
+    }
+
+    FleetOptions times() {
+        return this;
+    }
+
+    @Override
+    public Duration expectedTime() {
+        double perNode = nodes().standalone() ? PHASE_SECONDS_PER_PROCESS : PHASE_SECONDS_PER_NODE;
+        return BenchOptions.ofSeconds(phases.size() * (PHASE_SECONDS + perNode * nodeCount))
+                .plus(phases.contains(Phase.IDLE) ? settle().plus(idle) : Duration.ZERO)
+                .plus(phases.contains(Phase.PARTITION) ? partition : Duration.ZERO);
     }
 }

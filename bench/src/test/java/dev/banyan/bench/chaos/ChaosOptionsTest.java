@@ -5,15 +5,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.banyan.bench.chaos.history.FaultKind;
 import dev.banyan.bench.live.BenchException;
+import dev.banyan.bench.options.Parsed;
 import java.util.Map;
-import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class ChaosOptionsTest {
     private static final Map<FaultKind, String> NO_ROOT = Map.of(FaultKind.PARTITION, "it requires root");
 
     private static ChaosOptions options(boolean faultsRequired) {
-        return new ChaosOptions(1, 4, 0, 30, 60, Set.of(FaultKind.KILL, FaultKind.PARTITION), faultsRequired);
+        return Parsed.options(ChaosOptions.class, "--nodes 4" + (faultsRequired ? " --faults kill,partition" : ""));
     }
 
     @Test

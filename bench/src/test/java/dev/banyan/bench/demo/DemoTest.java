@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.ConfigFactory;
+import dev.banyan.bench.options.Parsed;
 import dev.banyan.overlay.OverlaySettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -231,8 +231,17 @@ class DemoTest {
     }
 
     private DemoOutcome run(int kills, int seconds, boolean keep) {
-        DemoOptions options = new DemoOptions(
-                nodes, kills, Optional.of(file), directory, 7, FAN_OUT, "nice", Duration.ofSeconds(seconds), keep);
+        DemoOptions options = Parsed.options(
+                DemoOptions.class,
+                List.of(
+                        "--nodes=" + nodes,
+                        "--kill=" + kills,
+                        "--file=" + file,
+                        "--dir=" + directory,
+                        "--seed=7",
+                        "--fan-out=" + FAN_OUT,
+                        "--timeout=" + seconds,
+                        "--keep=" + keep));
         return new Demo(
                         options,
                         world::start,

@@ -5,10 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.banyan.bench.live.Shell;
 import dev.banyan.bench.live.Watcher;
-import dev.banyan.tree.config.BitRate;
-import java.time.Duration;
-import java.util.List;
-import java.util.Optional;
+import dev.banyan.bench.options.Parsed;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -39,18 +36,8 @@ class DistributeBenchTest {
     @Test
     @Tag("benchmark")
     void plainCopiesTakeTheTimeThatTheirLinksAllowAndTheNetworkIsGoneAfterwards() {
-        DistributeOptions options = new DistributeOptions(
-                List.of(Contestant.STAR, Contestant.CHAIN),
-                2,
-                new BitRate(100_000_000),
-                0,
-                false,
-                Duration.ZERO,
-                BYTES,
-                1,
-                0,
-                1,
-                Optional.empty());
+        DistributeOptions options = Parsed.options(
+                DistributeOptions.class, "--contestants star,chain --members 2 --runs 1 --warm-ups 0 --size " + BYTES);
         DistributeReport report = new DistributeBench(options, SILENT).run();
         assertThat(report.own()).isNull();
         DistributeReport.Figures star = report.peers().get("star");
@@ -72,18 +59,9 @@ class DistributeBenchTest {
     @Tag("benchmark")
     void peersGetTheFileFromEachOther(Contestant contestant) {
         assumeTrue(contestant.isStandalone() || SwarmPart.isInstalled(contestant), contestant + " is installed");
-        DistributeOptions options = new DistributeOptions(
-                List.of(contestant),
-                3,
-                new BitRate(100_000_000),
-                0,
-                false,
-                Duration.ZERO,
-                8 * BYTES,
-                1,
-                0,
-                1,
-                Optional.empty());
+        DistributeOptions options = Parsed.options(
+                DistributeOptions.class,
+                "--contestants " + contestant.label() + " --members 3 --runs 1 --warm-ups 0 --size " + 8 * BYTES);
         DistributeReport.Figures figures =
                 new DistributeBench(options, SILENT).run().peers().get(contestant.label());
         assertThat(figures).isNotNull();
@@ -95,18 +73,9 @@ class DistributeBenchTest {
     @Test
     @Tag("benchmark")
     void theSlowQuarterTakesLongerThanTheOthersAndIsMeasuredByItself() {
-        DistributeOptions options = new DistributeOptions(
-                List.of(Contestant.STAR),
-                4,
-                new BitRate(100_000_000),
-                0,
-                true,
-                Duration.ZERO,
-                BYTES,
-                1,
-                0,
-                1,
-                Optional.empty());
+        DistributeOptions options = Parsed.options(
+                DistributeOptions.class,
+                "--contestants star --members 4 --slow-quarter --runs 1 --warm-ups 0 --size " + BYTES);
         DistributeReport.Figures star =
                 new DistributeBench(options, SILENT).run().peers().get("star");
         assertThat(star).isNotNull();

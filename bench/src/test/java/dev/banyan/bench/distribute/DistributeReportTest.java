@@ -2,28 +2,19 @@ package dev.banyan.bench.distribute;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.banyan.tree.config.BitRate;
-import java.time.Duration;
+import dev.banyan.bench.options.Parsed;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 class DistributeReportTest {
     private static DistributeReport report(
             Map<Contestant, List<DistributeTurn>> turns, Map<Contestant, List<KillTurn>> killTurns) {
-        DistributeOptions options = new DistributeOptions(
-                List.copyOf(turns.keySet()),
-                2,
-                new BitRate(8_000_000),
-                1,
-                false,
-                Duration.ZERO,
-                1_000_000,
-                1,
-                0,
-                1,
-                Optional.empty());
+        DistributeOptions options = Parsed.options(
+                DistributeOptions.class,
+                "--members 2 --rate 8mbit --kill 1 --size 1000000 --runs 1 --warm-ups 0 --contestants "
+                        + turns.keySet().stream().map(Contestant::label).collect(Collectors.joining(",")));
         return DistributeReport.of(options, Map.of(Contestant.BANYAN, taking(7)), turns, killTurns);
     }
 

@@ -1,60 +1,205 @@
 package dev.banyan.bench.live.fanout;
 
-import dev.banyan.bench.live.Bounds;
-import dev.banyan.bench.live.MessageLayout;
+import dev.banyan.bench.options.BenchOptions;
+import dev.banyan.bench.options.MessageSizeConverter;
+import dev.banyan.bench.options.Require;
+import dev.banyan.bench.options.SecondsConverter;
+import dev.banyan.tree.config.BitRate;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
-/**
- * What {@code bench fanout} measures.
- *
- * @param contestants in the order of their turns
- * @param subscribers processes beside the publisher's, 1 to 64
- * @param sizeBytes of a message, 16 bytes to 1 MiB
- * @param pace of the publisher
- * @param fanOut most children of a member in trees, 1 to 16
- * @param rounds turns of each contestant; 1 or more
- * @param warmUps before each window
- * @param window what is measured in each turn; 100 ms or more
- * @param conditions the JVM options and the network
- */
+/** The options of {@code banyan bench fanout}. */
+@Command(
+        name = "fanout",
+        description = {
+            "Measure topic throughput and latency.",
+            "One publisher sends messages to many subscriber processes over Banyan, a plain tree of TCP"
+                    + " sockets, JGroups and NATS in turn. NATS is measured only if nats-server is installed.",
+            "Without --rate, the publisher runs as fast as the slowest subscriber, and latency is measured"
+                    + " from the time of publishing. With --rate, it is measured from the time at which the message was"
+                    + " due."
+        },
+        footer = {
+            "banyan bench fanout",
+            "# Measure latency at a fixed rate",
+            "banyan bench fanout --rate 10000 --size 1KiB"
+        })
 public record FanoutOptions(
-        List<Contestant> contestants,
+        @Option(
+                names = "--subscribers",
+                paramLabel = "N",
+                defaultValue = "7",
+                description = "Number of subscriber processes, 1 to 64 (default: ${DEFAULT-VALUE}).")
         int subscribers,
-        int sizeBytes,
-        Pace pace,
-        int fanOut,
-        int rounds,
-        WarmUps warmUps,
-        Duration window,
-        Conditions conditions) {
-    private static final int SUBSCRIBERS_MAX = 64;
-    private static final int SIZE_MAX = 1 << 20;
-    private static final int FAN_OUT_MAX = 16;
-    private static final long RATE_MAX = 10_000_000;
-    /** Numbers that one subscriber tells apart while an earlier one is missing. */
-    private static final int AHEAD_MAX = 1 << 24;
 
-    private static final Duration WINDOW_MIN = Duration.ofMillis(100);
+        @Option(
+                names = "--size",
+                paramLabel = "BYTES",
+                defaultValue = "100",
+                converter = MessageSizeConverter.class,
+                description = "Message size in bytes, 16 to 1MiB (default: ${DEFAULT-VALUE}).")
+        int sizeBytes,
+
+        @Option(
+                names = "--rate",
+                paramLabel = "N",
+                defaultValue = "0",
+                description = "Messages per second, or 0 for as fast as possible (default: ${DEFAULT-VALUE}).")
+        long rate,
+
+        @Option(
+                names = "--window",
+                paramLabel = "MESSAGES",
+                description = "Maximum number of messages by which the publisher may lead the slowest subscriber, or"
+                        + " 0 for each system's own limit (default: 1000; with --rate: 0).")
+        @Nullable
+        Integer aheadMax,
+
+        @Option(
+                names = "--fan-out",
+                paramLabel = "F",
+                defaultValue = "4",
+                description = "Maximum number of children per node in Banyan's tree and the TCP tree, 1 to 16"
+                        + " (default: ${DEFAULT-VALUE}).")
+        int fanOut,
+
+        @Option(
+                names = "--rounds",
+                paramLabel = "N",
+                defaultValue = "3",
+                description = "Measurements per system (default: ${DEFAULT-VALUE}).")
+        int rounds,
+
+        @Option(
+                names = {"--seconds", "--duration"},
+                paramLabel = "S",
+                defaultValue = "4",
+                description = "Duration of each measurement in seconds (default: ${DEFAULT-VALUE}).")
+        double seconds,
+
+        @Option(
+                names = "--first-warm-up",
+                paramLabel = "S",
+                defaultValue = "0",
+                description = "Before the first warm-up, wait up to S seconds for JIT compilation to settle, which"
+                        + " can take 240 s (default: ${DEFAULT-VALUE}).")
+        double jitWaitSeconds,
+
+        @Option(
+                names = "--warm-up",
+                paramLabel = "TIME",
+                converter = SecondsConverter.class,
+                description = "Warm-up time of new JVMs; later warm-ups last at most 3s"
+                        + " (default: 15s; with --first-warm-up: 3s).")
+        @Nullable
+        Duration warmUp,
+
+        @Option(
+                names = "--warm-up-rate",
+                paramLabel = "N",
+                defaultValue = "0",
+                description =
+                        "Messages per second during the first warm-up, or 0 for the measured rate. Use it to measure warm JVMs at a low --rate (default: ${DEFAULT-VALUE}).")
+        long warmUpRate,
+
+        @Option(
+                names = "--contestants",
+                paramLabel = "NAME",
+                split = ",",
+                defaultValue = "banyan,tcp-tree,jgroups,nats",
+                description =
+                        "Systems to measure, in this order; aeron, pekko, banyan-durable, banyan-tls, banyan-signed and nats-jetstream are also available (default:"
+                                + " ${DEFAULT-VALUE}).")
+        List<String> contestantLabels,
+
+        @Option(
+                names = "--tuned",
+                description =
+                        "Give all JVMs the options and the class archive of 'banyan node', and not the default options of an application.")
+        boolean tuned,
+
+        @Option(
+                names = "--restart",
+                description =
+                        "Start new JVMs for every round, so that each round measures a start and the first minute.")
+        boolean restart,
+
+        @Option(
+                names = "--link-rate",
+                paramLabel = "RATE",
+                description =
+                        "Run each process in a network namespace with this bandwidth, such as 40mbit. Requires root.")
+        Optional<String> linkRateText)
+        implements BenchOptions {
+    /** The time until the processes of a contestant have found each other. */
+    private static final double START_SECONDS = 8;
+
+    private static final double TURN_OVERHEAD_SECONDS = 0.5;
+    private static final int USUAL_AHEAD_MAX = 1000;
+    private static final long RATE_MAX = 10_000_000;
+    private static final Duration USUAL_WARM_UP = Duration.ofSeconds(15);
+
+    /** The warm-up of JVMs that have run before: in later rounds, or after {@code --first-warm-up}. */
+    private static final Duration SHORT_WARM_UP = Duration.ofSeconds(3);
 
     public FanoutOptions {
-        contestants = List.copyOf(contestants);
-        Bounds.requireBetween("--subscribers", 1, SUBSCRIBERS_MAX, subscribers);
-        Bounds.requireBetween("--size", MessageLayout.BYTES_MIN, SIZE_MAX, sizeBytes);
-        Bounds.requireBetween("--fan-out", 1, FAN_OUT_MAX, fanOut);
-        Bounds.requireBetween("--rate", 0, RATE_MAX, pace.perSecond());
-        Bounds.requireBetween("--warm-up-rate", 0, RATE_MAX, warmUps.ratePerSecond());
-        Bounds.requireBetween("--window", 0, AHEAD_MAX, pace.aheadMax());
-        Bounds.requireBetween("--rounds", 1, Integer.MAX_VALUE, rounds);
-        if (window.compareTo(WINDOW_MIN) < 0) {
-            throw new IllegalArgumentException("--seconds must be at least 0.1, was " + window.toMillis() / 1e3);
+        Require.distinctContestants(
+                contestantLabels.stream().map(Contestant::of).toList());
+        linkRateText.ifPresent(BitRate::parse);
+        Require.between("--subscribers", 1, 64, subscribers);
+        Require.messageSize(sizeBytes);
+        Require.between("--fan-out", 1, 16, fanOut);
+        Require.between("--rate", 0, RATE_MAX, rate);
+        Require.between("--warm-up-rate", 0, RATE_MAX, warmUpRate);
+        if (aheadMax != null) {
+            // A subscriber can track only so many sequence numbers beyond a missing one.
+            Require.between("--window", 0, 1 << 24, aheadMax);
         }
-        if (warmUps.compilersRestMax().isNegative()) {
-            throw new IllegalArgumentException("--first-warm-up must not be negative, was "
-                    + warmUps.compilersRestMax().toMillis() / 1e3);
+        Require.between("--rounds", 1, Integer.MAX_VALUE, rounds);
+        Require.measurementSeconds(seconds);
+        if (jitWaitSeconds < 0) {
+            throw new IllegalArgumentException("--first-warm-up must not be negative, was " + jitWaitSeconds);
         }
-        if (contestants.isEmpty() || contestants.stream().distinct().count() < contestants.size()) {
-            throw new IllegalArgumentException("--contestants must name at least one system, without duplicates");
-        }
+    }
+
+    List<Contestant> contestants() {
+        return contestantLabels.stream().map(Contestant::of).toList();
+    }
+
+    Pace pace() {
+        return new Pace(rate, Objects.requireNonNullElse(aheadMax, rate == 0 ? USUAL_AHEAD_MAX : 0));
+    }
+
+    WarmUps warmUps() {
+        Duration first = Objects.requireNonNullElse(warmUp, jitWaitSeconds == 0 ? USUAL_WARM_UP : SHORT_WARM_UP);
+        Duration later = first.compareTo(SHORT_WARM_UP) < 0 ? first : SHORT_WARM_UP;
+        return new WarmUps(BenchOptions.ofSeconds(jitWaitSeconds), first, later, warmUpRate);
+    }
+
+    /** Returns the duration of each measurement. */
+    Duration window() {
+        return BenchOptions.ofSeconds(seconds);
+    }
+
+    /** Returns the bandwidth of each process; empty for the loopback interface. */
+    Optional<BitRate> linkRate() {
+        return linkRateText.map(BitRate::parse);
+    }
+
+    Conditions conditions() {
+        return new Conditions(tuned, restart, linkRate());
+    }
+
+    @Override
+    public Duration expectedTime() {
+        double later = warmUps().later().toMillis() / 1e3;
+        double start = START_SECONDS + jitWaitSeconds + warmUps().first().toMillis() / 1e3 - later;
+        double turn = later + seconds + TURN_OVERHEAD_SECONDS;
+        return BenchOptions.ofSeconds(contestantLabels.size() * ((restart ? rounds : 1) * start + rounds * turn));
     }
 }

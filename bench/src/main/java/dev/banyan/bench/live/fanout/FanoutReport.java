@@ -1,8 +1,10 @@
 package dev.banyan.bench.live.fanout;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import dev.banyan.bench.live.FigureTable;
 import dev.banyan.bench.live.Machine;
 import dev.banyan.bench.live.Summary;
+import dev.banyan.server.cli.text.Format;
 import dev.banyan.tree.config.BitRate;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -124,8 +126,8 @@ public record FanoutReport(
                 options.fanOut(),
                 options.rounds(),
                 options.window().toMillis() / 1e3,
-                options.conditions().tuned(),
-                options.conditions().linkRate().map(BitRate::bitsPerSecond).orElse(0L),
+                options.tuned(),
+                options.linkRate().map(BitRate::bitsPerSecond).orElse(0L),
                 contestants,
                 (turns.containsKey(Contestant.BANYAN) || turns.containsKey(Contestant.BANYAN_DURABLE))
                                 && turns.size() > 1
@@ -213,5 +215,44 @@ public record FanoutReport(
                 .mapToDouble(figure)
                 .filter(value -> Double.isFinite(value) && value > 0)
                 .reduce(better::apply);
+    }
+
+    /** Returns the report as text. */
+    public List<String> lines() {
+        List<String> lines = FigureTable.byName("", contestants)
+                .median("start s", 1, Figures::startSeconds)
+                .medianAndRange("msg/s", 0, Figures::messagesPerSecond)
+                .median("CPU s", 1, Figures::cpuSeconds)
+                .median("CPU us/delivery", 2, Figures::cpuMicrosPerDelivery)
+                .median("p50 ms", 2, Figures::p50Millis)
+                .median("p99 ms", 2, Figures::p99Millis)
+                .median("max ms", 1, Figures::maxMillis)
+                .median("memory MB", 0, Figures::memoryMegabytes)
+                .figure("lost", Figures::lost)
+                .figure("repeated", Figures::repeated)
+                .figure("reordered", Figures::reordered)
+                .lines();
+        lines.add("start s: time from starting the processes until every subscriber received the first message");
+        contestants.forEach((name, figures) ->
+                figures.failures().stream().distinct().forEach(failure -> lines.add(name + ": " + failure)));
+        if (banyan != null) {
+            compare(
+                    lines,
+                    "the best other system",
+                    banyan.rateToBestRival(),
+                    banyan.cpuToBestRival(),
+                    banyan.p99ToBestRival());
+            compare(lines, "the plain TCP tree", banyan.rateToTcpTree(), banyan.cpuToTcpTree(), banyan.p99ToTcpTree());
+        }
+        return lines;
+    }
+
+    private static void compare(
+            List<String> lines, String other, @Nullable Double rate, @Nullable Double cpu, @Nullable Double p99) {
+        if (rate != null && cpu != null) {
+            lines.add("Banyan has " + Format.decimal(rate, 2) + " times the rate and " + Format.decimal(cpu, 2)
+                    + " times the CPU per delivery of " + other
+                    + (p99 == null ? "" : ", and " + Format.decimal(p99, 2) + " times its p99"));
+        }
     }
 }

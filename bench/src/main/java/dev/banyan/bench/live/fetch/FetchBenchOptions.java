@@ -1,19 +1,61 @@
 package dev.banyan.bench.live.fetch;
 
-import dev.banyan.bench.live.Bounds;
 import dev.banyan.bench.live.Programs;
+import dev.banyan.bench.options.BenchOptions;
+import dev.banyan.bench.options.FileSizeConverter;
+import dev.banyan.bench.options.Require;
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
-/**
- * What {@code bench fetch} measures.
- *
- * @param sizeBytes of the file; 1 MiB to 16 GiB. {@link Case#RANGES} uses half of it
- * @param layers of the image; 1 to 1,000
- * @param rounds measurements after one warm-up; 1 to 100
- */
-public record FetchBenchOptions(List<Case> cases, long sizeBytes, int layers, int rounds) {
+/** The options of {@code banyan bench fetch}. */
+@Command(
+        name = "fetch",
+        description = {
+            "Measure downloads, sends and image pulls on a fast link.",
+            "Runs standalone nodes and the real commands on loopback, each next to a baseline, after one warm-up."
+                    + " 'get' and 'ranges' need nginx, curl and openssl; 'image' needs docker-registry and skopeo."
+                    + " A case whose programs are missing is skipped.",
+            "Files are written to a memory file system if there is one, which needs room for five times SIZE."
+        },
+        footer = {"banyan bench fetch", "banyan bench fetch --cases get,send --size 512MiB"})
+public record FetchBenchOptions(
+        @Option(
+                names = "--cases",
+                paramLabel = "CASE",
+                split = ",",
+                defaultValue = "get,send,ranges,image",
+                description = "The cases to measure (default: ${DEFAULT-VALUE}).")
+        List<Case> cases,
+
+        @Option(
+                names = "--size",
+                paramLabel = "SIZE",
+                defaultValue = "2000000000",
+                converter = FileSizeConverter.class,
+                description = "File size, 1MiB to 16GiB; 'ranges' uses half of it (default: ${DEFAULT-VALUE}).")
+        long sizeBytes,
+
+        @Option(
+                names = "--layers",
+                paramLabel = "N",
+                defaultValue = "120",
+                description = "Layers of 100 kB in the image, 1 to 1000 (default: ${DEFAULT-VALUE}).")
+        int layers,
+
+        @Option(
+                names = "--rounds",
+                paramLabel = "N",
+                defaultValue = "3",
+                description = "Measurements per case, 1 to 100 (default: ${DEFAULT-VALUE}).")
+        int rounds)
+        implements BenchOptions {
+    private static final double START_SECONDS = 30;
+    private static final double BYTES_PER_SECOND = 80e6;
+
     /** A group of measurements that share their nodes. */
     public enum Case {
         GET("nginx curl openssl"),
@@ -42,8 +84,13 @@ public record FetchBenchOptions(List<Case> cases, long sizeBytes, int layers, in
 
     public FetchBenchOptions {
         cases = cases.stream().distinct().toList();
-        Bounds.requireBetween("--size", 1 << 20, 16L << 30, sizeBytes);
-        Bounds.requireBetween("--layers", 1, 1000, layers);
-        Bounds.requireBetween("--rounds", 1, 100, rounds);
+        Require.between("--size", 1 << 20, 16L << 30, sizeBytes);
+        Require.between("--layers", 1, 1000, layers);
+        Require.between("--rounds", 1, 100, rounds);
+    }
+
+    @Override
+    public Duration expectedTime() {
+        return BenchOptions.ofSeconds(cases.size() * (START_SECONDS + (rounds + 1) * sizeBytes / BYTES_PER_SECOND));
     }
 }

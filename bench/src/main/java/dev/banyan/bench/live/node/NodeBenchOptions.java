@@ -1,33 +1,100 @@
 package dev.banyan.bench.live.node;
 
-import dev.banyan.bench.live.Bounds;
+import dev.banyan.bench.options.BenchOptions;
+import dev.banyan.bench.options.Require;
+import dev.banyan.bench.options.SecondsConverter;
 import java.time.Duration;
 import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
-/**
- * What {@code bench node} measures.
- *
- * @param contestants in the order of their turns
- * @param nodes members of each, every one a process, 1 to 32
- * @param settling time between the last start and the idle window
- * @param window in which idle members are watched; 100 ms or more
- * @param commands how often each command is run, 1 to 20
- */
+/** The options of {@code banyan bench node}. */
+@Command(
+        name = "node",
+        description = {
+            "Measure the start time, CPU and memory of an idle node.",
+            "Measures the start time, the CPU time and wake-ups while idle, the memory use, and the cost of"
+                    + " a status request. The systems run one at a time: a standalone core node (banyan), a standalone"
+                    + " edge node (edge), an embedded core node (embedded), a JGroups member (jgroups) and a plain"
+                    + " Pekko Cluster node (pekko)."
+        },
+        footer = {"banyan bench node", "banyan bench node --contestants banyan,edge --threads"})
 public record NodeBenchOptions(
-        List<Contestant> contestants, int nodes, Duration settling, Duration window, int commands) {
-    private static final int NODES_MAX = 32;
-    private static final int COMMANDS_MAX = 20;
-    private static final Duration WINDOW_MIN = Duration.ofMillis(100);
+        @Option(
+                names = "--nodes",
+                paramLabel = "N",
+                defaultValue = "3",
+                description = "Number of node processes per system, 1 to 32 (default: ${DEFAULT-VALUE}).")
+        int nodes,
+
+        @Option(
+                names = "--settle",
+                paramLabel = "TIME",
+                defaultValue = "10s",
+                converter = SecondsConverter.class,
+                description =
+                        "Time to wait between the last start and the idle measurement (default: ${DEFAULT-VALUE}).")
+        Duration settling,
+
+        @Option(
+                names = "--idle",
+                paramLabel = "TIME",
+                defaultValue = "15s",
+                converter = SecondsConverter.class,
+                description = "Duration of the idle measurement (default: ${DEFAULT-VALUE}).")
+        Duration window,
+
+        @Option(
+                names = "--commands",
+                paramLabel = "N",
+                defaultValue = "5",
+                description =
+                        "Number of status requests by 'banyan status' and by curl, 1 to 20 (default: ${DEFAULT-VALUE}).")
+        int commands,
+
+        @Option(
+                names = "--threads",
+                description =
+                        "Also list the threads of an idle node that wake up most often; --json always includes them.")
+        boolean threads,
+
+        @Option(
+                names = "--contestants",
+                paramLabel = "NAME",
+                split = ",",
+                defaultValue = "banyan,edge,embedded,jgroups,pekko",
+                description = "Systems to measure, in this order (default: ${DEFAULT-VALUE}).")
+        List<String> contestantLabels)
+        implements BenchOptions {
+    /** The start of one node; nodes start one at a time. */
+    private static final double START_SECONDS = 5;
+
+    /** The four diagnostic commands that read the memory use of one JVM. */
+    private static final double MEMORY_SECONDS = 2;
+
+    /** One run of {@code banyan status}. */
+    private static final double COMMAND_SECONDS = 1.5;
 
     public NodeBenchOptions {
-        contestants = List.copyOf(contestants);
-        Bounds.requireBetween("--nodes", 1, NODES_MAX, nodes);
-        Bounds.requireBetween("--commands", 1, COMMANDS_MAX, commands);
-        if (window.compareTo(WINDOW_MIN) < 0) {
+        Require.distinctContestants(
+                contestantLabels.stream().map(Contestant::of).toList());
+        Require.between("--nodes", 1, 32, nodes);
+        Require.between("--commands", 1, 20, commands);
+        if (window.toMillis() < 100) {
             throw new IllegalArgumentException("--idle must be at least 100ms, was " + window.toMillis() + "ms");
         }
-        if (contestants.isEmpty() || contestants.stream().distinct().count() < contestants.size()) {
-            throw new IllegalArgumentException("--contestants must name at least one system, without duplicates");
-        }
+    }
+
+    List<Contestant> contestants() {
+        return contestantLabels.stream().map(Contestant::of).toList();
+    }
+
+    @Override
+    public Duration expectedTime() {
+        double turn =
+                nodes * (START_SECONDS + MEMORY_SECONDS) + settling.plus(window).toMillis() / 1e3;
+        double requests = contestants().contains(Contestant.BANYAN) ? commands * COMMAND_SECONDS : 0;
+        double seed = contestants().contains(Contestant.EDGE) ? START_SECONDS : 0;
+        return BenchOptions.ofSeconds(contestants().size() * turn + requests + seed);
     }
 }

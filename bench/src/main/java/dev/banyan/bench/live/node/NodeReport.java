@@ -1,8 +1,11 @@
 package dev.banyan.bench.live.node;
 
+import dev.banyan.bench.live.FigureTable;
 import dev.banyan.bench.live.Machine;
+import dev.banyan.server.cli.text.Format;
 import java.util.Collections;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -24,5 +27,41 @@ public record NodeReport(
     public NodeReport {
         contestants = Collections.unmodifiableMap(new LinkedHashMap<>(contestants));
         commands = Collections.unmodifiableMap(new LinkedHashMap<>(commands));
+    }
+
+    /** Returns the report as text, optionally with the busiest threads of each contestant. */
+    public List<String> lines(boolean withThreads) {
+        List<String> lines = FigureTable.byName("", contestants)
+                .decimal("first start s", 1, NodeCosts::firstStartSeconds)
+                .median("start s", 1, NodeCosts::startSeconds)
+                .median("start CPU s", 1, NodeCosts::startCpuSeconds)
+                .median("idle CPU %", 2, NodeCosts::idleCpuPercent)
+                .median("wake-ups/s", 1, NodeCosts::wakeUpsPerSecond)
+                .formatted("resident MB", NodeCosts::residentBytes, bytes -> Format.decimal(bytes.median() / 1e6, 0))
+                .formatted("live heap MB", NodeCosts::liveHeapBytes, bytes -> Format.decimal(bytes.median() / 1e6, 1))
+                .median("classes", 0, NodeCosts::loadedClasses)
+                .median("of cluster", 0, NodeCosts::clusterClasses)
+                .median("threads", 0, NodeCosts::threads)
+                .lines();
+        contestants.forEach((name, costs) -> costs.failures().forEach(failure -> lines.add(name + ": " + failure)));
+        if (!commands.isEmpty()) {
+            lines.add("");
+            lines.addAll(FigureTable.byName("status request", commands)
+                    .decimal("ms", 0, CommandCost::wallMillis)
+                    .decimal("CPU ms", 0, CommandCost::cpuMillis)
+                    .lines());
+        }
+        contestants.forEach((name, costs) -> {
+            if (withThreads && !costs.busiestThreads().isEmpty()) {
+                lines.add("");
+                lines.addAll(new FigureTable<>(costs.busiestThreads())
+                        .text("threads of " + name, kind -> kind.name())
+                        .figure("count", kind -> kind.count())
+                        .decimal("wake-ups/s", 1, kind -> kind.wakeUpsPerSecond())
+                        .decimal("CPU %", 2, kind -> kind.cpuPercent())
+                        .lines());
+            }
+        });
+        return lines;
     }
 }

@@ -1,6 +1,8 @@
 package dev.banyan.bench.live.overload;
 
+import dev.banyan.bench.live.FigureTable;
 import dev.banyan.bench.live.Machine;
+import dev.banyan.server.cli.text.Format;
 import java.util.List;
 
 /**
@@ -42,4 +44,16 @@ public record OverloadReport(
             long heapBytesMax,
             long keptBytesMax,
             long directBytesMax) {}
+
+    /** Returns the report as text. */
+    public List<String> lines() {
+        return new FigureTable<>(phases)
+                .text("children", Phase::name)
+                .decimal("msg/s", 0, Phase::publishedPerSecond)
+                .figure("attached", Phase::childrenLeft)
+                .formatted("max heap", Phase::heapBytesMax, Format::bytes)
+                .formatted("max live heap", Phase::keptBytesMax, Format::bytes)
+                .formatted("max direct", Phase::directBytesMax, Format::bytes)
+                .lines();
+    }
 }

@@ -1,127 +1,144 @@
 package dev.banyan.bench.live.relay;
 
+import dev.banyan.bench.options.BenchOptions;
+import dev.banyan.bench.options.MessageSizeConverter;
+import dev.banyan.bench.options.Require;
 import java.time.Duration;
 import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
-/**
- * What {@code bench relay} measures.
- *
- * @param contestants by name, in the order of their turns
- * @param cells in the order of the report
- * @param rounds how often each contestant has its turn in each cell; 1 or more
- * @param window what is measured in each turn; 100 ms or more
- */
-public record RelayOptions(List<String> contestants, List<CellKey> cells, int rounds, Duration window) {
-    /** The contestant that is the measure of the others. */
+/** The options of {@code banyan bench relay}. */
+@Command(
+        name = "relay",
+        description = {
+            "Measure the CPU cost of relaying messages.",
+            "Measures the CPU seconds per GB received of three relays in turn: Banyan, a plain relay on"
+                    + " blocking NIO channels (nio), and a plain relay on Netty (netty).",
+            "In the JSON output, cpuToNio is the median ratio of Banyan's CPU time to that of nio in the"
+                    + " same round, for the worst combination of message size and fan-out."
+        },
+        footer = {"banyan bench relay", "banyan bench relay --size 1KiB --fan-out 2,4"})
+public record RelayOptions(
+        @Option(
+                names = "--rounds",
+                paramLabel = "N",
+                defaultValue = "3",
+                description = "Measurements per system and combination (default: ${DEFAULT-VALUE}).")
+        int rounds,
+
+        @Option(
+                names = "--seconds",
+                paramLabel = "S",
+                defaultValue = "2",
+                description = "Duration of each measurement in seconds (default: ${DEFAULT-VALUE}).")
+        double seconds,
+
+        @Option(
+                names = "--contestants",
+                paramLabel = "NAME",
+                split = ",",
+                description = "Systems to measure, in this order (default: banyan,nio,netty; --full adds banyan-tls,"
+                        + " which uses TLS links).")
+        List<String> contestants,
+
+        @Option(
+                names = "--full",
+                description = "Measure all combinations of 64 KiB, 1 KiB and 100 bytes with fan-out 1, 2 and 4.")
+        boolean full,
+
+        @Option(
+                names = "--size",
+                paramLabel = "BYTES",
+                split = ",",
+                converter = MessageSizeConverter.class,
+                description = "Message sizes to measure, 16 to 1MiB.")
+        List<Integer> sizes,
+
+        @Option(
+                names = "--fan-out",
+                paramLabel = "N",
+                split = ",",
+                description = "Fan-outs to measure, 1 to 16; with --size, all combinations are measured.")
+        List<Integer> fanOuts)
+        implements BenchOptions {
+    /** A plain relay on blocking NIO channels, which is the baseline. */
     public static final String NIO = "nio";
 
-    /** The same on Netty. */
+    /** A plain relay on Netty. */
     public static final String NETTY = "netty";
-    /** Three nodes or more. */
+
+    /** Banyan nodes with unencrypted links. */
     public static final String BANYAN = "banyan";
-    /** The same with certificates, so that all links are encrypted. */
+
+    /** Banyan nodes with TLS links. */
     public static final String BANYAN_TLS = "banyan-tls";
 
     private static final List<String> CONTESTANTS = List.of(BANYAN, BANYAN_TLS, NIO, NETTY);
+    private static final double TURN_OVERHEAD_SECONDS = 0.8;
 
-    private static final int KIB = 1024;
-    private static final int TINY_BYTES = 100;
-    private static final int SIZE_BYTES_MIN = 16;
-    private static final int SIZE_BYTES_MAX = 1 << 20;
-    private static final int FAN_OUT_MAX = 16;
-    private static final Duration WINDOW_MIN = Duration.ofMillis(100);
+    /** The mean over the contestants; Banyan's nodes take most of it. */
+    private static final double FIRST_WARM_UP_SECONDS = 45;
 
-    /**
-     * One combination.
-     *
-     * @param sizeBytes of a message
-     * @param fanOut how many leaves the relay has
-     */
-    public record CellKey(int sizeBytes, int fanOut) {
-        /** @throws IllegalArgumentException if a number is out of range */
-        public CellKey {
-            if (sizeBytes < SIZE_BYTES_MIN || sizeBytes > SIZE_BYTES_MAX) {
-                throw new IllegalArgumentException(
-                        "--size must be " + SIZE_BYTES_MIN + " to " + SIZE_BYTES_MAX + ", was " + sizeBytes);
-            }
-            if (fanOut < 1 || fanOut > FAN_OUT_MAX) {
-                throw new IllegalArgumentException("--fan-out must be 1 to " + FAN_OUT_MAX + ", was " + fanOut);
-            }
-        }
-    }
+    private static final double NEXT_WARM_UP_SECONDS = 8;
 
-    /** What is measured unless all is asked for. */
-    public static final List<CellKey> USUAL =
-            List.of(new CellKey(64 * KIB, 1), new CellKey(64 * KIB, 4), new CellKey(KIB, 1));
+    /** One combination of message size and number of leaves below the relay. */
+    public record CellKey(int sizeBytes, int fanOut) {}
 
-    /** All combinations of three sizes and three fan-outs. */
-    public static final List<CellKey> FULL = List.of(
-            new CellKey(64 * KIB, 1),
-            new CellKey(64 * KIB, 2),
-            new CellKey(64 * KIB, 4),
-            new CellKey(KIB, 1),
-            new CellKey(KIB, 2),
-            new CellKey(KIB, 4),
-            new CellKey(TINY_BYTES, 1),
-            new CellKey(TINY_BYTES, 2),
-            new CellKey(TINY_BYTES, 4));
-
-    /**
-     * What is asked for.
-     *
-     * @param full all combinations of the usual sizes and fan-outs
-     * @param sizesBytes none: the usual ones
-     * @param fanOuts none: the usual ones
-     * @throws IllegalArgumentException if a number is out of range
-     */
-    public static List<CellKey> cells(boolean full, List<Integer> sizesBytes, List<Integer> fanOuts) {
-        List<CellKey> known = full ? FULL : USUAL;
-        if (sizesBytes.isEmpty() && fanOuts.isEmpty()) {
-            return known;
-        }
-        List<Integer> sizes = sizesBytes.isEmpty()
-                ? known.stream().map(CellKey::sizeBytes).distinct().toList()
-                : sizesBytes;
-        List<Integer> children = fanOuts.isEmpty()
-                ? known.stream().map(CellKey::fanOut).distinct().toList()
-                : fanOuts;
-        return sizes.stream()
-                .flatMap(size -> children.stream().map(fanOut -> new CellKey(size, fanOut)))
-                .toList();
-    }
-
-    /**
-     * Who takes part.
-     *
-     * @param full with TLS too
-     * @param named none: the usual ones
-     */
-    public static List<String> contestants(boolean full, List<String> named) {
-        if (!named.isEmpty()) {
-            return named;
-        }
-        return CONTESTANTS.stream()
-                .filter(name -> full || !name.equals(BANYAN_TLS))
-                .toList();
-    }
+    static final List<CellKey> USUAL = List.of(new CellKey(65_536, 1), new CellKey(65_536, 4), new CellKey(1024, 1));
+    static final List<CellKey> FULL = combinations(List.of(65_536, 1024, 100), List.of(1, 2, 4));
 
     public RelayOptions {
-        contestants = List.copyOf(contestants);
-        cells = List.copyOf(cells);
+        if (contestants.isEmpty()) {
+            contestants = CONTESTANTS.stream()
+                    .filter(name -> full || !name.equals(BANYAN_TLS))
+                    .toList();
+        }
+        sizes.forEach(Require::messageSize);
+        fanOuts.forEach(fanOut -> Require.between("--fan-out", 1, 16, fanOut));
         if (rounds < 1) {
             throw new IllegalArgumentException("--rounds must be at least 1, was " + rounds);
         }
-        if (window.compareTo(WINDOW_MIN) < 0) {
-            throw new IllegalArgumentException("--seconds must be at least 0.1, was " + window.toMillis() / 1e3);
-        }
+        Require.measurementSeconds(seconds);
         for (String contestant : contestants) {
             if (!CONTESTANTS.contains(contestant)) {
                 throw new IllegalArgumentException(
                         "--contestants must be chosen from " + CONTESTANTS + ", was " + contestant);
             }
         }
-        if (contestants.isEmpty()) {
-            throw new IllegalArgumentException("--contestants must name at least one system");
+    }
+
+    /** Returns the combinations to measure, in the order of the report. */
+    List<CellKey> cells() {
+        List<CellKey> defaults = full ? FULL : USUAL;
+        if (sizes.isEmpty() && fanOuts.isEmpty()) {
+            return defaults;
         }
+        return combinations(
+                sizes.isEmpty()
+                        ? defaults.stream().map(CellKey::sizeBytes).distinct().toList()
+                        : sizes,
+                fanOuts.isEmpty()
+                        ? defaults.stream().map(CellKey::fanOut).distinct().toList()
+                        : fanOuts);
+    }
+
+    private static List<CellKey> combinations(List<Integer> sizes, List<Integer> fanOuts) {
+        return sizes.stream()
+                .flatMap(size -> fanOuts.stream().map(fanOut -> new CellKey(size, fanOut)))
+                .toList();
+    }
+
+    /** Returns the duration of each measurement. */
+    Duration window() {
+        return BenchOptions.ofSeconds(seconds);
+    }
+
+    @Override
+    public Duration expectedTime() {
+        int cells = cells().size();
+        double warmUps = FIRST_WARM_UP_SECONDS + (cells - 1) * NEXT_WARM_UP_SECONDS;
+        return BenchOptions.ofSeconds(
+                contestants.size() * (warmUps + (seconds + TURN_OVERHEAD_SECONDS) * cells * rounds));
     }
 }

@@ -1,8 +1,11 @@
 package dev.banyan.bench.live.relay;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import dev.banyan.bench.live.FigureTable;
 import dev.banyan.bench.live.Machine;
 import dev.banyan.bench.live.Summary;
+import dev.banyan.server.cli.text.Format;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -94,5 +97,25 @@ public record RelayReport(
                 .mapToObj(round ->
                         own.get(round).cpuSecondsPerGb() / nio.get(round).cpuSecondsPerGb())
                 .toList();
+    }
+
+    /** Returns the report as text. */
+    public List<String> lines() {
+        record Row(Cell cell, String relay, Figures figures) {}
+        List<Row> rows = new ArrayList<>();
+        cells.forEach(cell -> cell.contestants().forEach((relay, figures) -> rows.add(new Row(cell, relay, figures))));
+        List<String> lines = new FigureTable<>(rows)
+                .figure("message", row -> row.cell().sizeBytes() + " bytes")
+                .figure("fan-out", row -> row.cell().fanOut())
+                .text("relay", Row::relay)
+                .medianAndRange("CPU s/GB", 2, row -> row.figures().cpuSecondsPerGb())
+                .median("MB/s", 0, row -> row.figures().megabytesPerSecond())
+                .median("CPU to nio", 2, row -> row.figures().cpuToNio())
+                .lines();
+        if (cpuToNio != null) {
+            lines.add("Banyan's relay uses " + Format.decimal(cpuToNio, 2)
+                    + " times the CPU of the plain NIO relay in the worst combination");
+        }
+        return lines;
     }
 }

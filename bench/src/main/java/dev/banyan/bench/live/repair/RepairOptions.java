@@ -1,32 +1,92 @@
 package dev.banyan.bench.live.repair;
 
-import dev.banyan.bench.live.Bounds;
-import dev.banyan.bench.live.MessageLayout;
+import dev.banyan.bench.options.BenchOptions;
+import dev.banyan.bench.options.MessageSizeConverter;
+import dev.banyan.bench.options.Require;
+import java.time.Duration;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
-/**
- * What {@code bench repair} does.
- *
- * @param runs how often; 1 to 1000
- * @param nodes processes, the publisher's included; 4 to 64
- * @param fanOut most children of a node; 1 to 16, and so few that some node must pass on
- * @param sizeBytes of a message; 16 bytes to 1 MiB
- * @param perSecond messages published per second; 1 to 1,000,000
- * @param compareEdges whether the runs are repeated with edge nodes as subscribers
- */
+/** The options of {@code banyan bench repair}. */
+@Command(
+        name = "repair",
+        description = {
+            "Measure message delivery while a relay fails.",
+            "Kills, freezes or disconnects an interior node while messages are being published. Each node is"
+                    + " a separate process. Reports lost, duplicated and reordered messages, false acknowledgements,"
+                    + " and the longest time without a message."
+        },
+        footer = {
+            "banyan bench repair",
+            "banyan bench repair --runs 10 --rate 5000",
+            "# Compare edge nodes with core nodes",
+            "banyan bench repair --edges"
+        })
 public record RepairOptions(
-        Fault fault, int runs, int nodes, int fanOut, int sizeBytes, long perSecond, boolean compareEdges) {
-    private static final int RUNS_MAX = 1_000;
-    private static final int NODES_MIN = 4;
-    private static final int NODES_MAX = 64;
-    private static final int FAN_OUT_MAX = 16;
-    private static final int SIZE_MAX = 1 << 20;
-    private static final int RATE_MAX = 1_000_000;
+        @Option(
+                names = "--fault",
+                paramLabel = "FAULT",
+                defaultValue = "kill",
+                description = "Fault to inject: ${COMPLETION-CANDIDATES} (default: ${DEFAULT-VALUE}).")
+        Fault fault,
+
+        @Option(
+                names = "--runs",
+                paramLabel = "N",
+                defaultValue = "4",
+                description = "Number of faults, 1 to 1000 (default: ${DEFAULT-VALUE}).")
+        int runs,
+
+        @Option(
+                names = "--nodes",
+                paramLabel = "N",
+                defaultValue = "8",
+                description = "Number of nodes, including the publisher, 4 to 64 (default: ${DEFAULT-VALUE}).")
+        int nodes,
+
+        @Option(
+                names = "--fan-out",
+                paramLabel = "F",
+                defaultValue = "2",
+                description = "Maximum number of children per node, 1 to 16 (default: ${DEFAULT-VALUE}).")
+        int fanOut,
+
+        @Option(
+                names = "--rate",
+                paramLabel = "N",
+                defaultValue = "20000",
+                description = "Messages per second (default: ${DEFAULT-VALUE}).")
+        long perSecond,
+
+        @Option(
+                names = "--size",
+                paramLabel = "BYTES",
+                defaultValue = "1024",
+                converter = MessageSizeConverter.class,
+                description = "Message size in bytes, 16 to 1MiB (default: ${DEFAULT-VALUE}).")
+        int sizeBytes,
+
+        @Option(
+                names = "--edges",
+                description = "Repeat the runs with edge nodes as subscribers, and compare the stalls.")
+        boolean compareEdges)
+        implements BenchOptions {
+    /** The time until the tree has formed and JIT compilation has settled. */
+    private static final double START_SECONDS = 160;
+
+    private static final double RUN_SECONDS = 27;
 
     public RepairOptions {
-        Bounds.requireBetween("--runs", 1, RUNS_MAX, runs);
-        Bounds.requireBetween("--nodes", NODES_MIN, NODES_MAX, nodes);
-        Bounds.requireBetween("--fan-out", 1, Math.min(FAN_OUT_MAX, nodes - 2), fanOut);
-        Bounds.requireBetween("--size", MessageLayout.BYTES_MIN, SIZE_MAX, sizeBytes);
-        Bounds.requireBetween("--rate", 1, RATE_MAX, perSecond);
+        Require.between("--runs", 1, 1000, runs);
+        Require.between("--nodes", 4, 64, nodes);
+        // At least one node must be a relay.
+        Require.between("--fan-out", 1, Math.min(16, nodes - 2), fanOut);
+        Require.messageSize(sizeBytes);
+        Require.between("--rate", 1, 1_000_000, perSecond);
+    }
+
+    @Override
+    public Duration expectedTime() {
+        return BenchOptions.ofSeconds((compareEdges ? 2 : 1) * (START_SECONDS + runs * RUN_SECONDS));
     }
 }

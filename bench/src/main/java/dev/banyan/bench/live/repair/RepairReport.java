@@ -1,7 +1,10 @@
 package dev.banyan.bench.live.repair;
 
+import dev.banyan.bench.live.FigureTable;
 import dev.banyan.bench.live.Machine;
 import dev.banyan.bench.live.Summary;
+import dev.banyan.server.cli.text.Format;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.ToLongFunction;
 
@@ -94,5 +97,43 @@ public record RepairReport(
 
     private static long sum(List<Run> runs, ToLongFunction<Run> figure) {
         return runs.stream().mapToLong(figure).sum();
+    }
+
+    /** Returns the report as text. */
+    public static List<String> lines(RepairComparison comparison) {
+        RepairReport edge = comparison.edge();
+        if (edge == null) {
+            return comparison.core().table();
+        }
+        List<String> lines = new ArrayList<>(List.of("core nodes:"));
+        lines.addAll(comparison.core().table());
+        lines.addAll(List.of("", "edge nodes:"));
+        lines.addAll(edge.table());
+        Double ratio = comparison.edgeToCore();
+        if (ratio != null) {
+            lines.addAll(List.of(
+                    "", "edge nodes stalled " + Format.decimal(ratio, 3) + " times as long as core nodes (medians)"));
+        }
+        return lines;
+    }
+
+    private List<String> table() {
+        List<String> lines = new FigureTable<>(runs)
+                .text("victim", Run::victim)
+                .figure("orphans", Run::orphans)
+                .figure("published", Run::published)
+                .figure("lost", Run::lost)
+                .figure("duplicated", Run::repeated)
+                .figure("reordered", Run::reordered)
+                .figure("acks", Run::receipts)
+                .figure("false", Run::falseReceipts)
+                .figure("missing", Run::missingReceipts)
+                .figure("detected", run -> Format.millis(run.noticedMillis()))
+                .figure("attached", run -> Format.millis(run.attachedMillis()))
+                .figure("stall", run -> Format.millis(run.longestStallMillis()))
+                .lines();
+        lines.add("longest stall per run: " + Format.millis(longestStallMillis.median()) + " (median), "
+                + Format.millis(stallMillisOf9In10) + " (p90), " + Format.millis(longestStallMillis.max()) + " (max)");
+        return lines;
     }
 }

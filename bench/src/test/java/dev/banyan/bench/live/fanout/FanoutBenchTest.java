@@ -6,10 +6,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.banyan.bench.live.BenchException;
 import dev.banyan.bench.live.Latencies;
 import dev.banyan.bench.live.Watcher;
-import java.time.Duration;
+import dev.banyan.bench.options.Parsed;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -29,16 +31,10 @@ class FanoutBenchTest {
             new FanoutTurn(1, 100, 2, 0, 1_000_000, new Latencies.Figures(1, 1, 1, 1, 10), 0, 0, 0);
 
     private static FanoutOptions brief(Contestant... contestants) {
-        return new FanoutOptions(
-                List.of(contestants),
-                1,
-                100,
-                new Pace(0, 10),
-                4,
-                1,
-                new WarmUps(Duration.ZERO, Duration.ZERO, Duration.ZERO, 0),
-                Duration.ofMillis(100),
-                Conditions.PLAIN);
+        return Parsed.options(
+                FanoutOptions.class,
+                "--subscribers 1 --window 10 --rounds 1 --warm-up 0 --seconds 0.1 --contestants "
+                        + Stream.of(contestants).map(Contestant::label).collect(Collectors.joining(",")));
     }
 
     @Test

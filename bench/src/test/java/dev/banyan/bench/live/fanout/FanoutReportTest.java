@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.within;
 
 import dev.banyan.bench.live.Latencies;
+import dev.banyan.bench.options.Parsed;
 import java.nio.ByteBuffer;
-import java.time.Duration;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -14,20 +14,10 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class FanoutReportTest {
-    private static final Pace FAST = new Pace(0, 0);
-    private static final WarmUps AT_ONCE = new WarmUps(Duration.ZERO, Duration.ZERO, Duration.ZERO, 0);
-
     private static FanoutOptions options(long perSecond) {
-        return new FanoutOptions(
-                List.of(Contestant.BANYAN, Contestant.TCP_TREE, Contestant.JGROUPS, Contestant.AERON),
-                7,
-                100,
-                new Pace(perSecond, 0),
-                4,
-                3,
-                new WarmUps(Duration.ZERO, Duration.ofSeconds(1), Duration.ofSeconds(1), 0),
-                Duration.ofSeconds(1),
-                Conditions.PLAIN);
+        return Parsed.options(
+                FanoutOptions.class,
+                "--contestants banyan,tcp-tree,jgroups,aeron --window 0 --seconds 1 --rate " + perSecond);
     }
 
     private static FanoutTurn turn(double perSecond, double p99Millis) {
@@ -102,27 +92,9 @@ class FanoutReportTest {
     @Test
     void refusesOptionsThatMeanNothing() {
         assertThatThrownBy(() -> Contestant.of("smoke-signals")).hasMessageContaining("tcp-tree");
-        assertThatThrownBy(() -> new FanoutOptions(
-                        List.of(Contestant.TCP_TREE),
-                        7,
-                        8,
-                        FAST,
-                        4,
-                        1,
-                        AT_ONCE,
-                        Duration.ofSeconds(1),
-                        Conditions.PLAIN))
+        assertThatThrownBy(() -> Parsed.options(FanoutOptions.class, "--size 8"))
                 .hasMessageContaining("--size must be 16 to");
-        assertThatThrownBy(() -> new FanoutOptions(
-                        List.of(Contestant.TCP_TREE, Contestant.TCP_TREE),
-                        7,
-                        100,
-                        FAST,
-                        4,
-                        1,
-                        AT_ONCE,
-                        Duration.ofSeconds(1),
-                        Conditions.PLAIN))
+        assertThatThrownBy(() -> Parsed.options(FanoutOptions.class, "--contestants tcp-tree,tcp-tree"))
                 .hasMessageContaining("without duplicates");
     }
 }

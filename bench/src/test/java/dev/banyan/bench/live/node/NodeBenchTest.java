@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.banyan.bench.live.BenchException;
 import dev.banyan.bench.live.Watcher;
-import java.time.Duration;
+import dev.banyan.bench.options.Parsed;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -27,7 +29,10 @@ class NodeBenchTest {
     };
 
     private static NodeBenchOptions brief(int nodes, Contestant... contestants) {
-        return new NodeBenchOptions(List.of(contestants), nodes, Duration.ZERO, Duration.ofMillis(200), 1);
+        return Parsed.options(
+                NodeBenchOptions.class,
+                "--nodes " + nodes + " --settle 0 --idle 200ms --commands 1 --contestants "
+                        + Stream.of(contestants).map(Contestant::label).collect(Collectors.joining(",")));
     }
 
     @Test
@@ -107,8 +112,7 @@ class NodeBenchTest {
         assertThatThrownBy(() -> brief(1, Contestant.BANYAN, Contestant.BANYAN))
                 .hasMessageContaining("without duplicates");
         assertThatThrownBy(() -> Contestant.of("smoke-signals")).hasMessageContaining("embedded");
-        assertThatThrownBy(() ->
-                        new NodeBenchOptions(List.of(Contestant.BANYAN), 1, Duration.ZERO, Duration.ofMillis(5), 1))
+        assertThatThrownBy(() -> Parsed.options(NodeBenchOptions.class, "--idle 5ms"))
                 .hasMessage("--idle must be at least 100ms, was 5ms");
     }
 

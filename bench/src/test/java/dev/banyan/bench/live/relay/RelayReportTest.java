@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.within;
 import dev.banyan.bench.live.BenchException;
 import dev.banyan.bench.live.Reading;
 import dev.banyan.bench.live.Wire;
-import java.time.Duration;
+import dev.banyan.bench.options.Parsed;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -18,7 +18,9 @@ class RelayReportTest {
     private static final RelayOptions.CellKey LARGE = new RelayOptions.CellKey(65536, 1);
 
     private static RelayOptions options(String... contestants) {
-        return new RelayOptions(List.of(contestants), List.of(LARGE, SMALL), 3, Duration.ofSeconds(1));
+        return Parsed.options(
+                RelayOptions.class,
+                "--size 65536,1024 --fan-out 1 --seconds 1 --contestants " + String.join(",", contestants));
     }
 
     private static List<RelayTurn> turns(double... cpuSecondsPerGb) {
@@ -85,11 +87,11 @@ class RelayReportTest {
 
     @Test
     void refusesOptionsThatMeanNothing() {
-        assertThatThrownBy(() -> new RelayOptions(List.of("carrier-pigeon"), List.of(LARGE), 1, Duration.ofSeconds(1)))
+        assertThatThrownBy(() -> Parsed.options(RelayOptions.class, "--contestants carrier-pigeon"))
                 .hasMessageContaining("carrier-pigeon");
-        assertThatThrownBy(() -> new RelayOptions(List.of("nio"), List.of(LARGE), 0, Duration.ofSeconds(1)))
+        assertThatThrownBy(() -> Parsed.options(RelayOptions.class, "--rounds 0"))
                 .hasMessageContaining("--rounds");
-        assertThatThrownBy(() -> new RelayOptions(List.of("nio"), List.of(LARGE), 1, Duration.ofMillis(1)))
+        assertThatThrownBy(() -> Parsed.options(RelayOptions.class, "--seconds 0.001"))
                 .hasMessageContaining("--seconds");
     }
 }

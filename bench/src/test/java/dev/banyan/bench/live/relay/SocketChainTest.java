@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.banyan.bench.live.Part;
 import dev.banyan.bench.live.Wire;
-import java.util.List;
+import dev.banyan.bench.options.Parsed;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -36,20 +36,18 @@ class SocketChainTest {
 
     @Test
     void encryptedLinksTakePartWhenAllIsMeasuredOrTheyAreNamed() {
-        assertThat(RelayOptions.contestants(false, List.of())).containsExactly("banyan", "nio", "netty");
-        assertThat(RelayOptions.contestants(true, List.of())).containsExactly("banyan", "banyan-tls", "nio", "netty");
-        assertThat(RelayOptions.contestants(true, List.of("nio"))).containsExactly("nio");
+        assertThat(options("").contestants()).containsExactly("banyan", "nio", "netty");
+        assertThat(options("--full").contestants()).containsExactly("banyan", "banyan-tls", "nio", "netty");
+        assertThat(options("--full --contestants nio").contestants()).containsExactly("nio");
     }
 
     @Test
     void whatIsAskedForIsMeasured() {
-        assertThat(RelayOptions.cells(false, List.of(), List.of())).isEqualTo(RelayOptions.USUAL);
-        assertThat(RelayOptions.cells(false, List.of(100), List.of(2, 3)))
+        assertThat(options("").cells()).isEqualTo(RelayOptions.USUAL);
+        assertThat(options("--size 100 --fan-out 2,3").cells())
                 .containsExactly(new RelayOptions.CellKey(100, 2), new RelayOptions.CellKey(100, 3));
-        assertThatThrownBy(() -> RelayOptions.cells(false, List.of(1), List.of()))
-                .hasMessage("--size must be 16 to 1048576, was 1");
-        assertThatThrownBy(() -> RelayOptions.cells(false, List.of(), List.of(17)))
-                .hasMessage("--fan-out must be 1 to 16, was 17");
+        assertThatThrownBy(() -> options("--size 1").cells()).hasMessage("--size must be 16 to 1048576, was 1");
+        assertThatThrownBy(() -> options("--fan-out 17").cells()).hasMessage("--fan-out must be 1 to 16, was 17");
     }
 
     @Test
@@ -60,5 +58,9 @@ class SocketChainTest {
 
     private static long bytes(SocketLeaf leaf) throws Exception {
         return Wire.tree(leaf.obey("count", Wire.object())).path("bytes").asLong();
+    }
+
+    private static RelayOptions options(String arguments) {
+        return Parsed.options(RelayOptions.class, arguments);
     }
 }

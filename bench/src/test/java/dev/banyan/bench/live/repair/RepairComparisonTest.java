@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.banyan.bench.options.Parsed;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -12,7 +13,7 @@ class RepairComparisonTest {
 
     private static RepairReport stalling(double millis) {
         return RepairReport.of(
-                new RepairOptions(Fault.KILL, 1, 4, 1, 16, 100, true),
+                Parsed.options(RepairOptions.class, "--runs 1 --nodes 4 --fan-out 1 --size 16 --rate 100 --edges"),
                 List.of(new RepairReport.Run("node-1", 1, 100, 0, 0, 0, 5, 0, 0, 0, 1, 2, millis)));
     }
 

@@ -1,4 +1,4 @@
-package dev.banyan.bench.cli;
+package dev.banyan.bench.options;
 
 import java.util.List;
 import java.util.Objects;
@@ -7,13 +7,11 @@ import java.util.regex.Pattern;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/** A size in bytes, or as in 100B, 1KiB, 64MiB, 2GiB. */
-final class FileSizeConverter implements ITypeConverter<Long> {
+/** Parses a positive number of bytes, or a size such as 100B, 1KiB, 64MiB or 2GiB. */
+public final class FileSizeConverter implements ITypeConverter<Long> {
     private static final Pattern SIZE = Pattern.compile("([1-9][0-9]{0,12}) ?(?:B?|(KiB|MiB|GiB))");
     private static final List<String> UNITS = List.of("", "KiB", "MiB", "GiB");
     private static final int UNIT_BITS = 10;
-
-    FileSizeConverter() {}
 
     @Override
     public Long convert(String text) {

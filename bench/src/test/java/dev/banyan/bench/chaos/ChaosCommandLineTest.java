@@ -1,24 +1,21 @@
-package dev.banyan.bench.cli;
+package dev.banyan.bench.chaos;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.banyan.bench.chaos.ChaosOptions;
 import dev.banyan.bench.chaos.history.FaultKind;
+import dev.banyan.bench.options.Parsed;
 import dev.banyan.server.Main;
 import dev.banyan.server.cli.ExitCode;
 import dev.banyan.server.cli.RecordedConsole;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import picocli.CommandLine;
 
-class ChaosBenchCommandTest {
+class ChaosCommandLineTest {
     private static ChaosOptions options(String... arguments) {
-        ChaosBenchCommand command =
-                new ChaosBenchCommand(RecordedConsole.piped().console());
-        new CommandLine(command).parseArgs(arguments);
-        return command.options();
+        return Parsed.options(ChaosOptions.class, List.of(arguments));
     }
 
     @Test

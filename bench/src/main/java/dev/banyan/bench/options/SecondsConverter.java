@@ -1,4 +1,4 @@
-package dev.banyan.bench.cli;
+package dev.banyan.bench.options;
 
 import dev.banyan.server.cli.DurationConverter;
 import java.math.BigDecimal;
@@ -8,7 +8,7 @@ import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
 /** Reads durations as {@code 15s} or {@code 500ms}, or a bare number of seconds such as {@code 1.5}. */
-final class SecondsConverter implements ITypeConverter<Duration> {
+public final class SecondsConverter implements ITypeConverter<Duration> {
     private static final Pattern SECONDS = Pattern.compile("\\d{1,9}(\\.\\d{1,9})?");
 
     private final DurationConverter withUnit = new DurationConverter();

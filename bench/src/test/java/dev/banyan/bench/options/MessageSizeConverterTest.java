@@ -1,4 +1,4 @@
-package dev.banyan.bench.cli;
+package dev.banyan.bench.options;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

@@ -1,4 +1,4 @@
-package dev.banyan.bench.cli;
+package dev.banyan.bench.options;
 
 import dev.banyan.tree.member.BuilderProtocol;
 import java.util.Iterator;
@@ -6,9 +6,9 @@ import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
 /** Reads a protocol by the name it has in settings. */
-final class ProtocolConverter implements ITypeConverter<BuilderProtocol> {
+public final class ProtocolConverter implements ITypeConverter<BuilderProtocol> {
     /** The names, for help and completion. */
-    static final class Names implements Iterable<String> {
+    public static final class Names implements Iterable<String> {
         @Override
         public Iterator<String> iterator() {
             return BuilderProtocol.names().iterator();

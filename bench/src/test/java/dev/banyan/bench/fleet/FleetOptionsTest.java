@@ -1,22 +1,17 @@
-package dev.banyan.bench.cli;
+package dev.banyan.bench.fleet;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.banyan.bench.fleet.FleetOptions;
-import dev.banyan.bench.fleet.Phase;
-import dev.banyan.server.cli.RecordedConsole;
+import dev.banyan.bench.options.Parsed;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import picocli.CommandLine;
 
-class FleetBenchCommandTest {
+class FleetOptionsTest {
     private static FleetOptions options(String... arguments) {
-        FleetBenchCommand command =
-                new FleetBenchCommand(RecordedConsole.piped().console());
-        new CommandLine(command).parseArgs(arguments);
-        return command.options();
+        return Parsed.options(FleetOptions.class, List.of(arguments));
     }
 
     @Test

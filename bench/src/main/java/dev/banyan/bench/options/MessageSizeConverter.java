@@ -1,12 +1,10 @@
-package dev.banyan.bench.cli;
+package dev.banyan.bench.options;
 
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/** The size of a message in bytes, or as in 1KiB. The benchmark checks its range. */
-final class MessageSizeConverter implements ITypeConverter<Integer> {
-    MessageSizeConverter() {}
-
+/** Parses a message size, in bytes or with a unit such as 1KiB. The benchmark checks its range. */
+public final class MessageSizeConverter implements ITypeConverter<Integer> {
     @Override
     public Integer convert(String text) {
         try {

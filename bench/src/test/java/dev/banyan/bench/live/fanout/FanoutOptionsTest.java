@@ -1,24 +1,18 @@
-package dev.banyan.bench.cli;
+package dev.banyan.bench.live.fanout;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.banyan.bench.live.fanout.FanoutOptions;
-import dev.banyan.bench.live.fanout.Pace;
-import dev.banyan.bench.live.fanout.WarmUps;
-import dev.banyan.server.cli.RecordedConsole;
+import dev.banyan.bench.options.Parsed;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Test;
-import picocli.CommandLine;
 
-class FanoutBenchCommandTest {
+class FanoutOptionsTest {
     private static final Duration SHORT = Duration.ofSeconds(3);
 
     private static FanoutOptions options(String... arguments) {
-        FanoutBenchCommand command =
-                new FanoutBenchCommand(RecordedConsole.piped().console());
-        new CommandLine(command).parseArgs(arguments);
-        return command.options();
+        return Parsed.options(FanoutOptions.class, List.of(arguments));
     }
 
     @Test

@@ -1,0 +1,95 @@
+package dev.banyan.bench.cli;
+
+import dev.banyan.server.cli.CommandFailedException;
+import dev.banyan.server.cli.Console;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** The mixin of the commands that print a report: the option {@code --json}, the output and usage errors. */
+final class ReportOutput {
+    private final Console console;
+
+    @Option(names = "--json", description = "Print the results as one JSON object.")
+    private boolean json;
+
+    @Spec(Spec.Target.MIXEE)
+    @SuppressWarnings("NullAway.Init") // picocli sets it before any method runs
+    private CommandSpec spec;
+
+    ReportOutput(Console console) {
+        this.console = console;
+    }
+
+    boolean json() {
+        return json;
+    }
+
+    /** Returns the command that has this mixin. */
+    CommandSpec spec() {
+        return spec;
+    }
+
+    /** Prints the report as JSON, or else its text. */
+    <R> void print(R report, Function<R, List<String>> text) {
+        if (json) {
+            console.printJson(report);
+        } else {
+            text.apply(report).forEach(console::print);
+        }
+    }
+
+    /** Returns the command as the user typed it. */
+    String commandLine() {
+        return "banyan "
+                + String.join(" ", spec.root().commandLine().getParseResult().originalArgs());
+    }
+
+    ParameterException usageError(String message) {
+        return new ParameterException(spec.commandLine(), message);
+    }
+
+    /**
+     * Runs a step that validates options, and reports its rejection of one as a usage error. A message such as
+     * {@code members must be ...} gets the dashes of the option.
+     */
+    <T> T checked(Supplier<T> step) {
+        try {
+            return step.get();
+        } catch (IllegalArgumentException | ArithmeticException e) {
+            String message = String.valueOf(e.getMessage()).replaceFirst("^(?=\\w[\\w-]* must )", "--");
+            throw new ParameterException(spec.commandLine(), message, e);
+        }
+    }
+
+    /**
+     * Writes the report file that an option names. Call it after {@link #print}, so that a failure loses no result.
+     *
+     * @param file null if the option is absent; nothing is written then
+     * @throws CommandFailedException if the file cannot be written
+     */
+    static void write(String option, @Nullable Path file, Supplier<String> content) {
+        try {
+            if (file != null) {
+                Files.writeString(file, content.get());
+            }
+        } catch (IOException e) {
+            throw new CommandFailedException(
+                    "cannot write the report to " + file + ": " + reason(e) + "; specify another file with " + option,
+                    e);
+        }
+    }
+
+    static String reason(Exception e) {
+        return e instanceof NoSuchFileException ? "no such file or directory" : String.valueOf(e.getMessage());
+    }
+}

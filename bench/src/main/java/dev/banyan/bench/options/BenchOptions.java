@@ -1,0 +1,14 @@
+package dev.banyan.bench.options;
+
+import java.time.Duration;
+
+/** The options of a benchmark: a record that {@link RecordOptions} can bind. */
+public interface BenchOptions {
+    /** Estimates the duration of the benchmark on two idle CPUs, with constants from measured runs. */
+    Duration expectedTime();
+
+    /** Converts seconds, rounded to milliseconds. */
+    static Duration ofSeconds(double seconds) {
+        return Duration.ofMillis(Math.round(seconds * 1e3));
+    }
+}
