@@ -2,8 +2,8 @@ package dev.banyan.overlay.deploy;
 
 import dev.banyan.overlay.DeployOptions;
 import dev.banyan.overlay.OverlayException;
-import dev.banyan.overlay.base.text.NameList;
 import dev.banyan.overlay.deploy.core.Application;
+import dev.banyan.overlay.deploy.core.Commands;
 import dev.banyan.overlay.deploy.core.Content;
 import dev.banyan.overlay.deploy.core.Follower;
 import dev.banyan.overlay.deploy.core.ImageCatalog;
@@ -27,7 +27,6 @@ import java.util.stream.Stream;
  * @param survey of the targets
  */
 record ApplicationChoice(DeploymentKey key, String selector, Ledger ledger, Survey survey, ImageCatalog catalog) {
-    private static final int NAMES_MAX = 5;
 
     private Application running() {
         return ledger.application(survey, selector);
@@ -135,7 +134,7 @@ record ApplicationChoice(DeploymentKey key, String selector, Ledger ledger, Surv
         if (!unwilling.isEmpty() && Stream.of(Follower.Program.values()).anyMatch(chosen::defines)) {
             throw new OverlayException(
                     "cannot deploy " + key + " with its hooks: " + DeploySettings.APPLICATION_HOOKS
-                            + " does not match its name on " + NameList.abbreviated(unwilling, NAMES_MAX)
+                            + " does not match its name on " + Commands.listed(unwilling)
                             + "; add the name there and restart the node, select other members with --where, or rely on the members' own hooks with --no-hooks");
         }
         requireImages(chosen);
@@ -155,7 +154,7 @@ record ApplicationChoice(DeploymentKey key, String selector, Ledger ledger, Surv
                     .toList();
             if (!missed.isEmpty()) {
                 throw new OverlayException("cannot deploy " + key + ": the image "
-                        + pushes.get(0).name() + " has not been pushed to " + NameList.abbreviated(missed, NAMES_MAX)
+                        + pushes.get(0).name() + " has not been pushed to " + Commands.listed(missed)
                         + "; push it " + (selector.isEmpty() ? "without --where" : "with --where " + selector));
             }
         }

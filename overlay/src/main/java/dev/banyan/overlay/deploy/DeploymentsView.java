@@ -83,14 +83,13 @@ record DeploymentsView(
     /** An unauthorised author must not make a name ambiguous. */
     private List<String> known(String name) {
         SortedMap<String, Ledger> trusted = context.trusted(name);
-        return inUse(
-                trusted.isEmpty() ? context.records().displayed(context.host().group(), name) : trusted);
+        return inUse(trusted.isEmpty() ? context.records().displayed(context.group(), name) : trusted);
     }
 
     @Override
     public CompletionStage<Savings> savings(DeploymentStatus status) {
         return result(() -> {
-            String files = context.records().displayed(context.host().group(), status.plainName()).values().stream()
+            String files = context.records().displayed(context.group(), status.plainName()).values().stream()
                     .flatMap(ledger -> ledger.find(status.generation().id()).stream())
                     .map(generation -> generation.intent().desired())
                     .filter(Content::hasApplication)

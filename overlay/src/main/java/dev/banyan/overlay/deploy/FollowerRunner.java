@@ -81,7 +81,7 @@ final class FollowerRunner implements Follower.Actions {
         this.images = images;
         this.name = String.valueOf(versions.path().getFileName());
         this.versions = versions;
-        String group = context.host().group();
+        String group = context.group();
         Optional<DeploymentFile> file = versions.state();
         this.conflict = file.filter(other -> other.isInUse() && !other.group().equals(group))
                 .map(other -> name + " is deployed in group " + other.group()
@@ -89,14 +89,11 @@ final class FollowerRunner implements Follower.Actions {
         this.stored = file.filter(own -> own.group().equals(group))
                 .orElseGet(() -> DeploymentFile.of(group, List.of(), Follower.Stored.NONE));
         Follower.Stored state = file.isPresent() ? stored.state() : versions.inferredState(context.self(), followed);
-        this.follower = new Follower(now(), context.self(), context.settings().programs(name), state, this);
+        this.follower = new Follower(
+                context.nowNanos(), context.self(), context.settings().programs(name), state, this);
         this.programs = new MemberPrograms(
                 context, versions, images, () -> follower.stored().environment());
-        this.published = follower.standing(now());
-    }
-
-    private long now() {
-        return context.host().nowNanos();
+        this.published = follower.standing(context.nowNanos());
     }
 
     Path path() {
@@ -111,7 +108,7 @@ final class FollowerRunner implements Follower.Actions {
                 .toList();
         follower.update(
                 followed,
-                environment -> context.records().heads(context.host().group(), new DeploymentKey(name, environment)));
+                environment -> context.records().heads(context.group(), new DeploymentKey(name, environment)));
         boolean wasOnlyStored = stored.isInUse() && stored.installed().isEmpty();
         reconcile();
         if (wasOnlyStored) {
@@ -166,7 +163,7 @@ final class FollowerRunner implements Follower.Actions {
 
     /** Any thread. */
     SupplyPlan.Demand demand(Content content) {
-        return follower.downloads().demand(now(), content).orElse(SupplyPlan.Demand.NONE);
+        return follower.downloads().demand(context.nowNanos(), content).orElse(SupplyPlan.Demand.NONE);
     }
 
     /** Accepts the transfer of a version that the member lacks, if everything that its header announces agrees with the record. Any thread. */
@@ -185,8 +182,9 @@ final class FollowerRunner implements Follower.Actions {
     }
 
     private void received(Content content, String holder, Optional<String> failure) {
-        downloadLog.ended(now(), "version " + VersionId.abbreviate(content.version()) + " of " + name, failure);
-        follower.received(now(), content, holder, failure);
+        downloadLog.ended(
+                context.nowNanos(), "version " + VersionId.abbreviate(content.version()) + " of " + name, failure);
+        follower.received(context.nowNanos(), content, holder, failure);
         reconcile();
         deleteIfRemoved();
     }
@@ -199,7 +197,7 @@ final class FollowerRunner implements Follower.Actions {
     }
 
     private void reconcile() {
-        long nowNanos = now();
+        long nowNanos = context.nowNanos();
         long nextNanos = follower.reconcile(nowNanos);
         store();
         Standing standing = follower.standing(nowNanos);
@@ -324,7 +322,7 @@ final class FollowerRunner implements Follower.Actions {
 
     @Override
     public void permit(Permits.Request request) {
-        root.permit(request, reply -> input(() -> follower.permitted(now(), request, reply)));
+        root.permit(request, reply -> input(() -> follower.permitted(context.nowNanos(), request, reply)));
     }
 
     @Override
@@ -351,7 +349,7 @@ final class FollowerRunner implements Follower.Actions {
     }
 
     private void activated(Follower.Result result) {
-        input(() -> follower.activated(now(), result));
+        input(() -> follower.activated(context.nowNanos(), result));
     }
 
     @Override
@@ -377,12 +375,12 @@ final class FollowerRunner implements Follower.Actions {
 
     @Override
     public void check(long number, Installed installed, Intent intent) {
-        Consumer<Follower.Result> report = result -> input(() -> follower.checked(now(), number, result));
+        Consumer<Follower.Result> report = result -> input(() -> follower.checked(context.nowNanos(), number, result));
         programs.check(
                 installed,
                 intent,
                 result -> input(() -> {
-                    long nowNanos = now();
+                    long nowNanos = context.nowNanos();
                     // Checks often fail while a service starts, and only the last failure is reported.
                     if (!result.failure().isEmpty() && follower.isCheckDecisive(nowNanos)) {
                         programs.explain(installed, intent, result, report);

@@ -66,7 +66,7 @@ final class Followers {
 
     /** Starts to follow when the member has a position in the tree, and its damaged records have been replaced. */
     void start(CompletionStage<?> placed) {
-        context.records().listen(context.host().group(), listener);
+        context.records().listen(context.group(), listener);
         if (names().isEmpty()) {
             started = true;
         }
@@ -82,11 +82,11 @@ final class Followers {
 
     void stop() {
         context.storage().directories().reservations().remove(reserved);
-        context.records().unlisten(context.host().group(), listener);
+        context.records().unlisten(context.group(), listener);
     }
 
     private List<String> names() {
-        return context.records().trustedNames(context.host().group());
+        return context.records().trustedNames(context.group());
     }
 
     /** The labels or the receive directory have changed. */
@@ -123,7 +123,7 @@ final class Followers {
                 runners.put(name, runner);
             }
         } catch (IOException | InvalidPathException e) {
-            if (warnings.takeDue(context.host().nowNanos())) {
+            if (warnings.takeDue(context.nowNanos())) {
                 LOG.warn(
                         "cannot follow the deployment of {}: {}; retrying every {}",
                         name,
@@ -135,16 +135,16 @@ final class Followers {
     }
 
     private void refresh() {
-        List<DeploymentKey> keys = context.records().trustedKeys(context.host().group());
+        List<DeploymentKey> keys = context.records().trustedKeys(context.group());
         Stream.concat(keys.stream().map(DeploymentKey::name), List.copyOf(runners.keySet()).stream())
                 .distinct()
                 .forEach(this::update);
         runners.values().forEach(FollowerRunner::refresh);
-        keys.forEach(key -> context.records().renewSignatures(context.host().group(), key));
+        keys.forEach(key -> context.records().renewSignatures(context.group(), key));
     }
 
     private Environments followed(String name) {
-        return new Environments(context.records().followed(context.host().group(), name), this::matches);
+        return new Environments(context.records().followed(context.group(), name), this::matches);
     }
 
     private boolean matches(String selector) {

@@ -183,17 +183,16 @@ final class MemberPrograms {
                 () -> run(
                         hook,
                         invocation.of(program(hook, version)),
-                        run -> explain(
-                                version, invocation, result("the " + DeploySettings.key(hook) + " hook", run), done)));
+                        run -> explain(version, invocation, result("the " + hook.key() + " hook", run), done)));
     }
 
     private void run(Follower.Program hook, Invocation invocation, Consumer<HookRun> done) {
-        LOG.info("running the {} hook for {}", DeploySettings.key(hook), versions.path());
+        LOG.info("running the {} hook for {}", hook.key(), versions.path());
         context.storage().hooks().programs().runLifecycle(invocation, run -> {
             if (!run.worked()) {
                 LOG.warn(
                         "the {} hook for {} failed (exit code {}): {}",
-                        DeploySettings.key(hook),
+                        hook.key(),
                         versions.path(),
                         run.exitCode(),
                         run.output());

@@ -231,7 +231,7 @@ final class OperatorCommands {
                 inheritance.selector(call.limit(), !context.trusted(key.name()).isEmpty())));
         return survey(key, selector).thenApply(survey -> {
             requireTurn.run();
-            context.records().requireRoomFor(context.host().group(), key);
+            context.records().requireRoomFor(context.group(), key);
             Commands commands = commands(key, survey);
             requireNoOverlap(commands, key, selector);
             commands.requireDeployable(selector, inheritance.strategy(), options.supersede());

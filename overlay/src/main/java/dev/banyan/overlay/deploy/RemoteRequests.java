@@ -73,7 +73,7 @@ final class RemoteRequests {
         if (queue != null && !(failure != null && failure.getCause() instanceof DeploymentBusyException)) {
             queue.remove(id);
         }
-        queues.values().removeIf(one -> one.isEmpty(context.host().nowNanos()));
+        queues.values().removeIf(one -> one.isEmpty(context.nowNanos()));
     }
 
     /** Throws {@link DeploymentBusyException} unless a deployment, which {@link #once} is executing, may start now. */
@@ -82,7 +82,7 @@ final class RemoteRequests {
         Optional<Generation> running =
                 context.trusted(key).live().filter(head -> head.phase().isDriven());
         int ahead = queues.computeIfAbsent(key, any -> new RequestQueue())
-                .poll(context.host().nowNanos(), call.requestId(), running.isPresent());
+                .poll(context.nowNanos(), call.requestId(), running.isPresent());
         if (running.isPresent() || ahead > 0) {
             String queued = ahead == 1 ? "1 earlier request" : ahead + " earlier requests";
             throw new DeploymentBusyException(key + " is busy with "

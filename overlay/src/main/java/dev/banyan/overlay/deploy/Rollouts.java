@@ -59,16 +59,16 @@ final class Rollouts {
 
     /** Watches for rollouts without a driver once the member has a position in the tree, and its damaged records have been replaced. Any thread. */
     void watch(CompletionStage<?> placed) {
-        context.records().listen(context.host().group(), listener);
+        context.records().listen(context.group(), listener);
         placed.runAfterBoth(context.records().restored(), () -> {
             started = true;
-            context.records().trustedNames(context.host().group()).forEach(this::changed);
+            context.records().trustedNames(context.group()).forEach(this::changed);
         });
     }
 
     /** Any thread. */
     void stop() {
-        context.records().unlisten(context.host().group(), listener);
+        context.records().unlisten(context.group(), listener);
     }
 
     /** Any thread. */
@@ -108,8 +108,7 @@ final class Rollouts {
     }
 
     private void write(DeploymentKey key, Generation generation) {
-        context.records()
-                .write(context.host().group(), key, context.trusted(key).with(generation));
+        context.records().write(context.group(), key, context.trusted(key).with(generation));
         Progress progress = generation.progress();
         LOG.info(
                 "generation {} of {}: {}, wave {}, {} failed",
@@ -141,7 +140,7 @@ final class Rollouts {
                         survey -> driven(run)
                                 .filter(now -> isFresh(askedNanos))
                                 .ifPresent(now -> run.driver()
-                                        .step(context.host().nowNanos(), now, survey)
+                                        .step(context.nowNanos(), now, survey)
                                         .ifPresent(next -> write(run.key(), now.with(next)))),
                         context.thread())
                 .whenCompleteAsync(
@@ -231,7 +230,7 @@ final class Rollouts {
                                 .filter(now -> standby.equals(standbys.get(key))
                                         && Position.of(now).equals(Position.of(head))
                                         && isFresh(askedNanos))
-                                .flatMap(now -> standby.step(context.host().nowNanos(), now, survey))
+                                .flatMap(now -> standby.step(context.nowNanos(), now, survey))
                                 .ifPresent(next -> takeOver(key, head, next)),
                         context.thread())
                 .whenComplete((done, failure) -> {

@@ -80,10 +80,7 @@ final class StatusQueries {
     }
 
     CompletableFuture<List<DeploymentStatus>> list(Predicate<DeploymentKey> which) {
-        List<DeployMessages.Probe> probes = context
-                .records()
-                .displayedKeys(context.host().group())
-                .stream()
+        List<DeployMessages.Probe> probes = context.records().displayedKeys(context.group()).stream()
                 .filter(which)
                 .flatMap(key ->
                         context.displayed(key).live().map(head -> MemberSurveys.probe(key, head, false)).stream())
@@ -108,7 +105,7 @@ final class StatusQueries {
     private StatusView view(DeploymentKey key, Survey survey) {
         Ledger ledger = ledger(key);
         String token = ledger.head().orElseThrow().token();
-        long nowNanos = context.host().nowNanos();
+        long nowNanos = context.nowNanos();
         if (changes.size() > NAMES_MAX) {
             changes.clear();
         }
@@ -120,7 +117,7 @@ final class StatusQueries {
     }
 
     CompletableFuture<DeploymentStatus> verify(DeploymentKey key) {
-        Verification verification = new Verification(context.host().nowNanos());
+        Verification verification = new Verification(context.nowNanos());
         return CompletableFuture.completedFuture(key)
                 .thenCompose(known -> surveys.ask(probe(key, true)))
                 .thenAccept(responses -> verification.requested(relative(key, responses)))
@@ -134,7 +131,7 @@ final class StatusQueries {
                 .thenCompose(survey -> surveys.withLateMembers(probe(key, false), survey))
                 .thenApply(survey -> relative(key, survey))
                 .thenCompose(survey -> {
-                    long nowNanos = context.host().nowNanos();
+                    long nowNanos = context.nowNanos();
                     if (verification.isFinished(nowNanos, survey)) {
                         return CompletableFuture.completedFuture(Optional.of(verification.result(survey)));
                     }

@@ -12,7 +12,6 @@ import dev.banyan.overlay.deploy.core.Generation;
 import dev.banyan.overlay.deploy.core.PushedImage;
 import dev.banyan.overlay.engine.bulk.disk.SourceContent;
 import dev.banyan.overlay.files.release.scan.SentDirectory;
-import dev.banyan.overlay.files.release.store.StoredImages;
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.List;
@@ -72,7 +71,7 @@ public final class UploadedDeployments {
     /** The newest images of a repository whose recorded selectors are accepted. */
     public List<Base> images(String repository, Predicate<String> selectors) {
         return bases(
-                StoredImages.name(context.host().group(), repository),
+                context.imageName(repository),
                 context.images().trusted().of(repository).stream()
                         .filter(image -> selectors.test(image.selector()))
                         .map(PushedImage::content));

@@ -9,6 +9,7 @@ import dev.banyan.overlay.deploy.records.DeploymentKey;
 import dev.banyan.overlay.deploy.records.DeploymentRecords;
 import dev.banyan.overlay.deploy.records.ImageRecords;
 import dev.banyan.overlay.files.release.receive.ReceiveStorage;
+import dev.banyan.overlay.files.release.store.StoredImages;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
@@ -32,6 +33,23 @@ public record DeployContext(
 
     public String self() {
         return host.self().name();
+    }
+
+    public String group() {
+        return host.group();
+    }
+
+    public long nowNanos() {
+        return host.nowNanos();
+    }
+
+    /** The name under which the images of a repository are stored as versions. */
+    public String imageName(String repository) {
+        return StoredImages.name(group(), repository);
+    }
+
+    public long imageRevision(String author) {
+        return records.images().revision(group(), author);
     }
 
     public DeploySettings settings() {

@@ -185,29 +185,24 @@ public final class DeployMessages {
     }
 
     private static List<Probe> probes(FieldReader in) {
-        List<Probe> probes = new ArrayList<>(in.list(
+        List<Probe> heads = in.list(
                 PROBES_MAX,
                 one -> new Probe(
                         DeploymentKey.decode(one.text()),
                         one.text(),
                         LedgerCodec.selector(one),
                         one.flag(),
-                        Optional.empty())));
-
-        probes.replaceAll(one -> new Probe(
-                one.key(),
-                one.author(),
-                one.selector(),
-                one.verify(),
-                in.list(1, LedgerCodec::selector).stream().findFirst()));
-
-        probes.replaceAll(one -> new Probe(
-                one.key(),
-                one.author(),
-                one.selector(),
-                one.verify(),
-                one.scope(),
-                in.list(1, DeployMessages::position).stream().findFirst()));
+                        Optional.empty()));
+        List<Optional<String>> scopes = new ArrayList<>();
+        heads.forEach(
+                head -> scopes.add(in.list(1, LedgerCodec::selector).stream().findFirst()));
+        List<Probe> probes = new ArrayList<>();
+        for (Probe head : heads) {
+            Optional<Position> position =
+                    in.list(1, DeployMessages::position).stream().findFirst();
+            probes.add(
+                    new Probe(head.key, head.author, head.selector, head.verify, scopes.get(probes.size()), position));
+        }
         return probes;
     }
 

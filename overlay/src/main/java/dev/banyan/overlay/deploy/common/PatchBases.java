@@ -21,30 +21,12 @@ import org.slf4j.LoggerFactory;
  * Downloads the version that the members have, if this deployer lacks it, so that it can send the next one as a patch. A new build machine thus costs one
  * download instead of a whole copy for every member. Thread-safe; no method blocks.
  */
-public final class PatchBases {
+public record PatchBases(
+        DeployContext context, RootRequests root, ContentSupply supply, VersionSupply transfers, boolean isEnabled) {
     private static final Logger LOG = LoggerFactory.getLogger(PatchBases.class);
 
     /** A holder with a slow uplink must not delay a deployment for longer. */
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
-
-    private final DeployContext context;
-    private final RootRequests root;
-    private final ContentSupply supply;
-    private final VersionSupply transfers;
-    private final boolean isEnabled;
-
-    public PatchBases(
-            DeployContext context,
-            RootRequests root,
-            ContentSupply supply,
-            VersionSupply transfers,
-            boolean isEnabled) {
-        this.transfers = transfers;
-        this.context = context;
-        this.root = root;
-        this.supply = supply;
-        this.isEnabled = isEnabled;
-    }
 
     /** Completes when this node has the base of a new version, or will do without it. Never fails. */
     public CompletableFuture<?> obtain(DeployMessages.Want base) {

@@ -48,15 +48,14 @@ final class Activation {
             Installed target,
             Optional<Content> drainedBy,
             Intent intent,
-            Follower.Programs programs,
             HealthMonitor health,
-            Follower.Actions actions) {
+            Switcher.Wiring wiring) {
         this.target = target;
         this.drainedBy = drainedBy;
         this.intent = intent;
-        this.programs = programs;
+        this.programs = wiring.programs();
         this.health = health;
-        this.actions = actions;
+        this.actions = wiring.actions();
         health.reset();
     }
 

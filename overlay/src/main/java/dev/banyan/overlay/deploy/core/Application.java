@@ -5,7 +5,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
-import java.util.Locale;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -50,9 +49,7 @@ public record Application(SortedMap<String, List<String>> hooks, List<Image> ima
 
     /** The key in {@link #hooks} of a program. */
     public static String key(Follower.Program program) {
-        return program == Follower.Program.HOOK
-                ? "activate"
-                : program.name().toLowerCase(Locale.ROOT).replace('_', '-');
+        return program == Follower.Program.HOOK ? "activate" : program.key();
     }
 
     public boolean defines(Follower.Program program) {

@@ -171,12 +171,12 @@ public record Commands(String name, String self, Ledger ledger, Survey survey) {
                 .or(() -> stable.first(one -> survey.concerns(one, selector)))
                 .or(() -> current);
         Intent intent = intent(
-                        stamp,
-                        Intent.Kind.DEPLOY,
-                        Assignment.of(selector, content, version.fingerprint()),
-                        fallback,
-                        strategy)
-                .with(strategy, new Intent.Details(stable, version.fingerprint(), selector, false, sharing));
+                stamp,
+                Intent.Kind.DEPLOY,
+                Assignment.of(selector, content, version.fingerprint()),
+                fallback,
+                strategy,
+                new Intent.Details(stable, version.fingerprint(), selector, false, sharing));
         return start(
                 intent,
                 Progress.Phase.RUNNING,
@@ -212,15 +212,18 @@ public record Commands(String name, String self, Ledger ledger, Survey survey) {
                 isPartial ? head.selector() : plan.target().selector(),
                 plan.target().content(),
                 "");
-        Intent intent = intent(stamp, Intent.Kind.ROLLBACK, target, plan.earlier(), undone.strategy())
-                .with(
-                        undone.strategy(),
-                        new Intent.Details(
-                                plan.stable(),
-                                plan.target().fingerprint(),
-                                plan.scope(),
-                                request.immediate() || (plan.continues() && head.isImmediate()),
-                                restoredSharing(plan.target())));
+        Intent intent = intent(
+                stamp,
+                Intent.Kind.ROLLBACK,
+                target,
+                plan.earlier(),
+                undone.strategy(),
+                new Intent.Details(
+                        plan.stable(),
+                        plan.target().fingerprint(),
+                        plan.scope(),
+                        request.immediate() || (plan.continues() && head.isImmediate()),
+                        restoredSharing(plan.target())));
         return start(intent, Progress.Phase.COMPLETE, progress.waves().limit());
     }
 
@@ -275,19 +278,17 @@ public record Commands(String name, String self, Ledger ledger, Survey survey) {
                 .orElseGet(this::live);
         Intent.Kind kind = deleteFiles ? Intent.Kind.PURGE : Intent.Kind.REMOVE;
         Intent intent = intent(
-                        stamp,
-                        kind,
-                        Assignment.of(last.selector(), last.intent().desired(), ""),
-                        Optional.empty(),
-                        last.intent().strategy())
-                .with(
-                        last.intent().strategy(),
-                        new Intent.Details(
-                                StableVersions.NONE,
-                                "",
-                                last.selector(),
-                                false,
-                                restoredSharing(last.intent().assignment())));
+                stamp,
+                kind,
+                Assignment.of(last.selector(), last.intent().desired(), ""),
+                Optional.empty(),
+                last.intent().strategy(),
+                new Intent.Details(
+                        StableVersions.NONE,
+                        "",
+                        last.selector(),
+                        false,
+                        restoredSharing(last.intent().assignment())));
         return new Generation(intent, initial(Progress.Phase.COMPLETE, 0, Targets.NONE));
     }
 
@@ -381,7 +382,12 @@ public record Commands(String name, String self, Ledger ledger, Survey survey) {
     }
 
     private Intent intent(
-            Stamp stamp, Intent.Kind kind, Assignment desired, Optional<Assignment> stable, Strategy strategy) {
+            Stamp stamp,
+            Intent.Kind kind,
+            Assignment desired,
+            Optional<Assignment> stable,
+            Strategy strategy,
+            Intent.Details details) {
         long number = ledger.head().map(head -> head.intent().number()).orElse(0L) + 1;
         if (number > Intent.NUMBER_MAX) {
             throw new CommandRefusedException("the generation number of " + name
@@ -400,7 +406,7 @@ public record Commands(String name, String self, Ledger ledger, Survey survey) {
                 stable.map(Assignment::content),
                 stable.orElse(desired).selector(),
                 strategy,
-                Optional.empty());
+                Optional.of(details));
     }
 
     private Generation start(Intent intent, Progress.Phase phase, int limit) {
@@ -433,7 +439,8 @@ public record Commands(String name, String self, Ledger ledger, Survey survey) {
                 .updated(survey);
     }
 
-    static String listed(List<String> members) {
+    /** Lists the first few members for a message. */
+    public static String listed(List<String> members) {
         return NameList.abbreviated(members, NAMES_MAX);
     }
 }

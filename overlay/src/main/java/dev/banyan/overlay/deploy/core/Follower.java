@@ -4,6 +4,7 @@ import dev.banyan.tree.protocol.TreeProtocol;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
@@ -56,7 +57,11 @@ public final class Follower {
         BEFORE_SWITCH,
         HOOK,
         HEALTH_CHECK,
-        AFTER_HEALTHY
+        AFTER_HEALTHY;
+
+        public String key() {
+            return name().toLowerCase(Locale.ROOT).replace('_', '-');
+        }
     }
 
     /**

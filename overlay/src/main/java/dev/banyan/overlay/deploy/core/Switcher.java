@@ -402,7 +402,7 @@ final class Switcher {
     }
 
     private Activation begin(Installed next, Generation head) {
-        activation = new Activation(next, drainedBy, head.intent(), wiring.programs(), health, wiring.actions());
+        activation = new Activation(next, drainedBy, head.intent(), health, wiring);
         return activation;
     }
 }

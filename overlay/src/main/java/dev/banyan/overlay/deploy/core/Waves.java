@@ -21,7 +21,7 @@ public record Waves(int count, List<Integer> sizes, Tickets open, boolean forEve
         sizes = List.copyOf(sizes);
     }
 
-    static Waves none(int limit) {
+    public static Waves none(int limit) {
         return new Waves(0, List.of(), Tickets.NONE, false, false, limit);
     }
 

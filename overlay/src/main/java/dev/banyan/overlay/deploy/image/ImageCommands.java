@@ -3,7 +3,6 @@ package dev.banyan.overlay.deploy.image;
 import dev.banyan.overlay.DirectoryOptions;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.Savings;
-import dev.banyan.overlay.base.text.NameList;
 import dev.banyan.overlay.deploy.common.DeployContext;
 import dev.banyan.overlay.deploy.common.DeployMessages;
 import dev.banyan.overlay.deploy.common.DeploySource;
@@ -14,6 +13,7 @@ import dev.banyan.overlay.deploy.common.SavingsSurvey;
 import dev.banyan.overlay.deploy.core.Application;
 import dev.banyan.overlay.deploy.core.AuxiliaryExpiry;
 import dev.banyan.overlay.deploy.core.AuxiliaryImages;
+import dev.banyan.overlay.deploy.core.Commands;
 import dev.banyan.overlay.deploy.core.Content;
 import dev.banyan.overlay.deploy.core.ImageCatalog;
 import dev.banyan.overlay.deploy.core.PushedImage;
@@ -21,7 +21,6 @@ import dev.banyan.overlay.deploy.core.Retention;
 import dev.banyan.overlay.deploy.core.Selectors;
 import dev.banyan.overlay.deploy.records.DeploymentKey;
 import dev.banyan.overlay.files.release.receive.ReceivedDirectories;
-import dev.banyan.overlay.files.release.store.StoredImages;
 import dev.banyan.overlay.group.Callbacks;
 import dev.banyan.overlay.net.security.CertificateNames;
 import java.io.IOException;
@@ -53,7 +52,7 @@ import org.slf4j.LoggerFactory;
 public final class ImageCommands {
     private static final Logger LOG = LoggerFactory.getLogger(ImageCommands.class);
     private static final SecureRandom RANDOM = new SecureRandom();
-    private static final int NAMES_MAX = 5;
+    private static final int CAUSES_MAX = 5;
 
     /** Surveys after which a command stops waiting for records to be replicated. */
     private static final int SURVEYS_MAX = 50;
@@ -79,12 +78,7 @@ public final class ImageCommands {
             boolean pin,
             int maxFailures,
             Retention retention,
-            Runnable precondition) {
-        /** An unconditional push under the recorded rules of expiry. */
-        public Options(String selector, OptionalInt keep, boolean pin, int maxFailures) {
-            this(selector, keep, pin, maxFailures, Retention.RECORDED, () -> {});
-        }
-    }
+            Runnable precondition) {}
 
     /**
      * A recorded push.
@@ -187,7 +181,7 @@ public final class ImageCommands {
         List<CompletableFuture<?>> downloads = new ArrayList<>();
         sources.forEach(source -> {
             List<PushedImage> earlier = catalog().of(source.repository());
-            String name = StoredImages.name(context.host().group(), source.repository());
+            String name = context.imageName(source.repository());
             Stream.concat(earlier.stream().filter(image -> image.selector().equals(selector)), earlier.stream())
                     .findFirst()
                     .filter(base -> !base.digest().equals(source.digest()))
@@ -219,10 +213,9 @@ public final class ImageCommands {
                 .map(ImageSurveys.Reply::state)
                 .filter(state -> state.kind() == ImageState.Kind.REFUSED)
                 .distinct()
-                .limit(NAMES_MAX)
-                .map(state -> NameList.abbreviated(
-                                members(replies, reply -> reply.state().equals(state)), NAMES_MAX) + " ("
-                        + state.detail() + ")")
+                .limit(CAUSES_MAX)
+                .map(state -> Commands.listed(
+                                members(replies, reply -> reply.state().equals(state))) + " (" + state.detail() + ")")
                 .collect(Collectors.joining(", "));
     }
 
@@ -255,9 +248,10 @@ public final class ImageCommands {
                 options.retention().keep());
         context.records()
                 .writeImages(
-                        context.host().group(),
+                        context.group(),
                         added,
-                        Stream.concat(expired.stream(), repeated.stream()).toList());
+                        Stream.concat(expired.stream(), repeated.stream()).toList(),
+                        /* isPush= */ true);
         expired.forEach(image -> LOG.info("{}@{} has expired under --keep", image.name(), image.digest()));
         return new Result(added, expired, catalog.newestWithTagsOf(added), repeated);
     }
@@ -297,7 +291,7 @@ public final class ImageCommands {
     private Map<Source, Content> store(List<Source> sources, Options options, Map<Source, Content> stored) {
         options.precondition().run();
         for (Source image : sources) {
-            String name = StoredImages.name(context.host().group(), image.repository());
+            String name = context.imageName(image.repository());
             try {
                 Content earlier = stored.get(image);
                 if (earlier == null || !context.versionsOf(name).orElseThrow().holds(DeployedName.idOf(earlier))) {
@@ -331,14 +325,6 @@ public final class ImageCommands {
      *
      * @param reference a tag or a digest; empty for the whole repository
      * @param limit only the images whose selector implies this one are removed
-     */
-    public CompletableFuture<List<PushedImage>> remove(String repository, String reference, String limit) {
-        return remove(repository, reference, limit, false, () -> {});
-    }
-
-    /**
-     * As {@link #remove(String, String, String)}.
-     *
      * @param isExact whether nothing but the tag or the manifest goes, as in a registry
      * @param precondition runs atomically with the change, and throws to prevent it
      */
@@ -391,7 +377,11 @@ public final class ImageCommands {
                 Stream.concat(removed.stream(), spared.stream()).distinct().toList();
         String self = CertificateNames.normalized(context.self());
         context.records()
-                .writeImages(context.host().group(), catalog.untagged(spared, ended, self, RANDOM::nextLong), ended);
+                .writeImages(
+                        context.group(),
+                        catalog.untagged(spared, ended, self, RANDOM::nextLong),
+                        ended,
+                        /* isPush= */ false);
         return removed;
     }
 
@@ -412,7 +402,7 @@ public final class ImageCommands {
     }
 
     private CompletableFuture<Void> removalConfirmed() {
-        long written = revision();
+        long written = context.imageRevision(context.self());
         String failure = "the removal is recorded, but has not yet reached ";
         Predicate<ImageSurveys.Reply> isPending = reply ->
                 reply.state().kind() == ImageState.Kind.SILENT || (follows(reply) && reply.revision() < written);
@@ -439,7 +429,7 @@ public final class ImageCommands {
                 ignoring.removeAll(members(own, ImageCommands::follows));
                 if (!ignoring.isEmpty() && !probe.author().equalsIgnoreCase(context.self())) {
                     throw new OverlayException("nothing was removed, because banyan.deploy.from does not name "
-                            + context.self() + " on " + NameList.abbreviated(ignoring, NAMES_MAX)
+                            + context.self() + " on " + Commands.listed(ignoring)
                             + "; run the command on a node that they follow");
                 }
                 return images;
@@ -476,7 +466,7 @@ public final class ImageCommands {
                 images.stream()
                         .filter(image -> !isRetagged(image))
                         .map(image -> ReceivedDirectories.supplyName(
-                                StoredImages.name(context.host().group(), image.repository()),
+                                context.imageName(image.repository()),
                                 image.content().version()))
                         .distinct()
                         .toList(),
@@ -492,15 +482,11 @@ public final class ImageCommands {
                         && other.digest().equals(image.digest()));
     }
 
-    private long revision() {
-        return context.records().images().revision(context.host().group(), context.self());
-    }
-
     /** A node that has lost its state must first receive its own records, or it could overwrite the tags in them. */
     private CompletableFuture<SortedMap<String, ImageSurveys.Reply>> upToDate(String selector) {
         return awaitNone(
                 selector,
-                reply -> reply.revision() > revision(),
+                reply -> reply.revision() > context.imageRevision(context.self()),
                 "nothing was changed; try again when this node has received its earlier pushes from ",
                 1);
     }
@@ -514,7 +500,7 @@ public final class ImageCommands {
                         return CompletableFuture.completedFuture(replies);
                     }
                     if (round == SURVEYS_MAX) {
-                        throw new OverlayException(failure + NameList.abbreviated(pending, NAMES_MAX));
+                        throw new OverlayException(failure + Commands.listed(pending));
                     }
                     return context.thread()
                             .call(MemberSurveys.interval(context.host()), () -> round + 1)

@@ -105,7 +105,7 @@ final class ImageFollower {
                 if (!image.push().author().equalsIgnoreCase(context.self())) {
                     verify(image.content());
                 }
-                downloads.retry(context.host().nowNanos(), image.content()::equals);
+                downloads.retry(context.nowNanos(), image.content()::equals);
             }
         }
         known = all;
@@ -138,7 +138,7 @@ final class ImageFollower {
             shareBlobs(held);
         } catch (IOException e) {
             failure = Optional.of("cannot store " + name + ": " + e);
-            if (storeWarnings.takeDue(context.host().nowNanos())) {
+            if (storeWarnings.takeDue(context.nowNanos())) {
                 LOG.warn("{}", failure.get());
             }
         }
@@ -152,9 +152,7 @@ final class ImageFollower {
         isRefusing = obstacle.isPresent();
         synchronized (downloads) {
             downloads.want(
-                    context.host().nowNanos(),
-                    obstacle.isPresent() ? List.of() : lacking,
-                    content -> SupplyPlan.Need.LACKING);
+                    context.nowNanos(), obstacle.isPresent() ? List.of() : lacking, content -> SupplyPlan.Need.LACKING);
             published = new Published(Set.copyOf(wanted), held, obstacle.isPresent() ? obstacle : failure);
         }
         request();
@@ -177,9 +175,7 @@ final class ImageFollower {
                 leaveQueue();
                 return;
             }
-            next = takeTurn() && pulls.isEmpty()
-                    ? downloads.requestNext(context.host().nowNanos())
-                    : Optional.empty();
+            next = takeTurn() && pulls.isEmpty() ? downloads.requestNext(context.nowNanos()) : Optional.empty();
         }
         next.ifPresent(content -> root.content(DeployMessages.Want.ofImage(name, content)));
         context.thread().coalesce(this, Duration.ofNanos(Downloads.REQUEST_NANOS), this::request);
@@ -192,7 +188,7 @@ final class ImageFollower {
         }
         synchronized (queue) {
             List<String> before = queue.head();
-            boolean hasTurn = queue.take(context.host().nowNanos(), name);
+            boolean hasTurn = queue.take(context.nowNanos(), name);
             if (!hasTurn && !queue.head().equals(before)) {
                 queueChanged.run();
             }
@@ -211,7 +207,7 @@ final class ImageFollower {
                 .filter(image -> image.content().equals(current.get()))
                 .limit(1)
                 .forEach(image -> layers.apply(image.digest()).thenAccept(digests -> {
-                    queue.identify(context.host().nowNanos(), name, digests);
+                    queue.identify(context.nowNanos(), name, digests);
                     queueChanged.run();
                 }));
     }
@@ -224,7 +220,7 @@ final class ImageFollower {
 
     private void leaveQueue() {
         identified = Optional.empty();
-        if (queue.leave(context.host().nowNanos(), name)) {
+        if (queue.leave(context.nowNanos(), name)) {
             queueChanged.run();
         }
     }
@@ -326,7 +322,7 @@ final class ImageFollower {
         }
         synchronized (downloads) {
             return downloads
-                    .demand(context.host().nowNanos(), content)
+                    .demand(context.nowNanos(), content)
                     .map(demand ->
                             demand.need() == SupplyPlan.Need.LACKING && isHeldBack() ? SupplyPlan.Demand.NONE : demand)
                     .or(() -> layout(content).map(held -> SupplyPlan.Demand.NONE));
@@ -350,7 +346,7 @@ final class ImageFollower {
         queue.receiving(name);
         return new VersionSupply.Arrival(Optional.of(content.digest()), stream, failure -> {
             stream.end();
-            downloadLog.ended(context.host().nowNanos(), "an image of " + name, failure);
+            downloadLog.ended(context.nowNanos(), "an image of " + name, failure);
             context.thread().execute(() -> {
                 received(content, holder, failure);
                 arriving.remove(content, stream);
@@ -364,7 +360,7 @@ final class ImageFollower {
             return;
         }
         leaveQueue();
-        downloads.received(context.host().nowNanos(), content, holder, failure);
+        downloads.received(context.nowNanos(), content, holder, failure);
         refresh();
     }
 }

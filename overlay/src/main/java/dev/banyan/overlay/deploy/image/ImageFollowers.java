@@ -229,8 +229,7 @@ public final class ImageFollowers implements MemberImages {
     }
 
     Optional<ImageFollower> of(String repository) {
-        return Optional.ofNullable(
-                followers.get(StoredImages.name(context.host().group(), repository)));
+        return Optional.ofNullable(followers.get(context.imageName(repository)));
     }
 
     public ImageState state(ImageSurveys.Probe probe) {

@@ -74,10 +74,7 @@ public final class ImageSurveys {
     public ImageSurveys(DeployContext context, QueryService queries, Function<Probe, ImageState> responder) {
         this.context = context;
         this.query = queries.reserved(QueryService.RESERVED + "image-report", PROBE, REPLY);
-        query.answer(probe -> new Reply(
-                responder.apply(probe),
-                context.records().images().revision(context.host().group(), probe.author()),
-                false));
+        query.answer(probe -> new Reply(responder.apply(probe), context.imageRevision(probe.author()), false));
     }
 
     /**
@@ -87,7 +84,7 @@ public final class ImageSurveys {
      */
     CompletableFuture<List<String>> announce() {
         long startNanos = System.nanoTime();
-        long revision = context.records().images().revision(context.host().group(), context.self());
+        long revision = context.imageRevision(context.self());
         // The thread first lets this node's own follower find the new versions.
         return announce(revision, startNanos)
                 .thenCombine(context.thread().call(Duration.ZERO, () -> true), (outdated, isFound) -> outdated);

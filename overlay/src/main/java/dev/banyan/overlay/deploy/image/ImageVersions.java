@@ -38,7 +38,7 @@ final class ImageVersions {
     private final Versions versions;
 
     ImageVersions(DeployContext context, Path directory, String name) {
-        this.group = context.host().group();
+        this.group = context.group();
         this.deployed = new DeployedName(context.storage().directories(), directory, name);
         this.versions = context.storage().directories().versions(directory, name);
     }

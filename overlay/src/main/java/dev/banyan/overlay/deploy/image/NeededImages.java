@@ -6,7 +6,6 @@ import dev.banyan.overlay.deploy.core.Application;
 import dev.banyan.overlay.deploy.core.Inspection;
 import dev.banyan.overlay.deploy.core.PushedImage;
 import dev.banyan.overlay.files.release.core.VersionId;
-import dev.banyan.overlay.files.release.store.StoredImages;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
@@ -80,7 +79,7 @@ public final class NeededImages {
         if (unknownSinceNanos.size() > UNKNOWN_MAX) {
             unknownSinceNanos.clear();
         }
-        long nowNanos = context.host().nowNanos();
+        long nowNanos = context.nowNanos();
         return nowNanos - unknownSinceNanos.computeIfAbsent(image, absent -> nowNanos) < RECORD_DELAY.toNanos();
     }
 
@@ -91,9 +90,8 @@ public final class NeededImages {
         }
         ImageState state = follower.state(image);
         if (state.kind() == ImageState.Kind.READY) {
-            DeployedName copies = context.versionsOf(
-                            StoredImages.name(context.host().group(), image.repository()))
-                    .orElseThrow();
+            DeployedName copies =
+                    context.versionsOf(context.imageName(image.repository())).orElseThrow();
             VersionId id = DeployedName.idOf(image.content());
             if ((verify && copies.verify(id).isPresent()) || !copies.holds(id)) {
                 follower.verify(image.content());

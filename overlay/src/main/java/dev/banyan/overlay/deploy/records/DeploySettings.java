@@ -8,7 +8,6 @@ import dev.banyan.tree.config.Names;
 import dev.banyan.tree.config.Section;
 import java.time.Duration;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -49,9 +48,9 @@ public record DeploySettings(
             }
         }
         Map<Follower.Program, List<String>> commands = Stream.of(Follower.Program.values())
-                .filter(program -> !HookSettings.command(receive, key(program)).isEmpty())
+                .filter(program -> !HookSettings.command(receive, program.key()).isEmpty())
                 .collect(Collectors.toUnmodifiableMap(
-                        program -> program, program -> HookSettings.command(receive, key(program))));
+                        program -> program, program -> HookSettings.command(receive, program.key())));
         List<String> patterns = deploy.texts("application-hooks", List.of());
         for (String pattern : patterns) {
             if (pattern.isBlank() || pattern.contains("/")) {
@@ -68,11 +67,6 @@ public record DeploySettings(
                         Duration.ofSeconds(1), Duration.ofHours(24), "health-interval", Duration.ofSeconds(10)),
                 receive.intBetween(1, 100, "health-threshold", 3),
                 patterns);
-    }
-
-    /** The key of a program in {@code banyan.receive}. */
-    public static String key(Follower.Program program) {
-        return program.name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
     public boolean hasHook() {

@@ -205,7 +205,7 @@ public final class DeploymentRecords {
     }
 
     /** Signs and stores a change to the pushed images. Records with additions come first, so that a crash leaves too many tags rather than too few. */
-    public void writeImages(String group, List<PushedImage> added, List<PushedImage> removed) {
+    public void writeImages(String group, List<PushedImage> added, List<PushedImage> removed, boolean isPush) {
         synchronized (ownKeys) {
             long freeCount = RecordTable.IMAGE_QUOTA
                     - ownKeys.stream()
@@ -221,12 +221,7 @@ public final class DeploymentRecords {
                     .sorted(Comparator.comparing(
                             page -> Collections.disjoint(page.getValue().images(), added)))
                     .forEachOrdered(page -> write(page.getKey(), page.getValue().encode(), "the images"));
-            // A removal must work on a full disk, but a push is acknowledged as durable. A removal adds only what loses
-            // its tag.
-            boolean isPush = added.stream()
-                    .anyMatch(image -> removed.stream()
-                            .noneMatch(old -> old.digest().equals(image.digest())
-                                    && !old.tag().equals(image.tag())));
+            // A removal must work on a full disk, but a push is acknowledged as durable.
             if (isPush
                     && changed.keySet().stream()
                             .anyMatch(key -> service.isUnsaved(new RecordId(self, key))

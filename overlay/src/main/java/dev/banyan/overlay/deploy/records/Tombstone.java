@@ -8,7 +8,6 @@ import dev.banyan.overlay.deploy.core.Migration;
 import dev.banyan.overlay.deploy.core.Progress;
 import dev.banyan.overlay.deploy.core.Strategy;
 import dev.banyan.overlay.deploy.core.Targets;
-import dev.banyan.overlay.deploy.core.Tickets;
 import dev.banyan.overlay.deploy.core.Waves;
 import java.time.Duration;
 import java.util.List;
@@ -35,7 +34,6 @@ public record Tombstone(
 
     private static final Strategy NO_STRATEGY = new Strategy(
             0, 0, false, Duration.ZERO, false, false, new Strategy.Gate(Duration.ZERO, Duration.ZERO, 0, true, 0), 0);
-    private static final Waves NO_WAVES = new Waves(0, List.of(), Tickets.NONE, false, false, 0);
 
     static Tombstone of(String group, DeploymentKey key, Intent removal) {
         return new Tombstone(
@@ -70,7 +68,7 @@ public record Tombstone(
                         Progress.Phase.COMPLETE,
                         0,
                         false,
-                        NO_WAVES,
+                        Waves.none(0),
                         Targets.NONE,
                         List.of(),
                         Migration.UNSUPPORTED)));

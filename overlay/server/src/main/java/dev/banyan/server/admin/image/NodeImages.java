@@ -8,6 +8,7 @@ import dev.banyan.overlay.deploy.DeploymentService;
 import dev.banyan.overlay.deploy.core.AuxiliaryImages;
 import dev.banyan.overlay.deploy.core.ImageCatalog;
 import dev.banyan.overlay.deploy.core.PushedImage;
+import dev.banyan.overlay.deploy.core.Retention;
 import dev.banyan.overlay.deploy.image.ImageCommands;
 import dev.banyan.overlay.deploy.image.ImageState;
 import dev.banyan.overlay.engine.bulk.disk.RecursiveDelete;
@@ -94,7 +95,9 @@ public final class NodeImages implements ImageBackend {
                         .map(count -> count == ImageRequest.KEEP_ALL ? ImageCatalog.KEEP_ALL : count)
                         .findFirst(),
                 request.pin(),
-                request.maxFailures());
+                request.maxFailures(),
+                Retention.RECORDED,
+                () -> {});
         ImageCommands.Result result = commands.push(archive.sources(), options).join();
         List<String> notes = new ArrayList<>(archive.notes());
         if (omitsSelector && !selector.equals(limit)) {
@@ -174,7 +177,8 @@ public final class NodeImages implements ImageBackend {
         try {
             PushedName name = PushedName.parse(image);
             ImageCatalog before = commands.catalog();
-            return commands.remove(name.repository(), allTags ? "" : name.reference(), limit)
+            return commands.remove(
+                            name.repository(), allTags ? "" : name.reference(), limit, /* isExact= */ false, () -> {})
                     .thenApply(removed -> lines(removed, before));
         } catch (IllegalArgumentException e) {
             throw new OverlayException(String.valueOf(e.getMessage()), e);

@@ -99,6 +99,10 @@ public final class DeploymentCommand {
         String name() {
             return projects.name(typed, spec);
         }
+
+        Optional<ProjectFile> project() {
+            return projects.find(typed);
+        }
     }
 
     DeploymentCommand(Console console) {

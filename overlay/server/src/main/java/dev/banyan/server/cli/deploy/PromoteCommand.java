@@ -11,7 +11,6 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ParentCommand;
 import picocli.CommandLine.Spec;
 
@@ -26,11 +25,8 @@ import picocli.CommandLine.Spec;
 final class PromoteCommand implements Runnable {
     private final Console console;
 
-    @Parameters(
-            paramLabel = "NAME",
-            arity = "0..1",
-            description = "The name of the deployment (default: that in the project file).")
-    private @Nullable String name;
+    @Mixin
+    private final DeploymentCommand.Named named = new DeploymentCommand.Named();
 
     @Option(
             names = "--from",
@@ -58,9 +54,6 @@ final class PromoteCommand implements Runnable {
             description = "How many previous versions each member retains (default: the last value; at first, 1).")
     private @Nullable Integer keepVersions;
 
-    @Mixin
-    private final ProjectFile.Locator projects = new ProjectFile.Locator();
-
     @Spec
     @SuppressWarnings("NullAway.Init") // picocli sets it before any method runs
     private CommandSpec spec;
@@ -78,8 +71,8 @@ final class PromoteCommand implements Runnable {
         if (parent.namesOtherEnvironmentThan(to)) {
             throw new ParameterException(spec.commandLine(), "--environment differs from --to; omit it");
         }
-        String deployed = projects.name(name, spec);
-        projects.find(name).ifPresent(project -> project.applyTo(spec, to));
+        String deployed = named.name();
+        named.project().ifPresent(project -> project.applyTo(spec, to));
         DeployOptions options = arguments.options(
                 spec,
                 () -> keepVersions == null

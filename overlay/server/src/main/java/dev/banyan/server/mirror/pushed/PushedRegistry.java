@@ -65,10 +65,11 @@ public record PushedRegistry(MirrorSettings settings, PendingImages pending) {
     /** Only content that is requested by digest, and found, does not depend on the latest push. */
     private boolean serve(HttpExchange exchange, String registry, RegistryPath path, Responder responder)
             throws IOException {
-        PushedPull known = pull(exchange, registry, path);
-        boolean isByDigest = path.hasDigest() && !path.kind().equals(RegistryPath.REFERRERS);
-        if (refuses(exchange, known) || (isByDigest && known.serve())) {
-            return true;
+        if (path.hasDigest() && !path.kind().equals(RegistryPath.REFERRERS)) {
+            PushedPull known = pull(exchange, registry, path);
+            if (refuses(exchange, known) || known.serve()) {
+                return true;
+            }
         }
         Optional<String> doubt;
         try {
