@@ -23,8 +23,6 @@ import java.util.stream.Stream;
 /**
  * Decides the hooks and images of a deployment's version, and checks that its targets can use them. Methods throw {@link OverlayException} to refuse the
  * deployment.
- *
- * @param survey of the targets
  */
 record ApplicationChoice(DeploymentKey key, String selector, Ledger ledger, Survey survey, ImageCatalog catalog) {
 
@@ -32,12 +30,12 @@ record ApplicationChoice(DeploymentKey key, String selector, Ledger ledger, Surv
         return ledger.application(survey, selector);
     }
 
-    /** For a new build. It inherits the parts that the options omit from the running version. */
+    /** Chooses for a new build, which inherits from the running version whatever the options omit. */
     Application ofBuild(DeployOptions options) {
         return checked(override(running(), options));
     }
 
-    /** For a promotion, which keeps the tested hooks and images, and therefore cannot inherit. */
+    /** Chooses for a promotion, which keeps the tested hooks and images, and therefore cannot inherit. */
     Application ofPromoted(Application tested, DeployOptions options) {
         if (options.hooks().isEmpty()
                 && tested.hooks().isEmpty()
@@ -94,7 +92,7 @@ record ApplicationChoice(DeploymentKey key, String selector, Ledger ledger, Surv
         return notes;
     }
 
-    /** A tag can point to different images on members with different labels. */
+    /** Resolves a tag to a digest. Fails if the tag points to different images on different targets. */
     private Application.Image resolve(String name) {
         int at = name.indexOf('@');
         if (at >= 0) {
@@ -141,7 +139,6 @@ record ApplicationChoice(DeploymentKey key, String selector, Ledger ledger, Surv
         return chosen;
     }
 
-    /** Checks that all images have been pushed to all targets. */
     void requireImages(Application chosen) {
         for (Application.Image image : chosen.images()) {
             List<PushedImage> pushes = catalog.pushesOf(image);

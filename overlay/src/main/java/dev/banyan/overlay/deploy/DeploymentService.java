@@ -47,14 +47,9 @@ public final class DeploymentService {
     private final ImageFollowers images;
     private final ImageCommands imageCommands;
 
-    /** Copying and verifying images blocks for long, and must not delay rollouts. */
+    /** A separate thread, because copying and verifying images is slow and must not delay rollouts. */
     private final DeployThread imageThread;
 
-    /**
-     * The resources that a group provides.
-     *
-     * @param stateDirectory the node's
-     */
     public record Wiring(
             DeployHost host,
             DeploymentRecords records,
@@ -64,7 +59,7 @@ public final class DeploymentService {
             Optional<Path> stateDirectory,
             boolean makesPatches) {}
 
-    /** Responds to the other members from now on. */
+    /** Creates the service, which responds to other members' queries even before {@link #start}. */
     public DeploymentService(Wiring wiring) {
         DeployHost host = wiring.host();
         this.context = new DeployContext(
@@ -113,12 +108,12 @@ public final class DeploymentService {
     }
 
     /** Starts to follow deployments and, on a deployer, to continue the rollouts that have no driver. */
-    public void start(CompletionStage<?> placed) {
-        followers.start(placed);
-        rollouts.watch(placed);
+    public void start(CompletionStage<?> attached) {
+        followers.start(attached);
+        rollouts.watch(attached);
     }
 
-    /** This member's labels or its receive directory have changed. */
+    /** Reevaluates the deployments and images after this member's labels or receive directory have changed. */
     public void memberChanged() {
         followers.updateAll();
         images.changed();
@@ -139,22 +134,18 @@ public final class DeploymentService {
         imageThread.awaitStop();
     }
 
-    /** This member's state in the deployments that it follows. */
     public List<NodeStatus.Deployment> summary() {
         return followers.summary();
     }
 
-    /** As {@link dev.banyan.overlay.Group#takeovers}. */
     public List<RolloutTakeover> takeovers() {
         return rollouts.takeovers();
     }
 
-    /** The commands for versions that remote clients have uploaded. */
     public UploadedDeployments uploads() {
         return new UploadedDeployments(context);
     }
 
-    /** The commands and queries. */
     public Deployments api() {
         return new DeploymentsView(context, commands, queries, savings, Optional.empty(), Optional.empty());
     }
@@ -169,12 +160,10 @@ public final class DeploymentService {
         return imageCommands;
     }
 
-    /** The commands that {@link #startImages} has returned. */
     public ImageCommands imageCommands() {
         return imageCommands;
     }
 
-    /** The images that this member is to serve. */
     public MemberImages memberImages() {
         return images;
     }

@@ -49,19 +49,24 @@ record DeploymentsView(
         DeployContext context,
         OperatorCommands commands,
         StatusQueries queries,
-        SavingsSurvey saved,
+        SavingsSurvey savingsSurvey,
         Optional<String> named,
         Optional<Requester> requester)
         implements Deployments {
     @Override
     public Deployments environment(String environment) {
         return new DeploymentsView(
-                context, commands, queries, saved, Optional.of(DeploymentKey.normalized(environment)), requester);
+                context,
+                commands,
+                queries,
+                savingsSurvey,
+                Optional.of(DeploymentKey.normalized(environment)),
+                requester);
     }
 
     @Override
     public Deployments onBehalfOf(Requester client) {
-        return new DeploymentsView(context, commands, queries, saved, named, Optional.of(client));
+        return new DeploymentsView(context, commands, queries, savingsSurvey, named, Optional.of(client));
     }
 
     private CommandCall call(DeploymentKey key, String verb) {
@@ -80,8 +85,8 @@ record DeploymentsView(
                 .toList();
     }
 
-    /** An unauthorised author must not make a name ambiguous. */
-    private List<String> known(String name) {
+    /** Prefers the trusted ledgers, so that an unauthorised author cannot make a name ambiguous. */
+    private List<String> knownEnvironments(String name) {
         SortedMap<String, Ledger> trusted = context.trusted(name);
         return inUse(trusted.isEmpty() ? context.records().displayed(context.group(), name) : trusted);
     }
@@ -96,13 +101,13 @@ record DeploymentsView(
                     .map(Content::digest)
                     .findFirst()
                     .orElse(status.generation().version());
-            return saved.ask(status, files).toCompletableFuture();
+            return savingsSurvey.ask(status, files).toCompletableFuture();
         });
     }
 
     @Override
     public List<String> environments(String name) {
-        return known(name).stream().map(Environments::text).toList();
+        return knownEnvironments(name).stream().map(Environments::text).toList();
     }
 
     private OverlayException ambiguous(String name) {
@@ -126,8 +131,7 @@ record DeploymentsView(
         }
     }
 
-    /** The deployment that a command changes. */
-    private DeploymentKey changed(String name) {
+    private DeploymentKey keyToChange(String name) {
         requireNoImage(name);
         if (name.contains("/")) {
             return qualified(name)
@@ -136,20 +140,22 @@ record DeploymentsView(
                             + named.map(one -> " in the environment " + Environments.text(one))
                                     .orElse("")));
         }
-        List<String> candidates = named.map(List::of).orElseGet(() -> known(name));
+        List<String> candidates = named.map(List::of).orElseGet(() -> knownEnvironments(name));
         if (candidates.size() > 1) {
             throw ambiguous(name);
         }
         return new DeploymentKey(name, candidates.isEmpty() ? "" : candidates.get(0));
     }
 
-    /** The deployment that a query refers to. Programs that know no environments go on seeing the default one. */
-    private DeploymentKey shown(String name) {
-        return named.isEmpty() && known(name).contains("") ? new DeploymentKey(name, "") : changed(name);
+    /** Prefers the default environment, so that programs which know no environments continue to see it. */
+    private DeploymentKey keyToShow(String name) {
+        return named.isEmpty() && knownEnvironments(name).contains("")
+                ? new DeploymentKey(name, "")
+                : keyToChange(name);
     }
 
-    /** The deployment that gets a new version. A forgotten option must not deploy to the only environment, which may be the live one. */
-    private DeploymentKey deployed(String name) {
+    /** Never implies an environment, because a forgotten option must not deploy to the live one. */
+    private DeploymentKey keyToDeploy(String name) {
         requireNoImage(name);
         if (named.isEmpty() && live(context.trusted(name)).stream().anyMatch(environment -> !environment.isEmpty())) {
             throw ambiguous(name);
@@ -160,28 +166,28 @@ record DeploymentsView(
     @Override
     public CompletionStage<DeploymentStatus> deploy(Path source, String name, DeployOptions options) {
         return command(
-                () -> deployed(name), key -> commands.deploy(commands.path(source), call(key, "deploy"), options));
+                () -> keyToDeploy(name), key -> commands.deploy(commands.path(source), call(key, "deploy"), options));
     }
 
     @Override
     public CompletionStage<DeploymentPlan> plan(Path source, String name, DeployOptions options) {
-        return result(() -> commands.plan(commands.path(source), call(deployed(name), "deploy"), options));
+        return result(() -> commands.plan(commands.path(source), call(keyToDeploy(name), "deploy"), options));
     }
 
     CompletionStage<DeploymentStatus> deploy(UploadedVersion upload, String name, DeployOptions options) {
         return command(
-                () -> deployed(name), key -> commands.deploy(commands.upload(upload), call(key, "deploy"), options));
+                () -> keyToDeploy(name), key -> commands.deploy(commands.upload(upload), call(key, "deploy"), options));
     }
 
     CompletionStage<DeploymentPlan> plan(UploadedVersion upload, String name, DeployOptions options) {
-        return result(() -> commands.plan(commands.upload(upload), call(deployed(name), "deploy"), options));
+        return result(() -> commands.plan(commands.upload(upload), call(keyToDeploy(name), "deploy"), options));
     }
 
     @Override
     public CompletionStage<DeploymentStatus> promote(
             String name, String from, Optional<String> version, DeployOptions options) {
         return command(
-                () -> deployed(name),
+                () -> keyToDeploy(name),
                 key -> commands.deploy(origin(key, from, version), call(key, "promote"), options));
     }
 
@@ -189,7 +195,7 @@ record DeploymentsView(
     public CompletionStage<DeploymentPlan> planPromotion(
             String name, String from, Optional<String> version, DeployOptions options) {
         return result(() -> {
-            DeploymentKey key = deployed(name);
+            DeploymentKey key = keyToDeploy(name);
             return commands.plan(origin(key, from, version), call(key, "promote"), options);
         });
     }
@@ -212,7 +218,7 @@ record DeploymentsView(
 
     @Override
     public CompletionStage<DeploymentStatus> status(String name) {
-        return query(() -> queries.status(shown(name)));
+        return query(() -> queries.status(keyToShow(name)));
     }
 
     @Override
@@ -223,7 +229,7 @@ record DeploymentsView(
                                 && one.getValue().find(generation).isPresent())
                         .map(one -> new DeploymentKey(name, one.getKey()))
                         .findFirst()
-                        .orElseGet(() -> shown(name)),
+                        .orElseGet(() -> keyToShow(name)),
                 generation));
     }
 
@@ -240,12 +246,12 @@ record DeploymentsView(
 
     @Override
     public List<DeploymentGeneration> history(String name) {
-        return StatusView.history(queries.ledger(shown(name)));
+        return StatusView.history(queries.ledger(keyToShow(name)));
     }
 
     @Override
     public Map<String, Requester> requesters(String name) {
-        return queries.ledger(shown(name)).generations().stream()
+        return queries.ledger(keyToShow(name)).generations().stream()
                 .map(Generation::intent)
                 .filter(intent -> !intent.attribution().equals(Attribution.NONE))
                 .collect(Collectors.toUnmodifiableMap(
@@ -259,7 +265,7 @@ record DeploymentsView(
 
     @Override
     public Map<String, DeployedApplication> applications(String name) {
-        return StatusView.applications(queries.ledger(shown(name)));
+        return StatusView.applications(queries.ledger(keyToShow(name)));
     }
 
     @Override
@@ -294,12 +300,12 @@ record DeploymentsView(
 
     @Override
     public CompletionStage<DeploymentStatus> rollback(String name, RollbackOptions options) {
-        return command(() -> changed(name), key -> commands.rollback(call(key, "rollback"), options));
+        return command(() -> keyToChange(name), key -> commands.rollback(call(key, "rollback"), options));
     }
 
     @Override
     public CompletionStage<DeploymentStatus> verify(String name) {
-        return query(() -> queries.verify(shown(name)).thenApply(DeploymentsView::asVerification));
+        return query(() -> queries.verify(keyToShow(name)).thenApply(DeploymentsView::asVerification));
     }
 
     @Override
@@ -313,7 +319,7 @@ record DeploymentsView(
 
     @Override
     public CompletionStage<DeploymentStatus> remove(String name, boolean deleteFiles) {
-        return command(() -> changed(name), key -> {
+        return command(() -> keyToChange(name), key -> {
             CommandCall call = call(key, deleteFiles ? "purge" : "remove");
             return commands.execute(call, rules -> rules.remove(call.stamp(""), deleteFiles));
         });
@@ -321,7 +327,7 @@ record DeploymentsView(
 
     private CompletionStage<DeploymentStatus> execute(
             String name, String verb, Function<Commands, Generation> command) {
-        return command(() -> changed(name), key -> commands.execute(call(key, verb), command));
+        return command(() -> keyToChange(name), key -> commands.execute(call(key, verb), command));
     }
 
     private CompletionStage<DeploymentStatus> command(

@@ -12,6 +12,7 @@ import dev.banyan.overlay.deploy.common.RootRequests;
 import dev.banyan.overlay.deploy.core.Content;
 import dev.banyan.overlay.deploy.core.Environments;
 import dev.banyan.overlay.deploy.core.Follower;
+import dev.banyan.overlay.deploy.core.FollowerSnapshot;
 import dev.banyan.overlay.deploy.core.Generation;
 import dev.banyan.overlay.deploy.core.Inspection;
 import dev.banyan.overlay.deploy.core.Installed;
@@ -19,7 +20,6 @@ import dev.banyan.overlay.deploy.core.Intent;
 import dev.banyan.overlay.deploy.core.Ledger;
 import dev.banyan.overlay.deploy.core.Permits;
 import dev.banyan.overlay.deploy.core.Report;
-import dev.banyan.overlay.deploy.core.Standing;
 import dev.banyan.overlay.deploy.core.SupplyPlan;
 import dev.banyan.overlay.deploy.image.NeededImages;
 import dev.banyan.overlay.deploy.records.DeploymentKey;
@@ -71,7 +71,7 @@ final class FollowerRunner implements Follower.Actions {
     private List<Content> deployed = List.of();
 
     private long wakeNanos = TreeProtocol.NEVER;
-    private volatile Standing published;
+    private volatile FollowerSnapshot published;
 
     FollowerRunner(
             DeployContext context, RootRequests root, NeededImages images, DeployedName versions, Environments followed)
@@ -93,7 +93,7 @@ final class FollowerRunner implements Follower.Actions {
                 context.nowNanos(), context.self(), context.settings().programs(name), state, this);
         this.programs = new MemberPrograms(
                 context, versions, images, () -> follower.stored().environment());
-        this.published = follower.standing(context.nowNanos());
+        this.published = follower.snapshot(context.nowNanos());
     }
 
     Path path() {
@@ -116,7 +116,7 @@ final class FollowerRunner implements Follower.Actions {
         }
     }
 
-    /** Copies that were only stored, such as a deployer's, are of no use after a removal. */
+    /** Deletes the copies that were never activated, such as a deployer's, once the name has been removed. */
     private void deleteIfRemoved() {
         Collection<Ledger> ledgers = context.trusted(name).values();
         if (!ledgers.isEmpty()
@@ -139,7 +139,7 @@ final class FollowerRunner implements Follower.Actions {
         reconcile();
     }
 
-    /** Has the member read its files. Any thread. */
+    /** Starts a verification of the files. Any thread. */
     void verify() {
         if (verifyRequested.compareAndSet(false, true)) {
             context.thread().execute(() -> {
@@ -151,10 +151,10 @@ final class FollowerRunner implements Follower.Actions {
     }
 
     /** Any thread. */
-    Standing standing() {
+    FollowerSnapshot snapshot() {
         boolean isRequested = verifyRequested.get();
-        Standing last = published;
-        return new Standing(
+        FollowerSnapshot last = published;
+        return new FollowerSnapshot(
                 last.environments(),
                 last.environment(),
                 last.isTarget(),
@@ -200,9 +200,9 @@ final class FollowerRunner implements Follower.Actions {
         long nowNanos = context.nowNanos();
         long nextNanos = follower.reconcile(nowNanos);
         store();
-        Standing standing = follower.standing(nowNanos);
-        logHealth(published.report(), standing.report());
-        published = standing;
+        FollowerSnapshot snapshot = follower.snapshot(nowNanos);
+        logHealth(published.report(), snapshot.report());
+        published = snapshot;
         if (nextNanos < wakeNanos) {
             wakeNanos = nextNanos;
             context.thread().later(nextNanos - nowNanos, () -> {
@@ -265,14 +265,14 @@ final class FollowerRunner implements Follower.Actions {
                 }
             });
         };
-        // After this step has pinned the version, so that pruning cannot delete one that the inspection has found.
+        // Queued behind the current step, which pins the version, so that it cannot be pruned after the inspection.
         context.thread().execute(() -> {
             boolean isFallback = isFallback(content);
             Callbacks.POOL.execute(() -> inspection.accept(isFallback));
         });
     }
 
-    /** Whether the member runs a version already, or an abort or a rollback takes it there. */
+    /** Whether the member already runs this version, or an abort or a rollback returns it to this version. */
     private boolean isFallback(Content content) {
         Follower.Stored state = follower.stored();
         return state.installed()

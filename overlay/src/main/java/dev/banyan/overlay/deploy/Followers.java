@@ -7,8 +7,8 @@ import dev.banyan.overlay.deploy.common.DeployMessages;
 import dev.banyan.overlay.deploy.common.DeployedName;
 import dev.banyan.overlay.deploy.common.RootRequests;
 import dev.banyan.overlay.deploy.core.Environments;
+import dev.banyan.overlay.deploy.core.FollowerSnapshot;
 import dev.banyan.overlay.deploy.core.Report;
-import dev.banyan.overlay.deploy.core.Standing;
 import dev.banyan.overlay.deploy.core.SupplyPlan;
 import dev.banyan.overlay.deploy.image.NeededImages;
 import dev.banyan.overlay.deploy.records.DeploymentKey;
@@ -39,11 +39,11 @@ import org.slf4j.LoggerFactory;
 final class Followers {
     private static final Logger LOG = LoggerFactory.getLogger(Followers.class);
 
-    /** After a start, the neighbours get this long to replace stored records that are out of date. */
-    private static final Duration SETTLE = Duration.ofSeconds(2);
+    /** The time after a start in which the neighbours can replace outdated records. */
+    private static final Duration STARTUP_DELAY = Duration.ofSeconds(2);
 
     /** The interval at which links and versions are checked for drift. Files are read only on request. */
-    private static final Duration REFRESH = Duration.ofMinutes(1);
+    private static final Duration REFRESH_INTERVAL = Duration.ofMinutes(1);
 
     private final DeployContext context;
     private final RootRequests root;
@@ -51,28 +51,28 @@ final class Followers {
     private final Map<String, FollowerRunner> runners = new ConcurrentHashMap<>();
     private final Set<String> changed = ConcurrentHashMap.newKeySet();
     private final Consumer<String> listener = this::changed;
-    private final Reservations.Source reserved = this::follows;
+    private final Reservations.Source reservation = this::follows;
     private volatile boolean started;
 
-    /** Confined to the thread. */
+    /** Confined to the {@code DeployThread}. */
     private final WarningBackoff warnings = new WarningBackoff();
 
     Followers(DeployContext context, RootRequests root, NeededImages images) {
         this.images = images;
         this.context = context;
         this.root = root;
-        context.storage().directories().reservations().add(reserved);
+        context.storage().directories().reservations().add(reservation);
     }
 
     /** Starts to follow when the member has a position in the tree, and its damaged records have been replaced. */
-    void start(CompletionStage<?> placed) {
+    void start(CompletionStage<?> attached) {
         context.records().listen(context.group(), listener);
         if (names().isEmpty()) {
             started = true;
         }
-        placed.runAfterBoth(context.records().restored(), () -> {
+        attached.runAfterBoth(context.records().restored(), () -> {
             if (!started) {
-                context.thread().later(SETTLE.toNanos(), () -> {
+                context.thread().later(STARTUP_DELAY.toNanos(), () -> {
                     started = true;
                     updateAll();
                 });
@@ -81,7 +81,7 @@ final class Followers {
     }
 
     void stop() {
-        context.storage().directories().reservations().remove(reserved);
+        context.storage().directories().reservations().remove(reservation);
         context.records().unlisten(context.group(), listener);
     }
 
@@ -89,7 +89,7 @@ final class Followers {
         return context.records().trustedNames(context.group());
     }
 
-    /** The labels or the receive directory have changed. */
+    /** Reevaluates all names, after the labels or the receive directory have changed. */
     void updateAll() {
         names().forEach(this::changed);
     }
@@ -128,10 +128,10 @@ final class Followers {
                         "cannot follow the deployment of {}: {}; retrying every {}",
                         name,
                         e.toString(),
-                        Durations.text(REFRESH));
+                        Durations.text(REFRESH_INTERVAL));
             }
         }
-        context.thread().coalesce(this, REFRESH, this::refresh);
+        context.thread().coalesce(this, REFRESH_INTERVAL, this::refresh);
     }
 
     private void refresh() {
@@ -152,11 +152,11 @@ final class Followers {
                 && DeployContext.matches(selector, context.host().labels());
     }
 
-    private Standing standing(String name) {
+    private FollowerSnapshot snapshot(String name) {
         FollowerRunner runner = runners.get(name);
         return runner != null
-                ? runner.standing()
-                : new Standing(
+                ? runner.snapshot()
+                : new FollowerSnapshot(
                         new Environments(new TreeMap<>(), this::matches),
                         "",
                         false,
@@ -176,14 +176,13 @@ final class Followers {
                 && follows(name);
     }
 
-    /** Whether this member follows a deployment of the name. */
     private boolean follows(String name) {
         Environments followed = followed(name);
-        Standing standing = standing(name);
+        FollowerSnapshot snapshot = snapshot(name);
         return !followed.selecting().isEmpty()
-                || (standing.isTarget()
-                        && !standing.report().is(Report.Flag.STRANDED)
-                        && followed.ledger(standing.environment()).live().isPresent());
+                || (snapshot.isTarget()
+                        && !snapshot.report().is(Report.Flag.STRANDED)
+                        && followed.ledger(snapshot.environment()).live().isPresent());
     }
 
     Report report(DeployMessages.Probe probe) {
@@ -197,16 +196,16 @@ final class Followers {
                     : Report.of(Report.State.REFUSED, "banyan.bulk.receive-directory is not set there; set it");
         }
         boolean isAuthorised = context.settings().follows(probe.author());
-        // One snapshot decides both, so that a member which responds as a target has also taken up the request.
-        Standing standing = standing(key.name());
+        // One snapshot decides both, so that a member which responds as a target has also started the verification.
+        FollowerSnapshot snapshot = snapshot(key.name());
         FollowerRunner runner = runners.get(key.name());
         if (probe.verify()
                 && isAuthorised
                 && runner != null
-                && standing.in(key.environment()).isPresent()) {
+                && snapshot.in(key.environment()).isPresent()) {
             runner.verify();
         }
-        Report report = standing.respond(key.environment(), probe.selector(), probe.scope());
+        Report report = snapshot.respond(key.environment(), probe.selector(), probe.scope());
         if (isAuthorised || report.state() == Report.State.OTHER) {
             return report;
         }
@@ -218,7 +217,7 @@ final class Followers {
                 : new Report(
                         Report.State.REFUSED,
                         "",
-                        standing.in(key.environment()).map(Report::version).orElse(""),
+                        snapshot.in(key.environment()).map(Report::version).orElse(""),
                         "banyan.deploy.from does not name " + probe.author() + " there; add it",
                         List.of(),
                         Set.of());
@@ -248,21 +247,21 @@ final class Followers {
         return new TreeMap<>(runners)
                 .entrySet().stream()
                         .flatMap(runner ->
-                                summary(runner.getKey(), runner.getValue().standing()).stream())
+                                summary(runner.getKey(), runner.getValue().snapshot()).stream())
                         .toList();
     }
 
-    private static Optional<NodeStatus.Deployment> summary(String name, Standing standing) {
-        List<String> selecting = standing.environments().selecting();
+    private static Optional<NodeStatus.Deployment> summary(String name, FollowerSnapshot snapshot) {
+        List<String> selecting = snapshot.environments().selecting();
         boolean overlaps = selecting.size() > 1;
         String environment =
-                overlaps && !selecting.contains(standing.environment()) ? selecting.get(0) : standing.environment();
-        Report report = standing.report();
+                overlaps && !selecting.contains(snapshot.environment()) ? selecting.get(0) : snapshot.environment();
+        Report report = snapshot.report();
         Report.State state = overlaps ? Report.State.REFUSED : report.state();
-        return standing.environments()
+        return snapshot.environments()
                 .ledger(environment)
                 .live()
-                .filter(head -> standing.isTarget() || overlaps)
+                .filter(head -> snapshot.isTarget() || overlaps)
                 .map(head -> {
                     boolean isUnhealthy = report.is(Report.Flag.UNHEALTHY);
                     boolean isAsDesired = state == Report.State.CURRENT

@@ -24,7 +24,7 @@ record Inheritance(DeploymentKey key, Ledger ledger, DeployOptions given) {
      *
      * @param limit the selector of the members that the client may affect; empty for all
      * @param hasOtherEnvironments whether the name is or was deployed in another environment
-     * @throws OverlayException if the selector is omitted and the history leaves its value in doubt
+     * @throws OverlayException if the selector is omitted and the history makes its value ambiguous
      */
     String selector(String limit, boolean hasOtherEnvironments) {
         if (given.isSet(Option.SELECTOR)) {
@@ -50,24 +50,24 @@ record Inheritance(DeploymentKey key, Ledger ledger, DeployOptions given) {
                 .toList();
         // A rollback restores the selector of an earlier deployment, which may include more members.
         if (!deployed.isEmpty() && !Selectors.implies(head.selector(), deployed.get(0))) {
-            throw doubtful("the last deployment of " + key + " went to " + Selectors.text(deployed.get(0))
+            throw ambiguous("the last deployment of " + key + " went to " + Selectors.text(deployed.get(0))
                     + ", and its rollback has restored the selector of " + Selectors.text(head.selector()));
         }
-        // The name serves several stages in turn, so the last one may be the live servers.
+        // The name is deployed to several stages in turn, so the last selector may be that of the live servers.
         if (deployed.size() > 1
                 && Selectors.contradict(deployed.get(0), deployed.get(1))
                 && Selectors.implies(deployed.get(1), limit)) {
-            throw doubtful("the last two deployments of " + key + " went to different members (" + deployed.get(1)
+            throw ambiguous("the last two deployments of " + key + " went to different members (" + deployed.get(1)
                     + ", then " + deployed.get(0) + ")");
         }
         return head.selector();
     }
 
-    private static OverlayException doubtful(String reason) {
+    private static OverlayException ambiguous(String reason) {
         return new OverlayException(reason + "; select the members with --where or --all-members");
     }
 
-    /** A rollback repeats the strategy of the deployment that it undoes. */
+    /** Includes rollbacks, which repeat the strategy of the deployment that they undo. */
     private Optional<Strategy> lastStrategy() {
         return ledger.generations().stream()
                 .map(Generation::intent)

@@ -55,10 +55,10 @@ final class MemberPrograms {
 
     private volatile String note = "";
 
-    /** The last hook of an activation. */
+    /** The most recently started hook of an activation, which {@link #cancel} ends. */
     private @Nullable Invocation cancellable;
 
-    /** @param environment the one that the member follows */
+    /** @param environment supplies the environment that the member follows */
     MemberPrograms(DeployContext context, DeployedName versions, NeededImages images, Supplier<String> environment) {
         this.images = images;
         this.programs =
@@ -242,7 +242,7 @@ final class MemberPrograms {
         });
     }
 
-    /** @param done also learns whether the outcome is known */
+    /** @param done receives the result, and whether the outcome is known */
     void migrate(Intent intent, String previous, BiConsumer<Follower.Result, Boolean> done) {
         Content version = intent.desired();
         Map<String, String> variables = variables(version, previous, false);

@@ -239,7 +239,6 @@ final class OperatorCommands {
         });
     }
 
-    /** A file or directory on this node. */
     Origin path(Path path) {
         return reading(
                 path,
@@ -250,7 +249,6 @@ final class OperatorCommands {
                         context.host().temporaryFile(name)));
     }
 
-    /** The upload of a remote client. */
     Origin upload(UploadedVersion upload) {
         return reading(
                 upload.stream().path(),
@@ -359,7 +357,6 @@ final class OperatorCommands {
         });
     }
 
-    /** Executes a command on the current generation. */
     CompletableFuture<Started> execute(CommandCall call, Function<Commands, Generation> command) {
         return remote.once(
                 call,
@@ -440,7 +437,7 @@ final class OperatorCommands {
                 }));
     }
 
-    /** Whether a rollback follows another one that may have had the same members, and does not just continue it. */
+    /** Whether a rollback would go behind an earlier rollback of the same members, instead of continuing it. */
     private static boolean goesFurtherBack(Ledger ledger, Generation planned, Optional<String> scope) {
         return ledger.generations().stream()
                         .takeWhile(Generation::reverts)
@@ -457,7 +454,7 @@ final class OperatorCommands {
         return surveyHead(key, Optional.empty());
     }
 
-    /** Members that the head reverts respond whatever the selector is, so that an unfinished rollback is noticed. */
+    /** Also surveys the members that the head reverts, whatever the selector, to notice an unfinished rollback. */
     private CompletableFuture<Survey> surveyHead(DeploymentKey key, Optional<String> selector) {
         return context.displayed(key)
                 .head()

@@ -6,10 +6,12 @@ import dev.banyan.overlay.deploy.core.Strategy;
 import java.time.Duration;
 
 /**
- * The table of rollout options, from which the command line, the project file, the admin API, inheritance and the ledger are derived. Values are numbers: milliseconds
- * for a time, and 0 or 1 for a flag or a choice. {@link DeployOptions} has their defaults and checks their ranges.
+ * The table of rollout options. The command line, the project file, the admin API and inheritance iterate over it.
+ * Values are numbers: milliseconds for a time, and 0 or 1 for a flag or a choice. {@link DeployOptions} has their
+ * defaults and checks their ranges.
  *
- * <p>A new option takes a constant here and its accessors in {@code DeployOptions}. The rules read it with {@link Strategy#extension}, so 0 must select the behaviour without it.
+ * <p>A new option needs a constant here, and its constant and accessors in {@code DeployOptions}. The rules read it with
+ * {@link Strategy#extension}, which is 0 in earlier generations, so 0 must mean the behaviour without the option.
  */
 public enum RolloutOption {
     CANARY("canary", "canary", Type.COUNT, "Activate this many members first, and continue only if they are healthy."),
@@ -134,7 +136,7 @@ public enum RolloutOption {
         return options.isSet(this == BATCH_PERCENT ? Option.BATCH : Option.valueOf(name()));
     }
 
-    /** The value of an omitted option. A tolerance that was meant for one emergency must not let every later build fail on more members. */
+    /** The value of an omitted option. A tolerance for one emergency must not apply to every later build. */
     long inherit(long last, long byDefault) {
         return switch (this) {
             case MAX_FAILURES -> byDefault;

@@ -38,7 +38,7 @@ final class Rollouts {
     /** A rollout can be held for days, so its members are queried less often then. */
     private static final int HELD_SLOWDOWN = 5;
 
-    /** The takeovers that the event log shows. */
+    /** The number of takeovers that are kept for the event log. */
     private static final int TAKEOVERS_MAX = 64;
 
     private record Run(DeploymentKey key, Generation started, Driver driver) {}
@@ -58,9 +58,9 @@ final class Rollouts {
     }
 
     /** Watches for rollouts without a driver once the member has a position in the tree, and its damaged records have been replaced. Any thread. */
-    void watch(CompletionStage<?> placed) {
+    void watch(CompletionStage<?> attached) {
         context.records().listen(context.group(), listener);
-        placed.runAfterBoth(context.records().restored(), () -> {
+        attached.runAfterBoth(context.records().restored(), () -> {
             started = true;
             context.records().trustedNames(context.group()).forEach(this::changed);
         });
@@ -76,7 +76,7 @@ final class Rollouts {
         return runs.containsKey(key);
     }
 
-    /** The last ones in which this node took part, oldest first. Any thread. */
+    /** The last takeovers in which this node took part, oldest first. Any thread. */
     List<RolloutTakeover> takeovers() {
         return takeovers;
     }
@@ -165,7 +165,7 @@ final class Rollouts {
 
     /** A survey from before a pause of this process may predate a takeover. The host's clock omits such pauses. */
     private static boolean isFresh(long askedNanos) {
-        return System.nanoTime() - askedNanos < Standby.TAKEOVER.toNanos();
+        return System.nanoTime() - askedNanos < Standby.TAKEOVER_DELAY.toNanos();
     }
 
     private void reportSuccessor(Run run) {
@@ -241,7 +241,7 @@ final class Rollouts {
                 });
     }
 
-    /** Asks only the driver, for as long as it drives. */
+    /** Queries only the driver, and all members if the driver does not confirm that it drives. */
     private CompletableFuture<Survey> survey(DeploymentKey key, Generation head) {
         String driver = head.progress().turn().driver();
         DeployMessages.Probe probe = MemberSurveys.probe(key, head, false).from(context.self());

@@ -23,7 +23,7 @@ import java.util.stream.Stream;
 /** Computes the status of deployments from this node's records and from surveys. Thread-safe; no method blocks. */
 final class StatusQueries {
     /** Deployments for which the time of the last change is remembered. */
-    private static final int NAMES_MAX = 1000;
+    private static final int CHANGES_MAX = 1000;
 
     private record Change(String token, long sinceNanos) {}
 
@@ -36,7 +36,7 @@ final class StatusQueries {
         this.surveys = surveys;
     }
 
-    /** Returns a ledger that is not empty. */
+    /** Returns the ledger, or throws {@link OverlayException} if it is empty. */
     Ledger ledger(DeploymentKey key) {
         Ledger ledger = context.displayed(key);
         if (ledger.head().isEmpty()) {
@@ -106,14 +106,14 @@ final class StatusQueries {
         Ledger ledger = ledger(key);
         String token = ledger.head().orElseThrow().token();
         long nowNanos = context.nowNanos();
-        if (changes.size() > NAMES_MAX) {
+        if (changes.size() > CHANGES_MAX) {
             changes.clear();
         }
         Change change = changes.merge(
                 key,
                 new Change(token, nowNanos),
                 (known, fresh) -> known.token().equals(token) ? known : fresh);
-        return StatusView.of(key, ledger, survey, nowNanos - change.sinceNanos() < Driver.SILENCE.toNanos());
+        return StatusView.of(key, ledger, survey, nowNanos - change.sinceNanos() < Driver.SILENCE_TIMEOUT.toNanos());
     }
 
     CompletableFuture<DeploymentStatus> verify(DeploymentKey key) {
@@ -147,14 +147,13 @@ final class StatusQueries {
         return survey.relativeTo(ledger(key).head().orElseThrow());
     }
 
-    /** Repeats a query until its result meets a condition. */
     <T> CompletableFuture<T> poll(Supplier<CompletableFuture<T>> query, Predicate<T> isFinal) {
         CompletableFuture<T> result = new CompletableFuture<>();
         poll(query, isFinal, result);
         return result;
     }
 
-    /** A chain of composed futures would grow for as long as a rollout is paused. */
+    /** Completes one future, because a chain of composed futures would grow while a rollout is paused. */
     private <T> void poll(Supplier<CompletableFuture<T>> query, Predicate<T> isFinal, CompletableFuture<T> result) {
         var unused = context.thread()
                 .call(MemberSurveys.interval(context.host()), () -> query)

@@ -22,7 +22,7 @@ import java.util.stream.Stream;
 
 /** Deploys uploaded versions, and finds the earlier versions that an upload need not repeat. Thread-safe; only a {@link Base} blocks. */
 public final class UploadedDeployments {
-    /** Each is read completely while an upload lacks chunks. */
+    /** Limited, because each base is read completely while an upload lacks chunks. */
     private static final int BASES_MAX = 3;
 
     /** A version in the history, as the stream in which it is transferred. */

@@ -3,6 +3,33 @@
  *
  * <p>In: commands, durable records, and the members' queries. Out: records, transfers of stored versions, switches, hooks and health checks. Only
  * signed records decide which version runs; queries, which any member can forge, affect only timing and reports.
+ *
+ * <dl>
+ *   <dt>Name, environment <dd>A deployment is identified by the name under which members store it, and by an
+ *       environment. The default environment is the empty string.
+ *   <dt>Deployer, author <dd>A node that members list in {@code banyan.deploy.from}. It is the author of the records
+ *       that it signs.
+ *   <dt>Selector, target <dd>Conditions on labels; the empty selector matches all members. A target matches it and
+ *       follows the author.
+ *   <dt>Generation <dd>A deployment, rollback or removal: an immutable intent, and the progress of its rollout.
+ *   <dt>Ledger, head <dd>The last generations of a deployment, merged from the authors' records. The head is the
+ *       current one.
+ *   <dt>Followed, trusted, foreign <dd>The followed ledgers are those of the deployers. The trusted ones add this
+ *       node's own, and its commands build on them. Foreign ones are only displayed.
+ *   <dt>Stable version <dd>The last version whose rollout to a member has succeeded and has not been rolled back.
+ *   <dt>Abort, revert <dd>An abort ends an unfinished rollout. Aborts and rollbacks revert: members return to their
+ *       stable versions.
+ *   <dt>Sent version <dd>A version that ran before the first deployment, normally from {@code banyan send}.
+ *   <dt>Driver, standby <dd>The deployer that starts the waves of a rollout, and a deployer that can take over from
+ *       it.
+ *   <dt>Epoch <dd>A fencing token that each command and takeover raises.
+ *   <dt>Survey <dd>A query to all members for their reports. A silent member is one that has not responded.
+ *   <dt>Staging, activation <dd>A member stages a version by downloading it. It activates the version by draining
+ *       its service, switching the link, running the hook and passing the health gate.
+ *   <dt>Permit <dd>A lease from the root of the tree, with which a member activates a version outside a wave.
+ *   <dt>Holder, supply <dd>A member with an intact copy of a version, and its transfer to the members that lack the
+ *       version.
+ * </dl>
  */
 @NullMarked
 package dev.banyan.overlay.deploy;

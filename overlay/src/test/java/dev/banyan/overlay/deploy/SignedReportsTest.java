@@ -108,7 +108,7 @@ class SignedReportsTest {
         rig.node(CANARY).close();
 
         await().until(() -> rig.at("deployer").members().size() == 3);
-        var status = Await.result(deployments.completion(started), SOON.plus(Driver.SILENCE));
+        var status = Await.result(deployments.completion(started), SOON.plus(Driver.SILENCE_TIMEOUT));
         assertThat(status.succeeded()).isFalse();
         assertThat(status.failures())
                 .singleElement()

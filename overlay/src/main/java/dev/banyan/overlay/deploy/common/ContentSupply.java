@@ -7,8 +7,8 @@ import dev.banyan.overlay.Questions;
 import dev.banyan.overlay.TopicCodec;
 import dev.banyan.overlay.Transfer;
 import dev.banyan.overlay.deploy.core.Content;
+import dev.banyan.overlay.deploy.core.MemberHashes;
 import dev.banyan.overlay.deploy.core.SupplyPlan;
-import dev.banyan.overlay.deploy.core.Tickets;
 import dev.banyan.overlay.engine.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.engine.state.QueryService;
 import dev.banyan.overlay.files.release.core.VersionId;
@@ -31,14 +31,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Gets deployed versions to the members that lack them. At the root, it collects their requests, asks all members who has and who lacks the version,
- * and tells holders whom to send it to. At a holder, it starts these transfers. Thread-safe.
+ * Supplies deployed versions to the members that lack them. The root collects their requests, queries all members, and assigns the recipients to
+ * holders. A holder starts the transfers. Thread-safe.
  */
 public final class ContentSupply {
     private static final Logger LOG = LoggerFactory.getLogger(ContentSupply.class);
 
-    /** The time that other members get to join a request, and a transfer to be announced. */
-    private static final Duration GATHER = Duration.ofMillis(300);
+    /** The time for other members to request the same version, and for a transfer to be announced. */
+    private static final Duration BATCH_DELAY = Duration.ofMillis(300);
 
     /** Queries after which the root no longer waits for undecided members. They get a later transfer. */
     private static final int ROUNDS_MAX = 10;
@@ -46,13 +46,13 @@ public final class ContentSupply {
     /** Versions that the root plans, or a holder sends, at once. */
     private static final int VERSIONS_MAX = 16;
 
-    /** Recipients of one transfer, so that the order fits into {@code banyan.state.value-limit}. */
+    /** Recipients of one transfer, so that the request fits into {@code banyan.state.value-limit}. */
     private static final int RECIPIENTS_MAX = 2000;
 
     private final DeployContext context;
     private final Function<DeployMessages.Want, SupplyPlan.Demand> demand;
-    private final Questions<DeployMessages.Want, SupplyPlan.Holding> holdings;
-    private final Questions<DeployMessages.Order, String> orders;
+    private final Questions<DeployMessages.Want, SupplyPlan.Holding> holdingQuery;
+    private final Questions<DeployMessages.SendRequest, String> sendQuery;
     private final Set<String> planning = ConcurrentHashMap.newKeySet();
 
     /** One element for each transfer in progress. */
@@ -63,30 +63,30 @@ public final class ContentSupply {
             DeployContext context, QueryService queries, Function<DeployMessages.Want, SupplyPlan.Demand> demand) {
         this.context = context;
         this.demand = demand;
-        this.holdings =
+        this.holdingQuery =
                 queries.reserved(QueryService.RESERVED + "deploy-holding", DeployMessages.WANT, DeployMessages.HOLDING);
-        this.orders = queries.reserved(QueryService.RESERVED + "deploy-order", DeployMessages.ORDER, TopicCodec.text());
-        holdings.answer(this::holding);
-        orders.answer(this::send);
+        this.sendQuery = queries.reserved(
+                QueryService.RESERVED + "deploy-order", DeployMessages.SEND_REQUEST, TopicCodec.text());
+        holdingQuery.answer(this::holding);
+        sendQuery.answer(this::send);
     }
 
-    /** This member's own need for a version. */
     SupplyPlan.Need need(DeployMessages.Want want) {
         return demand.apply(want).need();
     }
 
     /** Asks all members about a version. */
     public CompletionStage<SortedMap<String, SupplyPlan.Holding>> locate(DeployMessages.Want want) {
-        return holdings.ask(want, MemberSurveys.timeout(context.host())).thenApply(GatheredAnswers::byMember);
+        return holdingQuery.ask(want, MemberSurveys.timeout(context.host())).thenApply(GatheredAnswers::byMember);
     }
 
-    /** A member has asked this node, as the root, for a version. Does not block. */
+    /** On the root, plans the transfers of a version that a member has requested. Does not block. */
     public void wanted(DeployMessages.Want want) {
         String key = want.supplyName();
         if (planning.size() < VERSIONS_MAX && planning.add(key)) {
             var unused = gather(want, 1)
-                    .thenCompose(members -> order(want, members))
-                    .thenCompose(sent -> context.thread().call(GATHER, () -> key))
+                    .thenCompose(members -> assignHolders(want, members))
+                    .thenCompose(sent -> context.thread().call(BATCH_DELAY, () -> key))
                     .whenComplete((done, failure) -> {
                         planning.remove(key);
                         if (failure != null) {
@@ -98,7 +98,7 @@ public final class ContentSupply {
 
     private CompletableFuture<SortedMap<String, SupplyPlan.Holding>> gather(DeployMessages.Want want, int round) {
         return context.thread()
-                .call(GATHER, () -> locate(want))
+                .call(BATCH_DELAY, () -> locate(want))
                 .thenCompose(members -> members)
                 .thenCompose(members -> round < ROUNDS_MAX
                                 && members.values().stream()
@@ -107,7 +107,8 @@ public final class ContentSupply {
                         : CompletableFuture.completedFuture(members));
     }
 
-    private CompletableFuture<Void> order(DeployMessages.Want want, SortedMap<String, SupplyPlan.Holding> members) {
+    private CompletableFuture<Void> assignHolders(
+            DeployMessages.Want want, SortedMap<String, SupplyPlan.Holding> members) {
         List<CompletableFuture<?>> sent = new ArrayList<>();
         SupplyPlan.of(
                         members,
@@ -115,11 +116,12 @@ public final class ContentSupply {
                         ThreadLocalRandom.current().nextInt())
                 .forEach((holder, recipients) -> {
                     for (int from = 0; from < recipients.size(); from += RECIPIENTS_MAX) {
-                        Tickets tickets = Tickets.of(
+                        MemberHashes hashes = MemberHashes.of(
                                 want.content().version(),
                                 recipients.subList(from, Math.min(recipients.size(), from + RECIPIENTS_MAX)));
-                        sent.add(orders.ask(
-                                        new DeployMessages.Order(want.name(), want.content(), tickets),
+                        sent.add(sendQuery
+                                .ask(
+                                        new DeployMessages.SendRequest(want.name(), want.content(), hashes),
                                         MemberSurveys.timeout(context.host()),
                                         List.of(holder))
                                 .toCompletableFuture());
@@ -143,26 +145,26 @@ public final class ContentSupply {
     }
 
     /** Returns the ID of the transfer; empty if there is none. */
-    private String send(DeployMessages.Order order) {
-        VersionId id = DeployedName.idOf(order.content());
-        String key = DeployedName.supplyName(order.name(), order.content());
+    private String send(DeployMessages.SendRequest request) {
+        VersionId id = DeployedName.idOf(request.content());
+        String key = DeployedName.supplyName(request.name(), request.content());
         List<String> recipients = context.host().members().stream()
                 .filter(member -> !member.equals(context.self())
-                        && order.recipients().include(order.content().version(), member))
+                        && request.recipients().contains(request.content().version(), member))
                 .toList();
-        DeployedName versions = context.versionsOf(order.name()).orElse(null);
-        // Small versions have room of their own, so that they do not wait for large ones.
-        boolean isSmall = order.content().streamBytes() <= TransferHeader.SMALL_BYTES_MAX;
-        // Any member can forge an order, so it must not expose a directory that was only sent to this one.
+        DeployedName versions = context.versionsOf(request.name()).orElse(null);
+        // Small versions have additional slots, so that they do not wait for large ones.
+        boolean isSmall = request.content().streamBytes() <= TransferHeader.SMALL_BYTES_MAX;
+        // Any member can forge a request, so it must not expose a directory that was only sent to this one.
         if (versions == null
                 || recipients.isEmpty()
                 || sending.size() >= (isSmall ? 2 * VERSIONS_MAX : VERSIONS_MAX)
-                || !isRecorded(order.name(), order.content())) {
+                || !isRecorded(request.name(), request.content())) {
             return "";
         }
         try {
             SentDirectory version =
-                    versions.open(id, order.content().withOwners()).orElse(null);
+                    versions.open(id, request.content().withOwners()).orElse(null);
             if (version == null) {
                 return "";
             }
@@ -180,7 +182,7 @@ public final class ContentSupply {
         } catch (IOException | OverlayException e) {
             verify(versions, id);
             throw new OverlayException(
-                    "cannot send version " + id.shortText() + " of " + order.name() + ": " + e.getMessage(), e);
+                    "cannot send version " + id.shortText() + " of " + request.name() + ": " + e.getMessage(), e);
         }
     }
 
@@ -195,7 +197,7 @@ public final class ContentSupply {
                 && context.trusted(name).values().stream().anyMatch(ledger -> ledger.mentions(content.version()));
     }
 
-    /** A failed transfer may mean that this copy has been modified. It is then no longer offered. */
+    /** Verifies the copy after a failed transfer, so that a modified copy is no longer offered. */
     private void verify(DeployedName versions, VersionId id) {
         try {
             if (!context.thread().isStopped()) {

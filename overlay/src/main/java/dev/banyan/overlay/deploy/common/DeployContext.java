@@ -81,7 +81,7 @@ public record DeployContext(
         return needed;
     }
 
-    /** By environment. */
+    /** The trusted ledgers of a name, by environment. */
     public SortedMap<String, Ledger> trusted(String name) {
         return records.trusted(host.group(), name);
     }

@@ -12,10 +12,8 @@ import java.util.concurrent.CompletionStage;
 
 /** The group, as deployments use it. Thread-safe; no method blocks. */
 public interface DeployHost {
-    /** The name of the group. */
     String group();
 
-    /** This node. */
     NodeId self();
 
     /** Monotonic time, without pauses of the process. */
@@ -24,13 +22,11 @@ public interface DeployHost {
     /** When this node last became the root of the tree or, if it never has, when it joined the group. */
     long rootSinceNanos();
 
-    /** This member's labels. */
     Map<String, String> labels();
 
     /** Another member's labels; empty if they are unknown. */
     Map<String, String> labelsOf(String member);
 
-    /** The names of the members. */
     Set<String> members();
 
     /** The names of the members that have recently failed or been cut off. */

@@ -4,12 +4,12 @@ import dev.banyan.overlay.TopicCodec;
 import dev.banyan.overlay.base.digest.FieldReader;
 import dev.banyan.overlay.base.digest.FieldWriter;
 import dev.banyan.overlay.deploy.core.Content;
+import dev.banyan.overlay.deploy.core.MemberHashes;
 import dev.banyan.overlay.deploy.core.Permits;
 import dev.banyan.overlay.deploy.core.Position;
 import dev.banyan.overlay.deploy.core.Progress;
 import dev.banyan.overlay.deploy.core.Report;
 import dev.banyan.overlay.deploy.core.SupplyPlan;
-import dev.banyan.overlay.deploy.core.Tickets;
 import dev.banyan.overlay.deploy.records.DeploymentKey;
 import dev.banyan.overlay.deploy.records.FailureOutput;
 import dev.banyan.overlay.deploy.records.LedgerCodec;
@@ -53,13 +53,12 @@ public final class DeployMessages {
             this(key, author, selector, verify, scope, Optional.empty());
         }
 
-        /** The same question about the records of another author. */
+        /** A copy for another author. */
         public Probe from(String other) {
             return new Probe(key, other, selector, verify, scope, position);
         }
     }
 
-    /** The reason for a {@link Want}. */
     public enum Purpose {
         DEPLOYMENT,
         IMAGE,
@@ -68,12 +67,12 @@ public final class DeployMessages {
     }
 
     /**
-     * A version that a member needs. It sends this to the root, which asks all members about it.
+     * A member's request for a version. The root forwards it to all members, to locate holders and recipients.
      *
      * @param generation the ID of the generation that needs a deployment's version; otherwise empty
      */
     public record Want(Purpose purpose, String name, Content content, String generation) {
-        /** Takes the place of the generation on the wire, where an empty one denotes a lookup. */
+        /** Sent as the generation of an image, because an empty generation denotes a lookup. */
         private static final String IMAGE = "image";
 
         /** A supply concerns only the files. */
@@ -93,7 +92,6 @@ public final class DeployMessages {
             return new Want(Purpose.LOOKUP, name, content, "");
         }
 
-        /** The name of the transfer that delivers the version. */
         String supplyName() {
             return DeployedName.supplyName(name, content);
         }
@@ -111,7 +109,7 @@ public final class DeployMessages {
     }
 
     /** Tells a holder to send a version. The recipients are salted with the version ID. */
-    record Order(String name, Content content, Tickets recipients) {}
+    record SendRequest(String name, Content content, MemberHashes recipients) {}
 
     static final TopicCodec<List<Probe>> PROBES = codec(DeployMessages::writeProbes, DeployMessages::probes);
 
@@ -136,12 +134,12 @@ public final class DeployMessages {
                     in.flag(),
                     new SupplyPlan.Demand(SupplyPlan.Need.valueOf(in.text()), in.texts(LIST_MAX))));
 
-    static final TopicCodec<Order> ORDER = codec(
-            (out, order) -> {
-                LedgerCodec.write(out.text(order.name()), order.content());
-                out.bytes(LedgerCodec.bytes(order.recipients()));
+    static final TopicCodec<SendRequest> SEND_REQUEST = codec(
+            (out, request) -> {
+                LedgerCodec.write(out.text(request.name()), request.content());
+                out.bytes(LedgerCodec.bytes(request.recipients()));
             },
-            in -> new Order(LedgerCodec.requireName(in.text()), LedgerCodec.content(in), LedgerCodec.tickets(in)));
+            in -> new SendRequest(LedgerCodec.requireName(in.text()), LedgerCodec.content(in), LedgerCodec.hashes(in)));
 
     static final TopicCodec<Permits.Request> PERMIT = codec(
             (out, request) -> out.text(request.queue())
@@ -166,7 +164,7 @@ public final class DeployMessages {
                         .text(probe.author())
                         .text(probe.selector())
                         .flag(probe.verify()));
-        // After the list, where nodes of 0.3.0 expect them.
+        // The scopes and positions follow the list, where nodes of 0.3.0 expect them.
         probes.forEach(probe -> out.texts(probe.scope().stream().toList()));
         probes.forEach(probe -> out.list(
                 probe.position().stream().toList(),

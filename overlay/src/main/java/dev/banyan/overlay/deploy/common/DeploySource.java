@@ -54,7 +54,6 @@ public final class DeploySource implements Closeable {
     private static final int CHUNK_BYTES = 1 << 20;
     private static final int FINGERPRINT_DIGITS = 32;
 
-    /** Opens the content of a deployment. */
     @FunctionalInterface
     public interface Opener {
         DeploySource open(String name, DeployOptions options) throws IOException;
@@ -64,7 +63,7 @@ public final class DeploySource implements Closeable {
     private final String file;
     private final List<String> shared;
 
-    /** Empty for an upload. */
+    /** The scanned path; empty for an upload. */
     private final Optional<Path> original;
 
     private final ContentId fingerprint = new ContentId();
@@ -162,12 +161,11 @@ public final class DeploySource implements Closeable {
         return scanned.content().sizeBytes() - scanned.header().manifestBytes();
     }
 
-    /** Whether it has no bytes, or only placeholders such as {@code .gitkeep}. */
+    /** Whether the source has no bytes, or only placeholders such as {@code .gitkeep}. */
     public boolean isEmpty() throws IOException {
         return contentBytes() == 0 || EmptyContent.isDirectory(scanned.content(), scanned.header());
     }
 
-    /** Warnings about the content. */
     public List<String> notes() {
         return scanned.notes();
     }
@@ -228,9 +226,7 @@ public final class DeploySource implements Closeable {
     }
 
     /**
-     * Copies the content into the versions of a name, unless an intact copy is there. The deployment no longer depends on the original then.
-     *
-     * @param self this node
+     * Copies the content into the versions of a name, unless an intact copy is there. The original may be deleted afterwards.
      */
     public Content store(ReceivedDirectories directories, Path receiveDirectory, String name, NodeId self)
             throws IOException {
@@ -327,7 +323,7 @@ public final class DeploySource implements Closeable {
         chunks.set(0, manifestChunks);
         write(header, copy, room, chunks);
         chunks.flip(0, header.chunkCount());
-        // Adopted blobs have been verified, whereas other files would only be candidates.
+        // Only images adopt existing files, because a blob is verified by its digest.
         if (StoredImages.isName(header.fileName().substring(0, header.fileName().lastIndexOf('@')))) {
             chunks.andNot(copy.adoptFiles(room::require));
         }

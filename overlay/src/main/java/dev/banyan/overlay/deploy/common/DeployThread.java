@@ -20,13 +20,13 @@ import org.slf4j.LoggerFactory;
 /** The thread on which the state machines of a group's deployments run. It exits when idle. Tasks may block briefly, for a small write. Thread-safe. */
 public final class DeployThread implements Executor {
     private static final Logger LOG = LoggerFactory.getLogger(DeployThread.class);
-    private static final Duration IDLE = Duration.ofSeconds(2);
-    private static final Duration STOP_TIME = Duration.ofSeconds(5);
+    private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(2);
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
 
     /** The queue is bounded by its producers: each has a limited number of tasks under way. */
     private final ThreadPoolExecutor executor;
 
-    private final Map<Object, CompletableFuture<?>> waiting = new ConcurrentHashMap<>();
+    private final Map<Object, CompletableFuture<?>> pendingCalls = new ConcurrentHashMap<>();
 
     /** The keys of the tasks that {@link #coalesce} has scheduled. */
     private final Set<Object> scheduled = ConcurrentHashMap.newKeySet();
@@ -37,7 +37,7 @@ public final class DeployThread implements Executor {
         executor = new ThreadPoolExecutor(
                 1,
                 1,
-                IDLE.toMillis(),
+                IDLE_TIMEOUT.toMillis(),
                 TimeUnit.MILLISECONDS,
                 new LinkedBlockingQueue<>(),
                 LibraryThreads.factory("banyan-" + node + "-deploy", true),
@@ -67,14 +67,14 @@ public final class DeployThread implements Executor {
     /** Runs a task after a delay, which may be zero, unless one with an equal key is still waiting. */
     public void coalesce(Object key, Duration delay, Runnable task) {
         if (scheduled.add(key)) {
-            after(delay).execute(() -> {
+            delayed(delay).execute(() -> {
                 scheduled.remove(key);
                 task.run();
             });
         }
     }
 
-    private Executor after(Duration delay) {
+    private Executor delayed(Duration delay) {
         return delay.isZero() ? this : task -> later(delay.toNanos(), task);
     }
 
@@ -82,10 +82,11 @@ public final class DeployThread implements Executor {
     public <T> CompletableFuture<T> call(Duration delay, Supplier<T> task) {
         CompletableFuture<T> result = new CompletableFuture<>();
         Object key = new Object();
-        waiting.put(key, result);
-        var unused = result.completeAsync(task, after(delay)).whenComplete((value, failure) -> waiting.remove(key));
+        pendingCalls.put(key, result);
+        var unused =
+                result.completeAsync(task, delayed(delay)).whenComplete((value, failure) -> pendingCalls.remove(key));
         if (stopped) {
-            failWaiting();
+            failPendingCalls();
         }
         return result;
     }
@@ -98,18 +99,18 @@ public final class DeployThread implements Executor {
     public void stop() {
         stopped = true;
         executor.shutdown();
-        failWaiting();
+        failPendingCalls();
     }
 
-    private void failWaiting() {
-        waiting.values().forEach(result -> result.completeExceptionally(new OverlayException(GroupContext.LEFT)));
+    private void failPendingCalls() {
+        pendingCalls.values().forEach(result -> result.completeExceptionally(new OverlayException(GroupContext.LEFT)));
     }
 
     /** Waits for the task in progress after {@link #stop}. */
     public void awaitStop() {
         try {
-            if (!executor.awaitTermination(STOP_TIME.toMillis(), TimeUnit.MILLISECONDS)) {
-                LOG.warn("a step of a deployment did not end within {}", Durations.text(STOP_TIME));
+            if (!executor.awaitTermination(STOP_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
+                LOG.warn("a step of a deployment did not end within {}", Durations.text(STOP_TIMEOUT));
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -60,12 +60,10 @@ public final class DeployedName {
         this.pruning = directories.pruning();
     }
 
-    /** The ID under which a version is stored. */
     public static VersionId idOf(Content content) {
         return new VersionId(content.manifest(), content.digest());
     }
 
-    /** The name of the transfer that delivers a version of a name. */
     static String supplyName(String name, Content content) {
         return ReceivedDirectories.supplyName(name, idOf(content));
     }
@@ -84,7 +82,6 @@ public final class DeployedName {
         return versions.target();
     }
 
-    /** Reads the member's state. */
     public Optional<DeploymentFile> state() throws IOException {
         return DeploymentFile.read(versions.layout());
     }
@@ -125,7 +122,10 @@ public final class DeployedName {
                 .isPresent();
     }
 
-    /** Reads the copies of a version until one proves intact, and records their modifications. Returns one that cannot be recorded. */
+    /**
+     * Reads the copies of a version until one proves intact, and records their modifications. Returns a modification whose record
+     * failed.
+     */
     public Optional<String> verify(VersionId id) throws IOException {
         Set<Integer> read = new HashSet<>();
         for (Optional<StoredVersion> next = versions.best(id);
@@ -234,7 +234,7 @@ public final class DeployedName {
         versions.take(idOf(content));
     }
 
-    /** Tells the operator which files an application has left in a version that has been replaced; empty if none. */
+    /** A note on the files that an application has left in a replaced version; empty if none. */
     public String unsharedNote(StoredVersion replaced) {
         try {
             if (versions.current()
@@ -252,7 +252,7 @@ public final class DeployedName {
         }
     }
 
-    /** Tells the operator which changed files of the current version its shared paths hide; empty if none. */
+    /** A note on the changed files of the current version that its shared paths hide; empty if none. */
     public String hiddenNote(Optional<StoredVersion> replaced) {
         try {
             Optional<StoredVersion> current = versions.current();
@@ -267,7 +267,6 @@ public final class DeployedName {
         }
     }
 
-    /** The directory with the files of a stored version. */
     public Path directoryOf(Content content) throws IOException {
         return stored(content).files();
     }
@@ -356,7 +355,7 @@ public final class DeployedName {
         version.exposeFile(content.file());
     }
 
-    /** A rollback must work on a full disk. */
+    /** Only logs a failure, because a rollback must work on a full disk. */
     private void record(StoredVersion version, VersionMetadata metadata) {
         try {
             versions.rewrite(version, metadata);

@@ -32,7 +32,7 @@ public record DeploymentFile(
         Lineage lineage,
         String environment,
         List<Migrator.Run> migrations) {
-    /** Fields that earlier releases can ignore do not change it. */
+    /** Not raised for new fields that earlier releases can ignore. */
     private static final int FORMAT = 1;
 
     private static final Logger LOG = LoggerFactory.getLogger(DeploymentFile.class);
@@ -46,7 +46,6 @@ public record DeploymentFile(
         migrations = List.copyOf(Objects.requireNonNullElse(migrations, List.of()));
     }
 
-    /** A file in the current format. */
     public static DeploymentFile of(String group, List<Content> pinned, Follower.Stored state) {
         return new DeploymentFile(
                 FORMAT, group, pinned, state.installed(), state.lineage(), state.environment(), state.migrations());
@@ -81,7 +80,7 @@ public record DeploymentFile(
         return Files.exists(layout.deploymentFile()) && read(layout).isEmpty();
     }
 
-    /** Empty if there is none or it is damaged. The deployment's record then restores it. */
+    /** Empty if the file is missing or damaged, in which case the deployment's record restores it. */
     static Optional<DeploymentFile> read(VersionLayout layout) throws IOException {
         Path file = layout.deploymentFile();
         try {

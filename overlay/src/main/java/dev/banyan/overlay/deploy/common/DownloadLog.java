@@ -5,11 +5,11 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Logs the failed downloads of one follower. It retries from another holder, so only repeated failures cause a warning. Thread-safe. */
+/** Logs the failed downloads of one follower. They are retried, so only repeated failures cause a warning. Thread-safe. */
 public final class DownloadLog {
     private static final Logger LOG = LoggerFactory.getLogger(DownloadLog.class);
 
-    /** As many as make the member report a failure to the rollout. */
+    /** Equal to the number of failures after which the member reports to the rollout. */
     private static final int FAILURES_BEFORE_WARNING = 3;
 
     private WarningBackoff warnings = new WarningBackoff();

@@ -62,7 +62,6 @@ public final class MemberSurveys {
         return Duration.ofMillis(150L + host.members().size());
     }
 
-    /** The probe for the members' states in a generation. */
     public static DeployMessages.Probe probe(DeploymentKey key, Generation head, boolean verify) {
         return new DeployMessages.Probe(
                 key, head.progress().turn().driver(), head.selector(), verify, head.revertedScope(), Position.of(head));
@@ -129,12 +128,12 @@ public final class MemberSurveys {
                 reports.put(member, all.get(index));
             }
         });
-        // Its own response travels through the root too. If that is late, a driver must not conclude that it has
+        // This node's own response travels through the root too. If it is late, a driver must not appear to have
         // stopped.
         reports.computeIfAbsent(context.self(), self -> responder.apply(probe));
         Ledger ledger = context.displayed(probe.key());
         ledger.head().ifPresent(head -> dropRevoked(head, reports));
-        // Without a selector, the labels do not tell a deployer that is gone from a target. The record does.
+        // Without a selector, labels cannot distinguish an absent deployer from a target, so the authors are excluded.
         Set<String> deployers = probe.selector().isEmpty()
                 ? ledger.generations().stream()
                         .map(one -> one.intent().author())
@@ -165,7 +164,10 @@ public final class MemberSurveys {
                                 : context.host().labelsOf(member)));
     }
 
-    /** Responds for the revoked targets. A target of a generation that began after its revocation has been enrolled again. */
+    /**
+     * Marks the revoked targets as {@code OTHER}. A target of a generation that began after its revocation has been
+     * enrolled again.
+     */
     private void dropRevoked(Generation head, SortedMap<String, Report> reports) {
         for (String member : head.progress().targets().missed().keySet()) {
             if (!reports.containsKey(member)

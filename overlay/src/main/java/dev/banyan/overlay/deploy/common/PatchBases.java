@@ -49,7 +49,7 @@ public record PatchBases(
                 });
     }
 
-    /** A target downloads the base by itself. A base is not worth an eviction. */
+    /** False on a target, which downloads the base anyway, and if storing the base would evict other content. */
     private boolean lacks(DeployMessages.Want base) {
         try {
             DeployedName versions = context.versionsOf(base.name()).orElseThrow();

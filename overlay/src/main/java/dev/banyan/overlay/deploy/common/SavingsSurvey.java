@@ -26,7 +26,7 @@ public final class SavingsSurvey {
     /** More names would not fit into a query, which then goes to all members. */
     private static final int NAMES_MAX = 100;
 
-    /** Each takes a query. With more, all members count as unreported. */
+    /** Each transfer takes one query. Above this limit, all members count as unreported. */
     private static final int TRANSFERS_MAX = 16;
 
     private final DeployHost host;

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Takes a member through the steps of one activation: drain, switch and hook, health gate, and return to service. Part of {@link Follower}. */
 final class Activation {
-    /** A hook that is no longer needed may run this long in all, so that one that is about to finish is not ended halfway. */
+    /** The total run time of a hook that is no longer needed, so that one that is about to finish is not killed. */
     private static final long GRACE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     /** The time that a rollback allows for draining, which the faulty version may keep from finishing. */
@@ -43,7 +43,7 @@ final class Activation {
     private @Nullable HealthGate gate;
     private Follower.Result result = Follower.Result.OK;
 
-    /** @param drainedBy the version that has taken the member out of service, and that returns it unless the target has a hook for that */
+    /** @param drainedBy the version that has drained the member; its after-healthy hook runs if the target has none */
     Activation(
             Installed target,
             Optional<Content> drainedBy,
@@ -63,7 +63,6 @@ final class Activation {
         return step;
     }
 
-    /** The result of the last step. */
     Follower.Result result() {
         return result;
     }
@@ -84,8 +83,8 @@ final class Activation {
         actions.activate(target, intent);
     }
 
-    /** The hook of the current step has ended. */
-    void ran(long nowNanos, Follower.Result outcome) {
+    /** Advances to the next step. */
+    void hookEnded(long nowNanos, Follower.Result outcome) {
         result = cancelled ? CANCELLED : outcome;
         if (step == Step.DRAINING) {
             enter(nowNanos, Step.DRAINED);
@@ -125,10 +124,10 @@ final class Activation {
     }
 
     /**
-     * Starts a health check or ends a hook if that is due, and returns when it is.
+     * Starts a health check or ends a hook if that is due, and returns the next due time.
      *
      * @param isWithdrawn whether the member is to leave this version
-     * @param isUrgent whether no hook that delays a switch is waited for
+     * @param isUrgent whether such a hook is ended without a grace period
      */
     long poll(long nowNanos, boolean isWithdrawn, boolean isUrgent) {
         if (step == Step.CHECKING) {

@@ -16,7 +16,6 @@ import java.util.stream.Stream;
  * @param images in the order in which the operator has named them
  */
 public record Application(SortedMap<String, List<String>> hooks, List<Image> images) {
-    /** A version that consists of files only. */
     public static final Application NONE = new Application(new TreeMap<>(), List.of());
 
     /** The key of the program whose output accompanies a failure. */
@@ -31,7 +30,6 @@ public record Application(SortedMap<String, List<String>> hooks, List<Image> ima
      * @param digest of the manifest or index, as {@code sha256:HEX}
      */
     public record Image(String repository, String digest) {
-        /** The image to which a tag points. */
         public static Image of(PushedImage pushed) {
             return new Image(AuxiliaryImages.ownerOf(pushed.repository()), pushed.digest());
         }
@@ -67,7 +65,7 @@ public record Application(SortedMap<String, List<String>> hooks, List<Image> ima
                 .list(images, (fields, image) -> fields.text(image.repository()).text(image.digest()));
     }
 
-    /** Estimates the space that these take in a compressed record, where repetitions are almost free. */
+    /** Estimates their size in a compressed record, where repetitions are almost free. */
     static int recordBytes(Collection<Application> all) {
         Stream<String> texts = all.stream()
                 .flatMap(one -> Stream.concat(

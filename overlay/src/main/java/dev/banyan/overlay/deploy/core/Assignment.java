@@ -12,14 +12,12 @@ import java.util.stream.Stream;
  * @param except selectors of the members from which a rollback has withdrawn it
  */
 public record Assignment(String selector, Content content, String fingerprint, List<String> except) {
-    /** The maximum number of exceptions. */
     public static final int EXCEPTIONS_MAX = 32;
 
     public Assignment {
         except = List.copyOf(except);
     }
 
-    /** An assignment without exceptions. */
     public static Assignment of(String selector, Content content, String fingerprint) {
         return new Assignment(selector, content, fingerprint, List.of());
     }
@@ -29,7 +27,7 @@ public record Assignment(String selector, Content content, String fingerprint, L
         return matches.test(selector) && except.stream().noneMatch(matches);
     }
 
-    /** Whether it applies to every member that a selector can match. */
+    /** Whether the assignment applies to every member that a selector can match. */
     boolean covers(String scope) {
         return Selectors.implies(scope, selector) && except.stream().allMatch(one -> Selectors.contradict(one, scope));
     }

@@ -6,6 +6,5 @@ package dev.banyan.overlay.deploy.core;
  * @param job empty if the client is no CI job
  */
 public record Attribution(String subject, String job) {
-    /** The attribution of a local command. */
     public static final Attribution NONE = new Attribution("", "");
 }

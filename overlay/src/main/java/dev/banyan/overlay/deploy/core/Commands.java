@@ -10,8 +10,6 @@ import java.util.TreeSet;
 /**
  * The commands of an operator. Each returns the generation to add to the ledger, or throws {@link CommandRefusedException}.
  *
- * @param name of the deployment
- * @param self the node that executes the command
  * @param survey taken just before, with the selector that applies after the command
  */
 public record Commands(String name, String self, Ledger ledger, Survey survey) {
@@ -74,8 +72,8 @@ public record Commands(String name, String self, Ledger ledger, Survey survey) {
             throw new CommandRefusedException("generation " + running.intent().number() + " of " + name + " "
                     + obstacle(running) + "resume it, roll it back, or deploy with --supersede");
         }
-        // A node that is cut off may add one generation to those that the others know. With two, it would get ahead of
-        // their rollback.
+        // A node that is cut off may add only one generation. With two, its number would exceed that of a rollback on
+        // the other side.
         if (!gate.isReachable(responding, known)
                 && !ledger.head().map(Commands::isReplicated).orElse(true)) {
             throw new CommandRefusedException("cannot deploy " + name + ": only " + responding + " of " + known
@@ -108,7 +106,7 @@ public record Commands(String name, String self, Ledger ledger, Survey survey) {
                         : ", and too few targets respond for a takeover; ");
     }
 
-    /** The next migration waits for a running one only if it runs on the same member. */
+    /** Fails if a migration may still run on an absent member, because the next one could overlap with it. */
     private void requireNoMigration(Migration migration) {
         if (migration.state() == Migration.State.UNKNOWN
                 || (migration.state() == Migration.State.RUNNING
@@ -126,12 +124,11 @@ public record Commands(String name, String self, Ledger ledger, Survey survey) {
                                 && head.progress().waves().count() > 0));
     }
 
-    /** The checks of the selector that a deployment names. */
     public Selection selection(String selector) {
         return new Selection(name, ledger, survey, selector);
     }
 
-    /** The shared paths after a deployment that names these. */
+    /** The shared paths after a deployment that shares and unshares the given ones. */
     public Sharing sharing(List<String> share, List<String> unshare) {
         Sharing before = ledger.sharing();
         for (String path : Sharing.minus(unshare, before.shared())) {
@@ -192,7 +189,7 @@ public record Commands(String name, String self, Ledger ledger, Survey survey) {
                 && request.version().isEmpty()
                 && request.scope().isEmpty()) {
             Waves waves = request.immediate() ? progress.waves().unlimited() : progress.waves();
-            return head.with(progress.takenOver(self, Progress.Phase.ABORTED, waves.closed(), progress.targets()));
+            return head.with(progress.commandedBy(self, Progress.Phase.ABORTED, waves.closed(), progress.targets()));
         }
         Rollback.Plan plan = new Rollback(name, ledger, head, survey.relativeTo(head), request).plan();
         Intent undone = head.intent();
@@ -243,17 +240,16 @@ public record Commands(String name, String self, Ledger ledger, Survey survey) {
         if (digits.isPresent()) {
             return Rollback.find(name, ledger, digits.get()).get(0);
         }
-        Optional<String> doubt = doubt(head);
-        if (doubt.isPresent()) {
+        Optional<String> untestedReason = untestedReason(head);
+        if (untestedReason.isPresent()) {
             throw new CommandRefusedException(
-                    "cannot promote " + name + ": " + doubt.get()
+                    "cannot promote " + name + ": " + untestedReason.get()
                             + "; to promote a stable version regardless, choose it from 'banyan deployment history' with --version-id");
         }
         return head.intent().assignment();
     }
 
-    /** The reason why the current version does not count as tested. */
-    private Optional<String> doubt(Generation head) {
+    private Optional<String> untestedReason(Generation head) {
         if (head.phase() != Progress.Phase.COMPLETE) {
             return Optional.of(head.phase().isWatched() ? "its rollout has not ended" : "its last rollout has failed");
         }
@@ -265,7 +261,6 @@ public record Commands(String name, String self, Ledger ledger, Survey survey) {
                 .map(members -> "it is unhealthy on " + listed(members));
     }
 
-    /** Ends the deployment. */
     public Generation remove(Stamp stamp, boolean deleteFiles) {
         List<String> remaining =
                 survey.where(report -> isRefusal(report) && !report.version().isEmpty());
@@ -297,7 +292,7 @@ public record Commands(String name, String self, Ledger ledger, Survey survey) {
         Generation head = unfinished("pause");
         Progress progress = head.progress();
         return head.phase().isDriven()
-                ? head.with(progress.takenOver(self, Progress.Phase.PAUSED, progress.waves(), progress.targets()))
+                ? head.with(progress.commandedBy(self, Progress.Phase.PAUSED, progress.waves(), progress.targets()))
                 : head;
     }
 
@@ -317,7 +312,7 @@ public record Commands(String name, String self, Ledger ledger, Survey survey) {
                 : progress.targets();
         Set<String> switched = new TreeSet<>(targets.switched());
         head.progress().failures().forEach(failure -> switched.remove(failure.member()));
-        return head.with(progress.takenOver(self, Progress.Phase.RUNNING, waves, targets.withSwitched(switched))
+        return head.with(progress.commandedBy(self, Progress.Phase.RUNNING, waves, targets.withSwitched(switched))
                 .with(resumed(progress, decision)));
     }
 
@@ -336,7 +331,7 @@ public record Commands(String name, String self, Ledger ledger, Survey survey) {
                             ? migration.in(Migration.State.DONE)
                             : migration.planned(survey, progress.targets(), 0);
         }
-        // The member has returned, and knows the outcome or will.
+        // The member responds again, and its migration is running or has succeeded.
         if (isUnknown && (survey.is(member, Report.Flag.MIGRATING) || survey.is(member, Report.Flag.MIGRATED))) {
             return migration.in(Migration.State.RUNNING);
         }
@@ -354,7 +349,7 @@ public record Commands(String name, String self, Ledger ledger, Survey survey) {
         return migration.in(Migration.State.RUNNING);
     }
 
-    /** Has the members verify their files, restore modified ones, and retry a failed activation. */
+    /** Makes the members verify their files, restore modified ones, and retry a failed activation. */
     public Generation repair() {
         Generation head = live();
         if (!head.phase().isFinal()) {
@@ -362,7 +357,7 @@ public record Commands(String name, String self, Ledger ledger, Survey survey) {
                     "cannot repair " + name + " during a rollout; wait for it, resume it, or roll it back");
         }
         Progress progress = head.progress().retried();
-        return head.with(progress.takenOver(
+        return head.with(progress.commandedBy(
                 self, head.phase(), progress.waves(), progress.targets().updated(survey)));
     }
 

@@ -30,7 +30,6 @@ public record Content(
         application = Objects.requireNonNullElse(application, Application.NONE);
     }
 
-    /** A version without hooks and images. */
     public Content(
             String manifest, String digest, long streamBytes, boolean withOwners, String file, List<String> shared) {
         this(manifest, digest, streamBytes, withOwners, file, shared, Application.NONE);
@@ -45,7 +44,6 @@ public record Content(
         return with(Application.NONE);
     }
 
-    /** Whether the version has hooks or images. */
     public boolean hasApplication() {
         return !application.equals(Application.NONE);
     }

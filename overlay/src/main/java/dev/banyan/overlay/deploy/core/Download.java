@@ -45,7 +45,7 @@ final class Download {
         failedHolders.clear();
     }
 
-    /** Of several versions with these files, the one with the greatest need counts. */
+    /** Merges the need for a version. Of several versions with the same files, the greatest need wins. */
     void want(Content version, SupplyPlan.Need own) {
         if (own.compareTo(need) >= 0) {
             content = version;

@@ -8,8 +8,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which repositories a member downloads at once. Those that share a layer take turns, so that it arrives once, and so do those whose layers are
- * unknown. A repository whose download does not start loses its turn. A pure state machine; its methods synchronize on it.
+ * Decides which repositories a member downloads at once. Repositories that share a layer, or whose layers are unknown, take turns, so that the layer
+ * arrives only once. A repository whose download does not start loses its turn. A pure state machine; its methods synchronize on it.
  */
 public final class DownloadQueue {
     /** Long enough for a request and its repetition. */
@@ -78,7 +78,7 @@ public final class DownloadQueue {
         return entries.keySet().stream().limit(TURNS_MAX).toList();
     }
 
-    /** A download has started, so the repository keeps its turn until {@link #leave}. */
+    /** Records the start of a download. The repository keeps its turn until {@link #leave}. */
     public synchronized void receiving(String name) {
         Entry entry = entries.get(name);
         if (entry != null) {
@@ -86,7 +86,7 @@ public final class DownloadQueue {
         }
     }
 
-    /** The repository's download has ended, or it needs none. Returns whether it was queued. */
+    /** Removes a repository that needs no further download, and returns whether it was queued. */
     public synchronized boolean leave(long nowNanos, String name) {
         boolean wasQueued = entries.remove(name) != null;
         grant(nowNanos);

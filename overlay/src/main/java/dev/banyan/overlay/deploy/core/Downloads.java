@@ -11,8 +11,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * The versions of one name that a member wants, and its attempts to download them. Deployments and pushed images both use
- * it: they decide what is wanted, authorise a transfer, and activate the result. One download serves all versions that
+ * The versions of one name that a member wants, and its attempts to download them. One download serves all versions that
  * have the same files. A pure state machine; its methods synchronize on it, because any thread may report a transfer.
  */
 public final class Downloads {
@@ -87,12 +86,11 @@ public final class Downloads {
         return accepted.map(download -> download.content);
     }
 
-    /** That transfer has ended. After a success, the need is undecided until the next {@link #want}. */
+    /** Ends an accepted transfer. After a success, the need is undecided until the next {@link #want}. */
     public synchronized void received(long nowNanos, Content content, String holder, Optional<String> failure) {
         read(content, download -> download).ifPresent(download -> download.received(nowNanos, holder, failure));
     }
 
-    /** Whether any transfer is in progress. */
     public synchronized boolean isReceiving() {
         return downloads.values().stream().anyMatch(download -> download.receiving);
     }

@@ -19,13 +19,13 @@ import org.jspecify.annotations.Nullable;
  * <p>A pure state machine: one thread, time and a survey in, the next progress out.
  */
 public final class Driver {
-    /** A member that does not start its activation, or does not respond after that, for this long has failed. It outlasts the repair of the tree. */
-    public static final Duration SILENCE = Duration.ofSeconds(30);
+    /** The time after which a member that does not activate or respond has failed. It outlasts the repair of the tree. */
+    public static final Duration SILENCE_TIMEOUT = Duration.ofSeconds(30);
 
     /** The highest number of failures that a rollout may tolerate, because the record names them. */
     public static final int FAILURES_MAX = 200;
 
-    /** So that a stall of the driver's own process fails nobody. */
+    /** A member must also miss this many surveys, so that a stall of the driver's own process fails no member. */
     private static final int MISSED_SURVEYS_MIN = 3;
 
     /** Failures whose cause is stored in the record. The others are only named. */
@@ -43,7 +43,7 @@ public final class Driver {
         }
 
         boolean isOver(long nowNanos) {
-            return surveys >= MISSED_SURVEYS_MIN && nowNanos - sinceNanos >= SILENCE.toNanos();
+            return surveys >= MISSED_SURVEYS_MIN && nowNanos - sinceNanos >= SILENCE_TIMEOUT.toNanos();
         }
     }
 
@@ -60,7 +60,7 @@ public final class Driver {
     /** The members that have passed their health gate. */
     private final Set<String> switched = new TreeSet<>();
 
-    /** The members whose health has been undecided since the next step became due. Void after a survey at which it was not due. */
+    /** The members of undecided health that delay the next step. Valid only in the survey after {@link #awaitedStep}. */
     private Set<String> awaited = new TreeSet<>();
 
     private long awaitedStep;
@@ -90,15 +90,15 @@ public final class Driver {
         Strategy.Gate gate = head.intent().strategy().gate();
         Quorum quorum = Quorum.of(head, survey);
         hasFenced |= !progress.turn().isTakeover()
-                || quorum.without(unaware(survey).size()).mayTakeOver();
+                || quorum.without(behindTakeover(survey).size()).mayTakeOver();
         trackWave(head, survey);
         trackSwitched(progress, survey);
         Targets targets = progress.targets().updated(survey).withSwitched(switched);
-        remember(progress.targets().counted());
-        // Targets that are new to this driver must not make up for those that a successor may have.
-        boolean isOutnumbered = isDeployerSilent(survey)
+        rememberTargets(progress.targets().counted());
+        // A successor may count any earlier set of targets, so new targets must not compensate for silent ones.
+        boolean lacksQuorum = isDeployerSilent(survey)
                 && !targetSets.stream().allMatch(set -> Quorum.reachesShare(gate, set, survey));
-        if (isCutOff(gate, targets, survey) || isOutnumbered || mayHaveSuccessor(quorum, survey)) {
+        if (isCutOff(gate, targets, survey) || lacksQuorum || mayHaveSuccessor(quorum, survey)) {
             silences.clear();
             bakeStartNanos = OptionalLong.empty();
         }
@@ -120,7 +120,7 @@ public final class Driver {
         }
         boolean isReachable = !survey.targets().isEmpty()
                 && gate.isReachable(survey.targets().size(), targets.known())
-                && !isOutnumbered
+                && !lacksQuorum
                 && (hasFenced || quorum.mayTakeOver());
         if (isReachable && hasFenced && pending.isEmpty()) {
             Optional<Progress> next = advance(nowNanos, head, survey, targets, failures);
@@ -129,17 +129,17 @@ public final class Driver {
             }
         }
         Progress.Phase phase = isReachable ? Progress.Phase.RUNNING : Progress.Phase.UNREACHABLE;
-        // While a wave is open, the recorded targets tell a successor who is in it.
+        // While a wave is open, a successor derives its members from the recorded targets.
         return phase == progress.phase() && failures.equals(progress.failures())
                 ? Optional.empty()
                 : Optional.of(progress.step(
                         phase,
                         progress.waves(),
-                        pending.isEmpty() && !isOutnumbered ? targets : progress.targets(),
+                        pending.isEmpty() && !lacksQuorum ? targets : progress.targets(),
                         failures));
     }
 
-    private void remember(Set<String> targets) {
+    private void rememberTargets(Set<String> targets) {
         if (!targetSets.contains(targets)) {
             targetSets.add(targets);
         }
@@ -195,7 +195,7 @@ public final class Driver {
                 .filter(known -> known.state() != Report.State.BEHIND)
                 .orElseGet(() -> Report.of(Report.State.BEHIND, ""));
         if (report.is(Report.Flag.MIGRATION_FAILED)) {
-            // The other members depend on it, so it is never tolerated.
+            // All members depend on the migration, so its failure is never tolerated.
             Failure failure = new Failure(migration.member(), 0, report.detail(), report.output());
             return Optional.of(stop(
                             head,
@@ -252,7 +252,7 @@ public final class Driver {
         pending.addAll(members);
     }
 
-    /** If the members outside the wave do not respond either, silence says nothing about the version. */
+    /** Whether too few members outside the wave respond, so that silence is no evidence against the version. */
     private boolean isCutOff(Strategy.Gate gate, Targets targets, Survey survey) {
         int responding = (int) survey.targets().keySet().stream()
                 .filter(member -> !pending.contains(member))
@@ -271,7 +271,7 @@ public final class Driver {
     }
 
     /** The targets that would still obey a former driver. */
-    private static List<String> unaware(Survey survey) {
+    private static List<String> behindTakeover(Survey survey) {
         return survey.where(report -> report.state().follows() && report.is(Report.Flag.FORMER_DRIVER));
     }
 
@@ -296,7 +296,7 @@ public final class Driver {
         Map<String, Failure> failures = recorded(head);
         Set<String> silent = new TreeSet<>(pending);
         silent.addAll(survey.in(Report.State.BEHIND));
-        silent.addAll(unaware(survey));
+        silent.addAll(behindTakeover(survey));
         switched.stream()
                 .filter(member -> !survey.reports().containsKey(member))
                 .forEach(silent::add);
@@ -320,7 +320,7 @@ public final class Driver {
                         failures,
                         member,
                         survey.reports().containsKey(member)
-                                ? "did not receive the deployment's record within " + SILENCE.toSeconds() + " s"
+                                ? "did not receive the deployment's record within " + SILENCE_TIMEOUT.toSeconds() + " s"
                                 : "stopped responding after it "
                                         + (switched.contains(member) ? "had switched" : "was told to activate"),
                         List.of());
@@ -349,7 +349,7 @@ public final class Driver {
         return head.progress().step(phase, head.progress().waves().closed(), targets, failures);
     }
 
-    /** No wave is open, and enough targets respond. */
+    /** Takes the next step. Requires that no wave is open, and that enough targets respond. */
     private Optional<Progress> advance(
             long nowNanos, Generation head, Survey survey, Targets targets, List<Failure> failures) {
         Progress progress = head.progress();
@@ -394,7 +394,7 @@ public final class Driver {
         if (staged.isEmpty()
                 || isStaging
                 || !survey.in(Report.State.ACTIVATING).isEmpty()
-                || unaware(survey).stream().anyMatch(unfinished::containsKey)) {
+                || behindTakeover(survey).stream().anyMatch(unfinished::containsKey)) {
             return Optional.empty();
         }
         boolean anyChecked = survey.targets().values().stream().anyMatch(report -> report.is(Report.Flag.CHECKED));

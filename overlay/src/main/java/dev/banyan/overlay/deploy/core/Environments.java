@@ -12,13 +12,11 @@ import java.util.function.Predicate;
  * @param matches whether a selector matches the member
  */
 public record Environments(SortedMap<String, Ledger> ledgers, Predicate<String> matches) {
-    /** How operators name the default environment. */
     public static final String DEFAULT = "default";
 
     /** The name has never been deployed. */
     public static final Environments NONE = new Environments(new TreeMap<>(), selector -> false);
 
-    /** An environment as messages show it. */
     public static String text(String environment) {
         return environment.isEmpty() ? DEFAULT : environment;
     }

@@ -23,7 +23,7 @@ public final class Follower {
         /** Looks for a version, and reads its files if {@code verify} is set. The result is {@link #inspected}. */
         void inspect(long number, Content content, boolean verify);
 
-        /** Asks the group for a version that a generation needs. May be lost. */
+        /** Requests a version that a generation needs. The request may be lost. */
         void request(Content content, String generation);
 
         /** Sends a request to the root's {@link Permits}. May be lost. */
@@ -84,7 +84,8 @@ public final class Follower {
         }
 
         /**
-         * The hooks of a version that the member would skip. Its own programs may serve another application, so they are no substitute.
+         * The hooks of a version that the member would skip. The member's own programs are no substitute, because they may belong to
+         * another application.
          *
          * @param isFallback whether the member runs the version or must return to it, so that its own programs are better than none
          */
@@ -144,7 +145,6 @@ public final class Follower {
      * @param failure the cause; empty on success
      */
     public record Result(String failure, List<String> output) {
-        /** A success. */
         public static final Result OK = new Result("", List.of());
     }
 
@@ -198,9 +198,9 @@ public final class Follower {
         return environments.ledger(environment);
     }
 
-    /** The member's part in the name, as of the last {@link #reconcile}. */
-    public Standing standing(long nowNanos) {
-        return new Standing(environments, environment, isTarget, report(nowNanos));
+    /** As of the last {@link #reconcile}. */
+    public FollowerSnapshot snapshot(long nowNanos) {
+        return new FollowerSnapshot(environments, environment, isTarget, report(nowNanos));
     }
 
     /** Whether the member is no target, and none of its hooks is running. */
@@ -232,7 +232,7 @@ public final class Follower {
         return staging.downloads;
     }
 
-    /** A transfer that its {@link #downloads} have accepted has ended. */
+    /** Ends a transfer that {@link #downloads} has accepted. */
     public void received(long nowNanos, Content content, String holder, Optional<String> failure) {
         staging.received(nowNanos, content, holder, failure);
     }
@@ -242,7 +242,7 @@ public final class Follower {
     }
 
     public void activated(long nowNanos, Result result) {
-        switcher.ran(nowNanos, result);
+        switcher.hookEnded(nowNanos, result);
     }
 
     public void checked(long nowNanos, long number, Result result) {
@@ -254,7 +254,7 @@ public final class Follower {
         return switcher.isCheckDecisive(nowNanos);
     }
 
-    /** The migration has ended. Its outcome is not known if it was killed. */
+    /** Records the end of the migration. Its outcome is not known if it was killed. */
     public void migrated(Result result, boolean isKnown) {
         migrator.ended(result, isKnown);
     }

@@ -60,14 +60,14 @@ public record Generation(Intent intent, Progress progress) {
 
     /** Whether the member is in the open wave. */
     public boolean admits(String member) {
-        return progress.waves().forEveryone() || progress.waves().open().include(id(), member);
+        return progress.waves().forEveryone() || progress.waves().open().contains(id(), member);
     }
 
     public Generation with(Progress next) {
         return new Generation(intent, next);
     }
 
-    /** Combines two states of one generation. */
+    /** Merges two copies of one generation, keeping the later progress. */
     Generation merge(Generation other) {
         // An earlier release rewrites an intent without the fields that it does not know.
         boolean isComplete =
@@ -77,7 +77,7 @@ public record Generation(Intent intent, Progress progress) {
                 Progress.ORDER.compare(progress, other.progress) < 0 ? other.progress : progress);
     }
 
-    /** Whether the driver that started with the other state of a generation is to continue with this one. */
+    /** Whether this is still the generation and the epoch in which a driver has started. */
     public boolean isDrivenAs(Generation started) {
         Progress.Turn turn = started.progress.turn();
         return id().equals(started.id())

@@ -52,7 +52,7 @@ record Goal(
                 ? desired
                 : installed
                         .filter(last -> last.is(desired.get(), Installed.Outcome.HEALTHY)
-                                || (!isUndoing && stays(ledger, head, last)))
+                                || (!isUndoing && keepsVersion(ledger, head, last)))
                         .map(Installed::content)
                         .or(() -> fallback.filter(any -> isUndoing
                                 || (stable.isEmpty()
@@ -67,7 +67,7 @@ record Goal(
                 .isPresent();
     }
 
-    /** Whether the goal takes the member away from a version that this ledger has given it and has withdrawn since. */
+    /** Whether the member is to leave a version that this ledger has deployed to it and then withdrawn. */
     boolean undoes(Ledger ledger, Installed last, Predicate<String> matches) {
         return ledger.find(last.generation()).isPresent() && isUndoing(ledger, last, run, matches);
     }
@@ -99,20 +99,23 @@ record Goal(
     }
 
     /** A member that an unfinished rollout has switched is not switched back just to wait for its next wave. */
-    private static boolean stays(Ledger ledger, Generation head, Installed last) {
+    private static boolean keepsVersion(Ledger ledger, Generation head, Installed last) {
         return ledger.find(last.generation())
                 .filter(own -> !own.phase().isFinal() && own.intent().desired().equals(last.content()))
                 .filter(own -> own.id().equals(head.id()) || last.outcome() != Installed.Outcome.FAILED)
                 .isPresent();
     }
 
-    /** Whether a modified copy of the target is replaced. An abort must be fast, and a rollback gives up soon, because an intact copy may no longer exist. */
-    boolean replaces(boolean isDownloadExpected) {
-        return head.progress().repairs() || isRollout || !reverts || (verifies() && isDownloadExpected);
+    /**
+     * Whether a modified copy of the target is downloaded again. An abort must be fast, and a rollback gives up soon, because an
+     * intact copy may no longer exist.
+     */
+    boolean replacesModified(boolean isDownloadExpected) {
+        return head.progress().repairs() || isRollout || !reverts || (verifiesCopy() && isDownloadExpected);
     }
 
     /** Whether a stored copy of the target is read before it is used. An abort and an immediate rollback must be fast. */
-    boolean verifies() {
+    boolean verifiesCopy() {
         return head.progress().repairs()
                 || (head.phase() != Progress.Phase.ABORTED && !head.intent().isImmediate());
     }

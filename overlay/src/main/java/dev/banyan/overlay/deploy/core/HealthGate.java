@@ -13,7 +13,7 @@ final class HealthGate {
     private final int threshold;
     private OptionalLong passingSinceNanos = OptionalLong.empty();
 
-    /** Consecutive before the deadline, and cumulative after it, so that a service that flaps cannot keep the gate open. */
+    /** Counted consecutively before the deadline and cumulatively after it, so that a flapping service eventually fails. */
     private int failures;
 
     HealthGate(long nowNanos, Intent intent, int threshold) {
@@ -23,12 +23,15 @@ final class HealthGate {
         this.threshold = threshold;
     }
 
-    /** Whether one more failure would close the gate. */
+    /** Whether one more failure would fail the activation. */
     boolean isLastChance(long nowNanos) {
         return nowNanos >= deadlineNanos && failures + 1 >= threshold;
     }
 
-    /** Takes the result of a run. A failure before the deadline only restarts the period, because a service needs time to start. */
+    /**
+     * Records the result of a run. A failure before the deadline only restarts the period, because a service needs time to
+     * start.
+     */
     Installed.Outcome checked(long nowNanos, boolean passed) {
         if (!passed) {
             passingSinceNanos = OptionalLong.empty();

@@ -15,7 +15,7 @@ final class HealthMonitor {
     private boolean checking;
     private boolean verifying;
 
-    /** Empty if a check is due now. */
+    /** When the last check ended; empty if a check is due now. */
     private OptionalLong checkedNanos = OptionalLong.empty();
 
     private int failures;
@@ -27,7 +27,7 @@ final class HealthMonitor {
         this.actions = actions;
     }
 
-    /** The service is being replaced: forgets the results, including that of a check in progress. */
+    /** Forgets the results, including that of a running check, because the service is being replaced. */
     void reset() {
         checking = false;
         failures = 0;
@@ -65,7 +65,7 @@ final class HealthMonitor {
         return TreeProtocol.NEVER;
     }
 
-    /** Takes a result, and returns whether it refers to the current service. */
+    /** Records a result, and returns whether it refers to the current service. */
     boolean checked(long nowNanos, long number, Follower.Result result) {
         if (!checking || number != checks) {
             return false;

@@ -71,7 +71,7 @@ public final class ImageCatalog {
                 .toList();
     }
 
-    /** Whether the tag has moved on, so that the image is available only by digest. */
+    /** Whether the tag has moved, so that the image is available only by digest. */
     public boolean isReplaced(PushedImage image) {
         return of(image.repository()).stream().anyMatch(other -> other.replaces(image));
     }
@@ -84,7 +84,7 @@ public final class ImageCatalog {
                                 other.overrides(image) && other.selector().isEmpty());
     }
 
-    /** The time with which a push follows all known ones, even if this node's clock is behind. */
+    /** A timestamp that orders a push after all known ones, even if this node's clock is behind. */
     public long nextMillis(long nowMillis) {
         return all().stream().mapToLong(image -> image.push().millis() + 1).reduce(nowMillis, Math::max);
     }
@@ -138,7 +138,7 @@ public final class ImageCatalog {
                         .toList();
     }
 
-    /** The newest digests stay with all their tags. So do the newest pushes, because one push can have several digests. */
+    /** The images beyond the limit. The newest digests keep all their tags, and the newest pushes all their digests. */
     private Stream<PushedImage> surplus(PushedImage newest, Retention retention) {
         int keep = retention.keep().orElse(newest.keep());
         List<PushedImage> series = series(newest.repository(), newest.selector())
@@ -150,7 +150,7 @@ public final class ImageCatalog {
         for (int i = 0; i < series.size() && digests.size() < keep; i++) {
             digests.putIfAbsent(series.get(i).digest(), series.get(i));
         }
-        // Of a digest's former tags only its newest stays. An older one could outlive the image that has replaced it.
+        // Only the newest replaced entry of a digest is kept, because an older one could outlive its replacement.
         return series.stream()
                 .filter(image -> !pushes.contains(image.push()))
                 .filter(image -> isReplaced(image)
@@ -161,7 +161,7 @@ public final class ImageCatalog {
                                 || hidesAnother(image)));
     }
 
-    /** Without such an image, its tag would return to an earlier one on the members that match both selectors. */
+    /** Whether the tag would return to an earlier image, on members that match both selectors, if this one expired. */
     private boolean hidesAnother(PushedImage image) {
         return of(image.repository()).stream()
                 .anyMatch(other -> image.overrides(other)
@@ -191,15 +191,15 @@ public final class ImageCatalog {
     /**
      * The records that keep some of the removed images available by digest. Each stays in its repository and keeps its time, so no member downloads it again.
      *
-     * @param spared among {@code removed}, the newest first
+     * @param keptByDigest among {@code removed}, the newest first
      * @param pushIds random
      */
     public List<PushedImage> untagged(
-            List<PushedImage> spared, List<PushedImage> removed, String author, LongSupplier pushIds) {
+            List<PushedImage> keptByDigest, List<PushedImage> removed, String author, LongSupplier pushIds) {
         Function<PushedImage, List<?>> copy = image -> List.of(image.repository(), image.selector(), image.content());
         Set<List<?>> held = new LinkedHashSet<>();
         all().stream().filter(image -> !removed.contains(image)).forEach(image -> held.add(copy.apply(image)));
-        return spared.stream()
+        return keptByDigest.stream()
                 .filter(image -> held.add(copy.apply(image)))
                 .map(image -> image.untagged(pushIds.getAsLong(), author))
                 .toList();

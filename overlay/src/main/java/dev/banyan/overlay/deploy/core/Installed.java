@@ -27,7 +27,7 @@ public record Installed(
         Optional<Content> sent,
         String previous,
         boolean rollback) {
-    /** The outcomes. The names are part of the stored format. */
+    /** The names are part of the stored format. */
     public enum Outcome {
         PENDING,
         HEALTHY,
@@ -41,12 +41,12 @@ public record Installed(
         previous = Objects.requireNonNullElse(previous, "");
     }
 
-    /** Stands for a version that runs without a deployment. */
+    /** A placeholder for a version that runs without a deployment. */
     static Installed ofSent(Content content) {
         return new Installed(content, "", "", "", Outcome.HEALTHY, "", List.of(), Optional.of(content), "", false);
     }
 
-    /** Stands for an activation of a generation whose outcome is unknown. */
+    /** A placeholder for an activation of a generation whose outcome is unknown. */
     static Installed interrupted(Generation generation) {
         return new Installed(
                 generation.intent().desired(),

@@ -8,7 +8,6 @@ import java.util.Optional;
  * @param number one more than the highest that its author knew; concurrent intents can share it
  * @param id unique, also among concurrent intents
  * @param createdMillis the author's wall clock, for display only
- * @param selector conditions on the labels of the targets; empty for all members
  * @param stable the main version to which an abort or a rollback of this generation returns; {@link Ledger#stable} has that of each member
  * @param stableSelector the selector of that version; the same as {@code selector} if there is none
  * @param details empty if an earlier release has executed the command
@@ -26,10 +25,9 @@ public record Intent(
         String stableSelector,
         Strategy strategy,
         Optional<Details> details) {
-    /** The highest generation number. */
     public static final int NUMBER_MAX = 1 << 30;
 
-    /** The commands. Among concurrent intents, a later constant wins. The names are part of the stored format. */
+    /** Among concurrent intents, a later constant wins. The names are part of the stored format. */
     public enum Kind {
         DEPLOY,
         ROLLBACK,
@@ -55,7 +53,6 @@ public record Intent(
             boolean immediate,
             Sharing sharing,
             Attribution attribution) {
-        /** The details of a local command. */
         public Details(StableVersions stable, String fingerprint, String scope, boolean immediate, Sharing sharing) {
             this(stable, fingerprint, scope, immediate, sharing, Attribution.NONE);
         }
@@ -123,7 +120,7 @@ public record Intent(
                 selector, desired, details.map(Details::fingerprint).orElse(""));
     }
 
-    /** Whether it names a version with hooks or images. */
+    /** Whether the intent names a version with hooks or images. */
     public boolean hasApplication() {
         return desired.hasApplication()
                 || stable.filter(Content::hasApplication).isPresent()
@@ -132,7 +129,6 @@ public record Intent(
                         .anyMatch(one -> one.content().hasApplication());
     }
 
-    /** Whether the intent ends the deployment. */
     public boolean removes() {
         return kind == Kind.REMOVE || kind == Kind.PURGE;
     }

@@ -7,16 +7,13 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * The last generations of one deployment. Each author's record holds a ledger, and a reader merges those of the authors that it authorises.
- * The order of merging does not matter, and wall clocks play no part. Immutable.
+ * The last generations of one deployment. The order of merging does not matter, and wall clocks play no part. Immutable.
  *
  * @param generations the current one first
  */
 public record Ledger(List<Generation> generations) {
-    /** The length of the history. */
     public static final int GENERATIONS_MAX = 20;
 
-    /** The ledger of a name that was never deployed. */
     public static final Ledger EMPTY = new Ledger(List.of());
 
     public Ledger {
@@ -61,7 +58,6 @@ public record Ledger(List<Generation> generations) {
         return merge(new Ledger(List.of(generation)));
     }
 
-    /** The stable versions now. */
     public StableVersions stable() {
         return head().map(this::stableAfter).orElse(StableVersions.NONE);
     }
@@ -92,7 +88,7 @@ public record Ledger(List<Generation> generations) {
         if (!isRollback) {
             return before;
         }
-        // It has switched all its targets, even those that the version was not deployed to.
+        // Such a rollback has switched all its targets, even those that the version was not deployed to.
         boolean isBackwards =
                 before.first(one -> one.content().equals(intent.desired())).isPresent();
         return before.first(one -> isBackwards

@@ -7,21 +7,21 @@ import java.util.List;
  * command, so that all drivers agree on it.
  *
  * @param member empty while no target is known to have the hook
- * @param run raised when an operator has it run again
+ * @param run incremented when an operator repeats the migration
  */
 public record Migration(State state, String member, int run) {
     /** The state of a rollout that an earlier release drives. */
     public static final Migration UNSUPPORTED = new Migration(State.UNSUPPORTED, "", 0);
 
-    /** The states. The names are part of the stored format. */
+    /** The names are part of the stored format. */
     public enum State {
         UNSUPPORTED,
         PLANNED,
         RUNNING,
-        /** It has succeeded, has been skipped, or is not needed. */
+        /** The migration has succeeded, has been skipped, or is not needed. */
         DONE,
         FAILED,
-        /** It may or may not have taken effect. */
+        /** The migration may or may not have taken effect. */
         UNKNOWN
     }
 
@@ -38,12 +38,14 @@ public record Migration(State state, String member, int run) {
 
     /** Chooses among the targets that have the hook. The member is kept if it responds or no other does, so that successive migrations do not overlap. */
     Migration planned(Survey survey, Targets targets, int nextRun) {
-        List<String> able = survey.where(report -> report.state().follows() && report.is(Report.Flag.MIGRATES));
+        List<String> candidates = survey.where(report -> report.state().follows() && report.is(Report.Flag.MIGRATES));
         boolean isOffline =
                 targets.missed().containsKey(member) && !survey.reports().containsKey(member);
         return new Migration(
                 State.PLANNED,
-                able.contains(member) ? member : able.stream().findFirst().orElse(isOffline ? member : ""),
+                candidates.contains(member)
+                        ? member
+                        : candidates.stream().findFirst().orElse(isOffline ? member : ""),
                 nextRun);
     }
 }

@@ -43,7 +43,7 @@ final class PermitClient {
         }
     }
 
-    /** The activation has failed. The member goes on reporting that, so that others do not follow it. */
+    /** Reports a failed activation, and keeps reporting it, so that other members do not activate the version. */
     void failed(long nowNanos) {
         use(Permits.Use.FAILED);
         nextNanos = nowNanos;

@@ -85,7 +85,7 @@ public final class Permits {
         becameRoot(nowNanos);
     }
 
-    /** This node has become the root, so members may hold permits that it does not know. */
+    /** Suspends grants until the members have renewed the permits of the former root. */
     public void becameRoot(long nowNanos) {
         learningUntilNanos = nowNanos + LEARN_NANOS;
     }
@@ -98,7 +98,7 @@ public final class Permits {
             queues.remove(queues.keySet().iterator().next());
         }
         queue.expire(nowNanos);
-        // The response that granted it may have been lost.
+        // The response that granted the permit may have been lost.
         boolean hadPermit = queue.of(Use.ACTIVE).containsKey(request.member());
         queue.members.values().forEach(leases -> leases.remove(request.member()));
         Set<String> failed = queue.of(Use.FAILED).keySet();

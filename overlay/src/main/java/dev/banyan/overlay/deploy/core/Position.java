@@ -5,9 +5,6 @@ import java.util.Optional;
 /**
  * The state of an unfinished rollout as the sender of a survey knows it. Each member compares it with its own ledger, so that a node notices that
  * its records are stale before it acts on them.
- *
- * @param number of the generation
- * @param id of the generation
  */
 public record Position(long number, String id, Progress.Turn turn) {
     /** Returns empty if the generation needs no driver. */

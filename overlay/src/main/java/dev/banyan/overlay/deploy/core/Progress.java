@@ -29,7 +29,7 @@ public record Progress(
             .thenComparingInt(progress -> progress.targets.missed().size());
 
     /**
-     * The author of a progress update.
+     * The logical timestamp of a progress update.
      *
      * @param epoch raised by each command of an operator, and by each takeover
      * @param driver the node that executed that command or took over
@@ -53,7 +53,7 @@ public record Progress(
         }
     }
 
-    /** The phases. The names are part of the stored format. */
+    /** The names are part of the stored format. */
     public enum Phase {
         /** The driver stages the version and starts waves. */
         RUNNING,
@@ -104,13 +104,13 @@ public record Progress(
     }
 
     /** The update by which a {@link Standby} takes over. It changes only the driver. */
-    Progress succeededBy(String node) {
+    Progress takenOverBy(String node) {
         return new Progress(
                 new Turn(turn.epoch() + 1, node, 0), phase, attempt, repairs, waves, targets, failures, migration);
     }
 
     /** The update by which a node executes a command, and becomes the driver. */
-    Progress takenOver(String node, Phase next, Waves nextWaves, Targets nextTargets) {
+    Progress commandedBy(String node, Phase next, Waves nextWaves, Targets nextTargets) {
         return new Progress(
                 turn.commandedBy(node), next, attempt, repairs, nextWaves, nextTargets, failures, migration);
     }
@@ -128,7 +128,7 @@ public record Progress(
                 migration);
     }
 
-    /** Drops what only the current generation needs. */
+    /** Drops the open wave, the targets and all but one failure, which only the head needs. */
     Progress archived() {
         return new Progress(
                 turn,

@@ -26,11 +26,10 @@ public record PushedImage(
      *
      * @param id random
      * @param millis the author's wall clock, raised above that of every push that the author knew
-     * @param selector conditions on the labels of the targets; empty for all members
      */
     public record Push(long id, String author, long millis, String selector) {}
 
-    /** Identifies it in another author's removal. */
+    /** Identifies this entry in another author's removal. */
     public long id() {
         return HexFormat.fromHexDigitsToLong(Sha256.hex(push.id() + " " + name()), 0, 2 * Long.BYTES);
     }
@@ -46,7 +45,6 @@ public record PushedImage(
         return new PushedImage(next, repository, AuxiliaryImages.untaggedTag(digest), digest, content, false, keep);
     }
 
-    /** Repository and tag. */
     public String name() {
         return repository + ":" + tag;
     }
@@ -60,7 +58,7 @@ public record PushedImage(
         return tag.equals(other.tag) && repository.equals(other.repository) && ORDER.compare(this, other) < 0;
     }
 
-    /** Whether it also has the same selector, so that the tag leaves the other image on all members. */
+    /** Whether this overrides the other image with the same selector, and therefore on all of its members. */
     boolean replaces(PushedImage other) {
         return overrides(other) && selector().equals(other.selector());
     }

@@ -3,7 +3,7 @@ package dev.banyan.overlay.deploy.core;
 import java.util.Set;
 
 /**
- * The targets that a node reaches, and the roles that they allow it in a rollout.
+ * Decides from the number of targets that a node reaches whether it may drive a rollout or take it over.
  *
  * @param responding the targets that respond and follow the node
  * @param refusing the recorded targets that respond, but do not follow the node
@@ -27,7 +27,7 @@ record Quorum(Strategy.Gate gate, int responding, int refusing, int known, int r
                 named.size() - responding(named, survey));
     }
 
-    /** Whether the share of these targets responds that a driver needs. */
+    /** Whether enough of these targets respond for a driver to continue. */
     static boolean reachesShare(Strategy.Gate gate, Set<String> targets, Survey survey) {
         return gate.isReachable(responding(targets, survey), targets.size());
     }
@@ -51,7 +51,7 @@ record Quorum(Strategy.Gate gate, int responding, int refusing, int known, int r
                 && (recordedSilent == 0 || !gate.isReachable(recordedSilent, recorded));
     }
 
-    /** The most that a node in another partition can reach. */
+    /** The largest quorum that a node in another partition can have. */
     Quorum others() {
         return new Quorum(gate, known - responding, 0, known, recorded, recorded - recordedSilent);
     }

@@ -14,7 +14,7 @@ import java.util.TreeSet;
  * @param output the last lines of a failed hook or health check
  */
 public record Report(State state, String token, String version, String detail, List<String> output, Set<Flag> flags) {
-    /** The states. The names are part of the wire format. */
+    /** The names are part of the wire format. */
     public enum State {
         /** The member does not match the selector. */
         OTHER,
@@ -22,7 +22,7 @@ public record Report(State state, String token, String version, String detail, L
         REFUSED,
         /** The member has not received the current record. */
         BEHIND,
-        /** The member lacks the version, and nobody is sending it. */
+        /** The member lacks the version, and no holder is sending it. */
         WAITING,
         FETCHING,
         /** The member has the version and waits for its turn. */
@@ -47,7 +47,7 @@ public record Report(State state, String token, String version, String detail, L
         }
     }
 
-    /** Further facts. The names are part of the wire format. */
+    /** The names are part of the wire format. */
     public enum Flag {
         /** The member has a hook or a health check, so it is a meaningful canary. */
         CHECKED,
@@ -126,13 +126,13 @@ public record Report(State state, String token, String version, String detail, L
                 : this;
     }
 
-    /** This report as a reader sees it that knows another token. */
+    /** Returns this report in the state {@code BEHIND} if it refers to another token. */
     Report relativeTo(String expected) {
         // A member that is no target has a token if a rollback that it does not know yet could apply to it.
         if ((!state.follows() && token.isEmpty()) || token.equals(expected)) {
             return this;
         }
-        // A stall in another generation would fail the member before it has heard of this one.
+        // A stall in another generation would fail the member before it has received this one.
         Set<Flag> lasting = new TreeSet<>(flags);
         lasting.remove(Flag.STALLED);
         return new Report(State.BEHIND, token, version, "", List.of(), lasting);

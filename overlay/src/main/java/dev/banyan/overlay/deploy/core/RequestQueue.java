@@ -6,19 +6,18 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The order in which remote requests may start a rollout of one deployment. Clients poll, so a cancelled job loses its place and never deploys. Not
- * thread-safe.
+ * The order in which remote requests may start a rollout of one deployment. Clients poll, so a cancelled job loses its position and never deploys.
+ * Not thread-safe.
  */
 public final class RequestQueue {
-    /** The time for which a request keeps its place without being repeated. */
+    /** The time for which a request keeps its position without being repeated. */
     public static final Duration LEASE = Duration.ofSeconds(30);
 
-    /** The maximum number of requests. */
     public static final int SIZE_MAX = 100;
 
-    private record Place(long seenNanos, boolean isExecuting) {}
+    private record Lease(long seenNanos, boolean isExecuting) {}
 
-    private final Map<String, Place> places = new LinkedHashMap<>();
+    private final Map<String, Lease> leases = new LinkedHashMap<>();
 
     /**
      * Adds a request or renews its lease. The first one is executing from now on, unless a rollout is running; it then needs no lease, and must be
@@ -29,30 +28,29 @@ public final class RequestQueue {
      */
     public int poll(long nowNanos, String request, boolean isRolloutRunning) {
         expire(nowNanos);
-        if (places.size() >= SIZE_MAX && !places.containsKey(request)) {
+        if (leases.size() >= SIZE_MAX && !leases.containsKey(request)) {
             throw new CommandRefusedException(
                     SIZE_MAX + " requests are already waiting for this deployment; try again later");
         }
-        places.put(request, new Place(nowNanos, false));
-        int ahead = List.copyOf(places.keySet()).indexOf(request);
+        leases.put(request, new Lease(nowNanos, false));
+        int ahead = List.copyOf(leases.keySet()).indexOf(request);
         if (ahead == 0 && !isRolloutRunning) {
-            places.put(request, new Place(nowNanos, true));
+            leases.put(request, new Lease(nowNanos, true));
         }
         return ahead;
     }
 
     /** Ends a request, whether it has succeeded or failed. */
     public void remove(String request) {
-        places.remove(request);
+        leases.remove(request);
     }
 
-    /** Whether no request waits or executes. */
     public boolean isEmpty(long nowNanos) {
         expire(nowNanos);
-        return places.isEmpty();
+        return leases.isEmpty();
     }
 
     private void expire(long nowNanos) {
-        places.values().removeIf(place -> !place.isExecuting() && nowNanos - place.seenNanos() > LEASE.toNanos());
+        leases.values().removeIf(lease -> !lease.isExecuting() && nowNanos - lease.seenNanos() > LEASE.toNanos());
     }
 }

@@ -11,7 +11,6 @@ import java.util.function.Predicate;
 /**
  * Decides which members a rollback applies to, and to which versions they return.
  *
- * @param name of the deployment
  * @param survey relative to the head
  */
 public record Rollback(String name, Ledger ledger, Generation head, Survey survey, Request request) {
@@ -31,7 +30,7 @@ public record Rollback(String name, Ledger ledger, Generation head, Survey surve
      * The decision.
      *
      * @param stable the stable versions afterwards
-     * @param target the main one among them, whose selector applies afterwards
+     * @param target the primary one among them, whose selector applies afterwards
      * @param continues whether the head already has this effect
      */
     record Plan(StableVersions stable, String scope, Assignment target, boolean continues) {
@@ -83,7 +82,7 @@ public record Rollback(String name, Ledger ledger, Generation head, Survey surve
         requireRecordable(stable, members);
         StableVersions next = stable.without(undone, members);
         return new Plan(
-                next, members, main(next, members, one -> true).orElseThrow(() -> noEarlierVersion(members)), false);
+                next, members, primary(next, members, one -> true).orElseThrow(() -> noEarlierVersion(members)), false);
     }
 
     /** Whether the head, which reverts, has not had its effect everywhere. Repeating the command must then not go further back. */
@@ -100,7 +99,7 @@ public record Rollback(String name, Ledger ledger, Generation head, Survey surve
                                 || !(report.state().hasPassed() || report.state() == Report.State.UNCHANGED));
     }
 
-    /** Beyond the limit of exceptions, a version would be withdrawn from all its members. */
+    /** Fails at the limit of exceptions, beyond which a version would be withdrawn from all its members. */
     private void requireRecordable(StableVersions stable, String scope) {
         stable.first(one -> request.scope().isPresent() && survey.concerns(one, scope))
                 .filter(one ->
@@ -112,7 +111,7 @@ public record Rollback(String name, Ledger ledger, Generation head, Survey surve
                 });
     }
 
-    private Optional<Assignment> main(StableVersions stable, String scope, Predicate<Assignment> eligible) {
+    private Optional<Assignment> primary(StableVersions stable, String scope, Predicate<Assignment> eligible) {
         Optional<Assignment> newest = stable.first(one -> eligible.test(one) && survey.concerns(one, scope));
         // The selector must go on matching the members that the newest one does not apply to.
         return newest.filter(one -> survey.targets().keySet().stream()
@@ -133,7 +132,7 @@ public record Rollback(String name, Ledger ledger, Generation head, Survey surve
                 next = next.returnedTo(one, scope);
             }
         }
-        Assignment target = main(next, scope, one -> one.content().version().equals(content.version()))
+        Assignment target = primary(next, scope, one -> one.content().version().equals(content.version()))
                 .orElseThrow(() -> new CommandRefusedException("version " + digits + " of " + name + " was deployed to "
                         + Selectors.text(deployed.get(0).selector()) + ", not to " + Selectors.text(scope)
                         + "; roll those members back with --where, or deploy it"));

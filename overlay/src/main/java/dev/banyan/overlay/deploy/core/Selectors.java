@@ -53,7 +53,6 @@ public final class Selectors {
                 .collect(Collectors.joining(","));
     }
 
-    /** A selector as messages show it. */
     public static String text(String selector) {
         return selector.isEmpty() ? "all members" : selector;
     }

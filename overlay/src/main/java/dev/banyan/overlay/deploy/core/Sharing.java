@@ -10,7 +10,6 @@ import java.util.stream.Stream;
  * @param unshared the paths that were unshared and not shared again, the latest first
  */
 public record Sharing(List<String> shared, List<String> unshared) {
-    /** Nothing has ever been shared. */
     public static final Sharing NONE = new Sharing(List.of(), List.of());
 
     /** The maximum length of either list in a record. */

@@ -15,10 +15,8 @@ import java.util.stream.Stream;
  * @param assignments the newest first
  */
 public record StableVersions(List<Assignment> assignments) {
-    /** No deployment has succeeded. */
     public static final StableVersions NONE = new StableVersions(List.of());
 
-    /** The maximum number of assignments. */
     public static final int SIZE_MAX = 32;
 
     /** The part of a record that hooks and images may take. The two newest versions of each selector are kept regardless. */
@@ -87,12 +85,12 @@ public record StableVersions(List<Assignment> assignments) {
                 .toList());
     }
 
-    /** For each selector, that many of the newest versions with different bytes. */
+    /** For each selector, the {@code count} newest versions with different bytes. */
     Stream<Content> newest(int count) {
         Map<String, List<Assignment>> bySelector = new TreeMap<>();
         for (Assignment one : assignments) {
             List<Assignment> kept = bySelector.computeIfAbsent(one.selector(), selector -> new ArrayList<>());
-            // Members from which one has been withdrawn need the next.
+            // A version with exceptions does not count, because the excepted members need the next one.
             List<Assignment> whole =
                     kept.stream().filter(other -> other.except().isEmpty()).toList();
             if (whole.size() < count && whole.stream().noneMatch(one::hasSameBytes)) {

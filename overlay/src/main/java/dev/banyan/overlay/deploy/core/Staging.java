@@ -55,7 +55,7 @@ final class Staging {
                 inspect(
                         content,
                         copy,
-                        goal.verifies() && isTarget(goal, content) && !isConfirmed(goal, content, installed));
+                        goal.verifiesCopy() && isTarget(goal, content) && !isConfirmed(goal, content, installed));
             } else if (lacks(goal, content, installed)) {
                 if (downloads.request(nowNanos, content)) {
                     actions.request(content, goal.head().id());
@@ -115,7 +115,7 @@ final class Staging {
         }
     }
 
-    /** The name may point elsewhere now. */
+    /** Inspects the copies again after a switch, because the link may have changed. */
     void switched() {
         copies.forEach((content, copy) -> {
             if (!downloads.isReceiving(content)) {
@@ -147,7 +147,7 @@ final class Staging {
                 && inspection(content)
                         .filter(found -> found.presence() == Inspection.Presence.MISSING
                                 || (found.presence() == Inspection.Presence.MODIFIED
-                                        && goal.replaces(downloads
+                                        && goal.replacesModified(downloads
                                                 .read(content, Download::isExpected)
                                                 .orElse(true))
                                         && isTarget(goal, content)

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Standby {
     /** A rollout is taken over after it has had no driver for this long. Most restarts and repairs of the tree are shorter. */
-    public static final Duration TAKEOVER = Duration.ofSeconds(15);
+    public static final Duration TAKEOVER_DELAY = Duration.ofSeconds(15);
 
     /** The pause between surveys, and the head start of each deployer over the next one by name. */
     public static final Duration INTERVAL = Duration.ofSeconds(3);
@@ -21,7 +21,7 @@ public final class Standby {
     /** Bounds the delay that head starts add. Deployers that take over at the same time are safe, because one fences the others. */
     private static final int RANK_MAX = 5;
 
-    /** So that a stall of this node's own process is not taken for the driver's absence. */
+    /** The surveys before a takeover, so that a stall of this node is not mistaken for the driver's absence. */
     private static final int SURVEYS_MIN = 3;
 
     private enum Step {
@@ -72,11 +72,12 @@ public final class Standby {
         }
         if (now.surveys() < SURVEYS_MIN
                 || nowNanos - now.sinceNanos()
-                        < TAKEOVER.plus(INTERVAL.multipliedBy(rank(head, survey)))
+                        < TAKEOVER_DELAY
+                                .plus(INTERVAL.multipliedBy(rank(head, survey)))
                                 .toNanos()) {
             return Optional.empty();
         }
-        Progress progress = head.progress().succeededBy(self);
+        Progress progress = head.progress().takenOverBy(self);
         return Optional.of(head.with(
                 step == Step.TAKE_OVER
                         ? progress

@@ -29,7 +29,6 @@ public final class SupplyPlan {
      * @param failedHolders members from which a download has failed recently
      */
     public record Demand(Need need, List<String> failedHolders) {
-        /** The member does not need the version. */
         public static final Demand NONE = new Demand(Need.NONE, List.of());
     }
 
@@ -44,13 +43,14 @@ public final class SupplyPlan {
     private SupplyPlan() {}
 
     /**
-     * Returns the recipients by holder. A member is left out while it is better served by a transfer in progress, and asks again.
+     * Returns the recipients by holder. A member is left out while it is better served by a transfer in progress, and repeats its
+     * request.
      *
      * @param sites by member
-     * @param turn varies the choice among equal holders
+     * @param rotation varies the choice among equal holders
      */
     public static SortedMap<String, List<String>> of(
-            SortedMap<String, Holding> members, Map<String, String> sites, int turn) {
+            SortedMap<String, Holding> members, Map<String, String> sites, int rotation) {
         List<String> holders = new ArrayList<>();
         Set<String> supplied = new TreeSet<>();
         SortedMap<String, List<String>> lacking = new TreeMap<>();
@@ -66,7 +66,7 @@ public final class SupplyPlan {
                 lacking.computeIfAbsent(site, key -> new ArrayList<>()).add(member);
             }
         });
-        Collections.rotate(holders, turn);
+        Collections.rotate(holders, rotation);
         SortedMap<String, List<String>> plan = new TreeMap<>();
         lacking.forEach((site, recipients) -> {
             Set<String> failed = new TreeSet<>();

@@ -49,7 +49,6 @@ public record Survey(
                 later.matches);
     }
 
-    /** The reports of the targets. */
     public SortedMap<String, Report> targets() {
         SortedMap<String, Report> targets = new TreeMap<>(reports);
         targets.values().removeIf(report -> !report.state().follows());
@@ -74,7 +73,6 @@ public record Survey(
         return Stream.concat(targets().keySet().stream(), silent.stream());
     }
 
-    /** Whether a member has responded with a flag. */
     public boolean is(String member, Report.Flag flag) {
         Report report = reports.get(member);
         return report != null && report.is(flag);

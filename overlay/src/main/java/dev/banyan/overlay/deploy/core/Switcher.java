@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Decides when a member switches to the version of its {@link Goal}, and records the outcome. Part of {@link Follower}. */
 final class Switcher {
-    /** After a rollout, a failed member tries again this often, with doubling delays. */
+    /** The retries of a failed activation after the rollout, with exponential backoff. */
     private static final int RETRIES_MAX = 5;
 
     private static final long FIRST_RETRY_NANOS = TimeUnit.MINUTES.toNanos(1);
@@ -128,11 +128,11 @@ final class Switcher {
         wiring.save().accept(next);
     }
 
-    void ran(long nowNanos, Follower.Result result) {
+    void hookEnded(long nowNanos, Follower.Result result) {
         if (isSwitching()) {
             staging.switched();
         }
-        Objects.requireNonNull(activation).ran(nowNanos, result);
+        Objects.requireNonNull(activation).hookEnded(nowNanos, result);
         finishIfEnded(nowNanos, activation);
     }
 
@@ -210,12 +210,13 @@ final class Switcher {
             wakeNanos = activation.poll(nowNanos, isWithdrawn(activation, to), isUrgent);
         } else if (hasOutcome(Installed.Outcome.HEALTHY)) {
             wakeNanos = Math.min(
-                    wakeNanos, health.poll(nowNanos, installed.orElseThrow(), intent, to.isRollout() || !hasRun(to)));
+                    wakeNanos,
+                    health.poll(nowNanos, installed.orElseThrow(), intent, to.isRollout() || !isOnRunVersion(to)));
         }
         return Math.min(wakeNanos, permit.poll(nowNanos));
     }
 
-    private boolean hasRun(Goal to) {
+    private boolean isOnRunVersion(Goal to) {
         return to.run().isEmpty() || to.run().equals(installed.map(Installed::content));
     }
 
@@ -274,7 +275,7 @@ final class Switcher {
         Installed last = refused.filter(known -> known.content().equals(run))
                 .or(() -> installed.filter(known -> known.content().equals(run)))
                 .orElse(null);
-        if (hasOutcome(Installed.Outcome.PENDING) && (run == null || last != null || isDrainedInVain(to, run))) {
+        if (hasOutcome(Installed.Outcome.PENDING) && (run == null || last != null || isDrainedButUnready(to, run))) {
             // After a restart, or a drain that no switch has followed.
             begin(installed.orElseThrow(), to.head()).switchOver(nowNanos);
             return TreeProtocol.NEVER;
@@ -307,7 +308,7 @@ final class Switcher {
     }
 
     /** Whether the member has been drained, and cannot switch now. */
-    private boolean isDrainedInVain(Goal to, Content run) {
+    private boolean isDrainedButUnready(Goal to, Content run) {
         return installed.orElseThrow().run().isEmpty()
                 && staging.inspection(run).isPresent()
                 && !staging.has(to, run, installed);
@@ -337,7 +338,7 @@ final class Switcher {
         if (permit.isFailed()) {
             permit.release();
         }
-        // Failures stop only members that have something to lose, and never a rollback.
+        // Other members' failures block only a member that runs a version, and never a rollback.
         boolean isNew = installed.isEmpty()
                 && to.run()
                         .flatMap(staging::inspection)

@@ -20,7 +20,6 @@ import java.util.TreeSet;
  * @param switched the named members that have passed their health gate in this rollout, so that any driver notices their silence
  */
 public record Targets(SortedMap<String, Integer> missed, int unnamed, Set<String> switched) {
-    /** No targets. */
     public static final Targets NONE = new Targets(new TreeMap<>(), 0);
 
     private static final int MISSED_MAX = 10;
@@ -32,7 +31,6 @@ public record Targets(SortedMap<String, Integer> missed, int unnamed, Set<String
         switched = Collections.unmodifiableSet(named);
     }
 
-    /** Targets of which none has switched. */
     public Targets(SortedMap<String, Integer> missed, int unnamed) {
         this(missed, unnamed, new TreeSet<>());
     }
@@ -54,7 +52,9 @@ public record Targets(SortedMap<String, Integer> missed, int unnamed, Set<String
         return names;
     }
 
-    /** Applies a survey: adds the targets in it, and forgets the members that have responded but are none. */
+    /**
+     * Applies a survey: adds the targets in it, and forgets the members whose response shows that they are not targets.
+     */
     public Targets updated(Survey survey) {
         SortedMap<String, Integer> next = new TreeMap<>();
         missed.forEach((member, count) -> next.put(member, Math.max(1, count)));
@@ -80,7 +80,7 @@ public record Targets(SortedMap<String, Integer> missed, int unnamed, Set<String
         return new Targets(next, unnamed);
     }
 
-    /** Retains at most that many names, preferring those of offline members, which no survey can supply. */
+    /** Retains at most {@code namesMax} names, preferring those of offline members, which no survey can supply. */
     public Targets truncated(int namesMax) {
         SortedMap<String, Integer> kept = new TreeMap<>();
         missed.entrySet().stream()

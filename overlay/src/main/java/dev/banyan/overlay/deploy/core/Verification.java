@@ -8,7 +8,7 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * Tracks which targets have taken up a request to verify their files. A member that is starting or activating ignores the request, and a silent one may
+ * Tracks which targets have accepted a request to verify their files. A member that is starting or activating ignores the request, and a silent one may
  * never have received it, so their later reports say nothing about their files. All surveys must be {@link Survey#relativeTo relative to} the head.
  *
  * <p>Not thread-safe.
@@ -20,9 +20,9 @@ public final class Verification {
     private final Set<String> accepted = new TreeSet<>();
     private final long deadlineNanos;
 
-    /** Members that cannot verify yet get {@link Driver#SILENCE} from now. */
+    /** Members that cannot verify yet are awaited for {@link Driver#SILENCE_TIMEOUT}. */
     public Verification(long nowNanos) {
-        this.deadlineNanos = nowNanos + Driver.SILENCE.toNanos();
+        this.deadlineNanos = nowNanos + Driver.SILENCE_TIMEOUT.toNanos();
     }
 
     /** Records the responses to a request to verify. */
@@ -45,7 +45,9 @@ public final class Verification {
         return survey.with(Report.Flag.VERIFYING).isEmpty() && (!awaitsMember || nowNanos >= deadlineNanos);
     }
 
-    /** The survey in which the members that never took up the request are silent, so that they do not pass as verified. */
+    /**
+     * The survey in which the members that never accepted the request are silent, so that they do not pass as verified.
+     */
     public Survey result(Survey survey) {
         List<String> missed = missed(survey).toList();
         NavigableMap<String, Report> reports = new TreeMap<>(survey.reports());

@@ -21,12 +21,12 @@ public final class WavePlanner {
     static List<String> next(List<String> waiting, int size, Strategy strategy, Survey survey) {
         List<String> ordered = ordered(waiting, strategy, survey);
         String site = survey.siteOf(ordered.get(0));
-        int most = size == 0 && !strategy.bySite()
+        int limit = size == 0 && !strategy.bySite()
                 ? Integer.MAX_VALUE
-                : Math.min(size == 0 ? Integer.MAX_VALUE : size, Tickets.SIZE_MAX);
+                : Math.min(size == 0 ? Integer.MAX_VALUE : size, MemberHashes.SIZE_MAX);
         return ordered.stream()
                 .filter(member -> !strategy.bySite() || survey.siteOf(member).equals(site))
-                .limit(most)
+                .limit(limit)
                 .toList();
     }
 
@@ -34,7 +34,7 @@ public final class WavePlanner {
     static List<String> canaries(List<String> waiting, int count, Strategy strategy, Survey survey) {
         return ordered(waiting, strategy, survey).stream()
                 .sorted(Comparator.comparing(member -> !survey.is(member, Report.Flag.CHECKED)))
-                .limit(Math.min(count, Tickets.SIZE_MAX))
+                .limit(Math.min(count, MemberHashes.SIZE_MAX))
                 .toList();
     }
 

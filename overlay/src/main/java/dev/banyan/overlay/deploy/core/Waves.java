@@ -13,8 +13,8 @@ import java.util.stream.Stream;
  * @param promoted whether the canary stage is over
  * @param limit members that may switch at once outside a wave; 0 for no limit
  */
-public record Waves(int count, List<Integer> sizes, Tickets open, boolean forEveryone, boolean promoted, int limit) {
-    /** The number of waves whose sizes are retained. */
+public record Waves(
+        int count, List<Integer> sizes, MemberHashes open, boolean forEveryone, boolean promoted, int limit) {
     public static final int SIZES_MAX = 50;
 
     public Waves {
@@ -22,7 +22,7 @@ public record Waves(int count, List<Integer> sizes, Tickets open, boolean forEve
     }
 
     public static Waves none(int limit) {
-        return new Waves(0, List.of(), Tickets.NONE, false, false, limit);
+        return new Waves(0, List.of(), MemberHashes.NONE, false, false, limit);
     }
 
     Waves next(String salt, List<String> members, boolean everyone, int nextLimit) {
@@ -30,11 +30,16 @@ public record Waves(int count, List<Integer> sizes, Tickets open, boolean forEve
                 .skip(sizes.size() == SIZES_MAX ? 1 : 0)
                 .toList();
         return new Waves(
-                count + 1, all, everyone ? Tickets.NONE : Tickets.of(salt, members), everyone, promoted, nextLimit);
+                count + 1,
+                all,
+                everyone ? MemberHashes.NONE : MemberHashes.of(salt, members),
+                everyone,
+                promoted,
+                nextLimit);
     }
 
     Waves closed() {
-        return new Waves(count, sizes, Tickets.NONE, false, promoted, limit);
+        return new Waves(count, sizes, MemberHashes.NONE, false, promoted, limit);
     }
 
     Waves unlimited() {

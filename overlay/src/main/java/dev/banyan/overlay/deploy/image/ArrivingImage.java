@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /** The stream of an image while a transfer writes it, from which pulls read blobs. Thread-safe. */
 final class ArrivingImage implements ContentSink {
     /** The time without progress after which readers turn to another source. */
-    private static final Duration STALL = Duration.ofSeconds(30);
+    private static final Duration STALL_TIMEOUT = Duration.ofSeconds(30);
 
     /** The length of the list of files with which the stream begins. */
     private final long manifestBytes;
@@ -44,7 +44,7 @@ final class ArrivingImage implements ContentSink {
         readable(source, source.sizeBytes());
     }
 
-    /** The transfer has ended, or cannot be read. */
+    /** Wakes the readers, because the transfer has ended or cannot be read. */
     synchronized void end() {
         hasEnded = true;
         notifyAll();
@@ -83,7 +83,7 @@ final class ArrivingImage implements ContentSink {
         long seen = -1;
         long deadlineNanos = 0;
         while (readableBytes <= position) {
-            deadlineNanos = readableBytes > seen ? System.nanoTime() + STALL.toNanos() : deadlineNanos;
+            deadlineNanos = readableBytes > seen ? System.nanoTime() + STALL_TIMEOUT.toNanos() : deadlineNanos;
             seen = readableBytes;
             if (hasEnded || System.nanoTime() - deadlineNanos >= 0) {
                 throw new IOException("the download of the image has stopped");

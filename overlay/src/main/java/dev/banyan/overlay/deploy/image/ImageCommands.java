@@ -119,7 +119,7 @@ public final class ImageCommands {
         return context.images().trusted();
     }
 
-    /** This node's copy of an image of the catalog. It has those that it has pushed, and those whose target it is. */
+    /** This node's copy of an image of the catalog. The node stores the images that it has pushed or is a target of. */
     public ServedImage copyOf(PushedImage image) {
         return copies.apply(image);
     }
@@ -256,7 +256,7 @@ public final class ImageCommands {
         return new Result(added, expired, catalog.newestWithTagsOf(added), repeated);
     }
 
-    /** Adds the auxiliary images that go with a change, within its selectors. Blocking. */
+    /** Adds the auxiliary images that expire with a change, within its selectors. Blocking. */
     private List<PushedImage> withAuxiliary(
             List<PushedImage> removed, List<PushedImage> added, List<Source> sources, OptionalInt keep) {
         List<PushedImage> remaining = new ArrayList<>(catalog().all());
@@ -325,7 +325,7 @@ public final class ImageCommands {
      *
      * @param reference a tag or a digest; empty for the whole repository
      * @param limit only the images whose selector implies this one are removed
-     * @param isExact whether nothing but the tag or the manifest goes, as in a registry
+     * @param isExact whether only the tag or the manifest is removed, as in a registry
      * @param precondition runs atomically with the change, and throws to prevent it
      */
     public CompletableFuture<List<PushedImage>> remove(
@@ -367,25 +367,26 @@ public final class ImageCommands {
                         || (image.tag().equals(reference) && !catalog.isReplaced(image)))
                 .toList();
         requireUnneeded(gone);
-        List<PushedImage> spared = named.stream()
+        List<PushedImage> keptByDigest = named.stream()
                 .filter(image ->
                         !gone.contains(image) || (isExact && image.tag().equals(reference)))
                 .toList();
         List<PushedImage> removed =
                 isExact ? gone : withAuxiliary(gone, List.of(), List.of(), OptionalInt.of(ImageCatalog.KEEP_ALL));
-        List<PushedImage> ended =
-                Stream.concat(removed.stream(), spared.stream()).distinct().toList();
+        List<PushedImage> ended = Stream.concat(removed.stream(), keptByDigest.stream())
+                .distinct()
+                .toList();
         String self = CertificateNames.normalized(context.self());
         context.records()
                 .writeImages(
                         context.group(),
-                        catalog.untagged(spared, ended, self, RANDOM::nextLong),
+                        catalog.untagged(keptByDigest, ended, self, RANDOM::nextLong),
                         ended,
                         /* isPush= */ false);
         return removed;
     }
 
-    /** A tag may go if the image remains under another one for the same members. */
+    /** Fails if a deployment needs an image, unless the image remains under another tag for the same members. */
     private void requireUnneeded(List<PushedImage> images) {
         Map<Application.Image, DeploymentKey> needed = context.neededImages();
         for (PushedImage image : images) {
@@ -413,7 +414,7 @@ public final class ImageCommands {
         });
     }
 
-    /** A member that serves an image and does not follow this node would ignore its removal. */
+    /** Fails if a member that serves one of the images does not follow this node, and would ignore the removal. */
     private CompletableFuture<List<PushedImage>> requireAuthorised(
             List<PushedImage> images, SortedMap<String, ImageSurveys.Reply> own) {
         if (images.isEmpty()) {
@@ -441,7 +442,7 @@ public final class ImageCommands {
     /**
      * Completes when no member resolves a tag without this node's pushes so far, which takes a few seconds at most.
      *
-     * @return the members for which that does not hold until they have the image, because they run 0.3.0
+     * @return the members that run 0.3.0, and serve the previous image until they have the new one
      */
     public CompletableFuture<List<String>> announce() {
         return surveys.announce();
@@ -482,7 +483,7 @@ public final class ImageCommands {
                         && other.digest().equals(image.digest()));
     }
 
-    /** A node that has lost its state must first receive its own records, or it could overwrite the tags in them. */
+    /** Waits until this node has its own records. After a loss of its state, it could otherwise overwrite their tags. */
     private CompletableFuture<SortedMap<String, ImageSurveys.Reply>> upToDate(String selector) {
         return awaitNone(
                 selector,

@@ -55,8 +55,7 @@ final class ImageFollower {
 
     private final DownloadLog downloadLog = new DownloadLog();
     private final Set<Content> verifying = ConcurrentHashMap.newKeySet();
-    /** Versions whose damage could not be recorded. */
-    private final Set<Content> suspects = ConcurrentHashMap.newKeySet();
+    private final Set<Content> unrecordedDamage = ConcurrentHashMap.newKeySet();
 
     private final WarningBackoff storeWarnings = new WarningBackoff();
     /** One element for each pull that is fetching a large blob by digest. */
@@ -68,8 +67,7 @@ final class ImageFollower {
     private List<PushedImage> known = List.of();
     private List<PushedImage> wanted = List.of();
 
-    /** The version whose layers have been sought for the queue. */
-    private Optional<Content> identified = Optional.empty();
+    private Optional<Content> layersRequestedFor = Optional.empty();
 
     /** Whether this member cannot receive images, so that the root must not wait for its demand. */
     private volatile boolean isRefusing;
@@ -121,9 +119,9 @@ final class ImageFollower {
         try {
             ImageVersions versions =
                     new ImageVersions(context, context.directory().orElseThrow(), name);
-            for (Content suspect : List.copyOf(suspects)) {
-                versions.verify(suspect);
-                suspects.remove(suspect);
+            for (Content damage : List.copyOf(unrecordedDamage)) {
+                versions.verify(damage);
+                unrecordedDamage.remove(damage);
             }
             List<Content> contents = new ArrayList<>();
             Stream.concat(wanted.stream(), known.stream()).forEach(image -> contents.add(image.content()));
@@ -196,13 +194,13 @@ final class ImageFollower {
         }
     }
 
-    /** Gives the queue the layers of the current download, once for each. They stay unknown if no member delivers the manifest. */
+    /** Passes the layers of the current download to the queue, once. They stay unknown if no member delivers the manifest. */
     void identify(Function<String, CompletionStage<Set<String>>> layers) {
         Optional<Content> current = downloads.current();
-        if (current.isEmpty() || current.equals(identified)) {
+        if (current.isEmpty() || current.equals(layersRequestedFor)) {
             return;
         }
-        identified = current;
+        layersRequestedFor = current;
         wanted.stream()
                 .filter(image -> image.content().equals(current.get()))
                 .limit(1)
@@ -219,7 +217,7 @@ final class ImageFollower {
     }
 
     private void leaveQueue() {
-        identified = Optional.empty();
+        layersRequestedFor = Optional.empty();
         if (queue.leave(context.nowNanos(), name)) {
             queueChanged.run();
         }
@@ -235,7 +233,7 @@ final class ImageFollower {
         return version != null;
     }
 
-    /** Has the member read a version, and download it again if it is modified. Any thread. */
+    /** Verifies a version in the background, and downloads it again if it is modified. Any thread. */
     void verify(Content content) {
         if (verifying.add(content)) {
             // Not on the images' thread, which all pushes need.
@@ -243,7 +241,7 @@ final class ImageFollower {
                 try {
                     new ImageVersions(context, context.directory().orElseThrow(), name).verify(content);
                 } catch (IOException e) {
-                    suspects.add(content);
+                    unrecordedDamage.add(content);
                 } finally {
                     context.thread().execute(() -> verified(content));
                 }

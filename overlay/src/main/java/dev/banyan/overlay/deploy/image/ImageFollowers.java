@@ -35,7 +35,7 @@ public final class ImageFollowers implements MemberImages {
     private static final Logger LOG = LoggerFactory.getLogger(ImageFollowers.class);
 
     /** The interval at which the presence of the versions is checked. */
-    private static final Duration REFRESH = Duration.ofMinutes(1);
+    private static final Duration REFRESH_INTERVAL = Duration.ofMinutes(1);
 
     private final DeployContext context;
     private final RootRequests root;
@@ -46,9 +46,9 @@ public final class ImageFollowers implements MemberImages {
 
     private final DownloadQueue queue = new DownloadQueue();
     private final Runnable listener = this::changed;
-    private final Reservations.Source reserved = (directory, name) -> StoredImages.isName(name);
+    private final Reservations.Source reservation = (directory, name) -> StoredImages.isName(name);
     private volatile boolean isStarted;
-    private volatile Function<String, CompletionStage<Set<String>>> layers = image -> new CompletableFuture<>();
+    private volatile Function<String, CompletionStage<Set<String>>> layerFinder = image -> new CompletableFuture<>();
 
     /** 0 if the member has no mirror. */
     private volatile int mirrorPort;
@@ -70,7 +70,7 @@ public final class ImageFollowers implements MemberImages {
         mirrorPort = port;
         isStarted = true;
         watchRecords();
-        context.storage().directories().reservations().add(reserved);
+        context.storage().directories().reservations().add(reservation);
         context.records().images().listen(listener);
         context.records().restored().thenRun(() -> {
             hasRecords = true;
@@ -79,7 +79,7 @@ public final class ImageFollowers implements MemberImages {
     }
 
     public void stop() {
-        context.storage().directories().reservations().remove(reserved);
+        context.storage().directories().reservations().remove(reservation);
         context.records().images().unlisten(listener);
     }
 
@@ -107,7 +107,7 @@ public final class ImageFollowers implements MemberImages {
             }
         });
         if (!view.pages().pages().isEmpty()) {
-            context.thread().coalesce(this, REFRESH, this::refresh);
+            context.thread().coalesce(this, REFRESH_INTERVAL, this::refresh);
         }
     }
 
@@ -141,7 +141,7 @@ public final class ImageFollowers implements MemberImages {
                 Optional.ofNullable(followers.get(name)).ifPresent(follower -> {
                     follower.request();
                     if (head.size() > 1) {
-                        follower.identify(layers);
+                        follower.identify(layerFinder);
                     }
                 });
             }
@@ -207,7 +207,7 @@ public final class ImageFollowers implements MemberImages {
 
     @Override
     public void findLayersWith(Function<String, CompletionStage<Set<String>>> finder) {
-        layers = finder;
+        layerFinder = finder;
     }
 
     /** This member's copy of an image, which it may lack. */

@@ -8,7 +8,7 @@ package dev.banyan.overlay.deploy.image;
 public record ImageState(Kind kind, String detail) {
     private static final int DETAIL_CHARS_MAX = 300;
 
-    /** Among the states of several tags, the later constant counts. The names are part of the wire format and of the admin API. */
+    /** Of the states of several tags, the last constant wins. The names are part of the wire format and the admin API. */
     public enum Kind {
         /** Is no target. */
         OTHER,

@@ -85,7 +85,7 @@ public final class ImageSurveys {
     CompletableFuture<List<String>> announce() {
         long startNanos = System.nanoTime();
         long revision = context.imageRevision(context.self());
-        // The thread first lets this node's own follower find the new versions.
+        // The empty task runs after this node's own follower has found the new versions.
         return announce(revision, startNanos)
                 .thenCombine(context.thread().call(Duration.ZERO, () -> true), (outdated, isFound) -> outdated);
     }

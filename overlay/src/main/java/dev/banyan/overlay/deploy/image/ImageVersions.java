@@ -127,7 +127,7 @@ final class ImageVersions {
         Path link = added.directory().resolve("blob" + AtomicFile.TEMPORARY_SUFFIX);
         try (Stream<Path> blobs = Files.list(added.files().resolve(StoredImages.BLOBS))) {
             for (Path blob : blobs.toList()) {
-                // All copies of a blob choose the one with the most names, and so converge on it.
+                // All copies of a blob choose the file with the most hard links, and so converge on it.
                 Path same = stored.withDigest(String.valueOf(blob.getFileName()), Files.size(blob)).stream()
                         .filter(other -> isLinkable(other, blob))
                         .max(Comparator.comparingInt(ImageVersions::linkCount))
@@ -142,7 +142,7 @@ final class ImageVersions {
         }
     }
 
-    /** Cache entries are left out, because they are not synced. */
+    /** Excludes cache entries, because they are not synced. */
     private static boolean isLinkable(Path other, Path blob) {
         try {
             return Objects.equals(other.getFileName(), blob.getFileName()) && !Files.isSameFile(other, blob);

@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
 
 /** This member's copies of the images that deployed versions need. {@link ImageFollowers} downloads them. Thread-safe. */
 public final class NeededImages {
-    /** The record of a push can arrive after that of the deployment. */
+    /** The time for which a missing push is awaited, because its record can arrive after that of the deployment. */
     private static final Duration RECORD_DELAY = Duration.ofSeconds(20);
 
     private static final int UNKNOWN_MAX = 1024;
@@ -106,7 +106,7 @@ public final class NeededImages {
         return variables(application.images(), followers.mirrorPort());
     }
 
-    /** Images whose repositories end alike get no variable of their own, because it would be ambiguous. */
+    /** Omits the variable of an image if another repository ends with the same name, which would be ambiguous. */
     public static Map<String, String> variables(List<Application.Image> images, int port) {
         String mirror = "localhost:" + port + "/";
         Map<String, String> variables = new HashMap<>();

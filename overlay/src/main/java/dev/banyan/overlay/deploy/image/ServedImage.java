@@ -11,7 +11,7 @@ import java.util.function.BooleanSupplier;
  *
  * @param layout its OCI layout; empty while the member has no intact copy
  * @param isComplete whether all its files are present; if not, the member downloads it again. Blocks
- * @param verify has the member read its copy, and replace it if it is modified; does not block
+ * @param verify starts a verification, which replaces a modified copy; does not block
  */
 public record ServedImage(
         String tag, String digest, Optional<Path> layout, BooleanSupplier isComplete, Runnable verify) {

@@ -6,7 +6,7 @@ import dev.banyan.overlay.TopicCodec;
 import dev.banyan.overlay.deploy.common.DeployContext;
 import dev.banyan.overlay.deploy.common.DeployHost;
 import dev.banyan.overlay.deploy.common.DeployMessages;
-import dev.banyan.overlay.deploy.core.RecordDoubt;
+import dev.banyan.overlay.deploy.core.RecordStaleness;
 import dev.banyan.overlay.deploy.records.ImageRecords;
 import dev.banyan.overlay.engine.state.QueryService;
 import dev.banyan.overlay.engine.state.core.StateMessage;
@@ -42,7 +42,7 @@ public final class TagChecks {
     private static final Duration TIMEOUT = Duration.ofSeconds(4);
 
     private static final Duration RETRY_DELAY = Duration.ofMillis(50);
-    private static final Duration DOUBT_INTERVAL = Duration.ofSeconds(2);
+    private static final Duration RECHECK_INTERVAL = Duration.ofSeconds(2);
 
     /**
      * The {@link ImageRecords#revision}s that a node knows of.
@@ -67,7 +67,7 @@ public final class TagChecks {
     private final Questions<String, Revisions> memberQuery;
 
     // Guarded by this object.
-    private final RecordDoubt doubt;
+    private final RecordStaleness staleness;
     private @Nullable CompletableFuture<Revisions> survey;
     private long surveyStartNanos;
     private boolean isWatching;
@@ -75,7 +75,7 @@ public final class TagChecks {
     public TagChecks(DeployContext context, QueryService queries) {
         this.context = context;
         this.host = context.host();
-        this.doubt = new RecordDoubt(host.nowNanos(), pausedNanos(), host.rootSinceNanos());
+        this.staleness = new RecordStaleness(host.nowNanos(), pausedNanos(), host.rootSinceNanos());
         this.rootQuery = queries.reserved(StateMessage.Asked.TO_ROOT + "deploy-images", TopicCodec.text(), REVISIONS);
         this.memberQuery = queries.reserved(QueryService.RESERVED + "image-revisions", TopicCodec.text(), REVISIONS);
         rootQuery.answerLater(
@@ -93,18 +93,18 @@ public final class TagChecks {
     }
 
     private synchronized boolean isSettled() {
-        if (doubt.observe(host.nowNanos(), pausedNanos(), host.rootSinceNanos())) {
+        if (staleness.observe(host.nowNanos(), pausedNanos(), host.rootSinceNanos())) {
             survey = null;
         }
-        return doubt.isSettled(host.nowNanos());
+        return staleness.isSettled(host.nowNanos());
     }
 
-    /** Checks in the background for as long as this node is in doubt, so that the grace period counts from the cause and not from a pull. */
+    /** Rechecks while the records may be stale, so that the grace period starts with the cause and not with a pull. */
     synchronized void watch() {
         isSettled();
-        if (doubt.isInDoubt() && !isWatching) {
+        if (staleness.mayBeStale() && !isWatching) {
             isWatching = true;
-            context.thread().later(DOUBT_INTERVAL.toNanos(), () -> {
+            context.thread().later(RECHECK_INTERVAL.toNanos(), () -> {
                 var unused = check().thenRun(() -> {
                     synchronized (this) {
                         isWatching = false;
@@ -164,7 +164,7 @@ public final class TagChecks {
                 : rootQuery.query("", TIMEOUT, List.of(root.get())).thenApply(result -> checked(ofRoot(result)));
     }
 
-    /** A root of 0.3.0 has no responder. */
+    /** A root of 0.3.0 has no responder, which counts as a confirmation. */
     private static Revisions ofRoot(QueryResult<Revisions> result) {
         return result.answers().byMember().values().stream()
                 .findAny()
@@ -172,7 +172,7 @@ public final class TagChecks {
     }
 
     private synchronized Revisions checked(Revisions result) {
-        doubt.checked(host.nowNanos(), result.isSettled());
+        staleness.checked(host.nowNanos(), result.isSettled());
         return result;
     }
 
@@ -187,7 +187,7 @@ public final class TagChecks {
         return current.thenApply(known -> merged(known.isSettled(), List.of(known)));
     }
 
-    /** A root in doubt asks all members, because any that is settled can replace an absent author. */
+    /** A root whose records may be stale asks all members, because a settled member can replace an absent author. */
     private CompletableFuture<Revisions> survey(boolean isSettled) {
         Set<String> authors = own().keySet();
         List<String> online = host.members().stream()

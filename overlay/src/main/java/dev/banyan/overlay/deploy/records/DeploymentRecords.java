@@ -53,7 +53,7 @@ public final class DeploymentRecords {
 
     private final ForeignLedgers foreign = new ForeignLedgers();
 
-    /** Each with the name of its group. */
+    /** Pairs of a group and a listener. */
     private final Set<Map.Entry<String, Consumer<String>>> listeners = ConcurrentHashMap.newKeySet();
 
     /** @param stored the service's current records */
@@ -122,7 +122,7 @@ public final class DeploymentRecords {
         }
     }
 
-    /** Adds a receiver of the names whose ledgers change in a group. It must not block. */
+    /** Adds a listener for the names whose ledgers change in a group. It must not block. */
     public void listen(String group, Consumer<String> listener) {
         listeners.add(Map.entry(group, listener));
     }
@@ -136,7 +136,7 @@ public final class DeploymentRecords {
         return index.ledgers(group, name, id -> settings.follows(id.author()));
     }
 
-    /** The ledgers on which this node's commands build: the followed ones, and its own. */
+    /** The trusted ledgers, by environment. */
     public SortedMap<String, Ledger> trusted(String group, String name) {
         return index.ledgers(group, name, id -> true);
     }
@@ -146,7 +146,7 @@ public final class DeploymentRecords {
         return index.heads(group, key, id -> settings.follows(id.author()));
     }
 
-    /** The ledgers to display: for each environment the trusted one or, if there is none, whatever other nodes have written. */
+    /** The ledgers to display: for each environment the trusted one or, if there is none, that of the foreign authors. */
     public SortedMap<String, Ledger> displayed(String group, String name) {
         SortedMap<String, Ledger> all = foreign.index().ledgers(group, name, id -> true);
         all.putAll(trusted(group, name));
@@ -263,7 +263,6 @@ public final class DeploymentRecords {
         }
     }
 
-    /** As {@link RecordService#restored}. */
     public CompletionStage<Boolean> restored() {
         return service.restored();
     }

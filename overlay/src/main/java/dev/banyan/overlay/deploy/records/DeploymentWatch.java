@@ -17,9 +17,9 @@ public final class DeploymentWatch {
     private final String self;
     private final DeploySettings settings;
     private final RecordService service;
-    /** The service's records until {@link #records} takes them, so the bound of its table applies. */
-    private final Map<RecordId, DurableRecord> early = new LinkedHashMap<>();
-    /** At most one for each group. */
+    /** The records until {@link #records} is first called. Bounded by the table of the service. */
+    private final Map<RecordId, DurableRecord> buffered = new LinkedHashMap<>();
+    /** The deployments that have not been started, at most one for each group. */
     private final Set<Lazy<?>> waiting = new LinkedHashSet<>();
 
     private @Nullable DeploymentRecords records;
@@ -38,7 +38,8 @@ public final class DeploymentWatch {
 
     private void changed(RecordId id, Optional<DurableRecord> record) {
         if (id.key().startsWith(LedgerIndex.PREFIX) || id.key().startsWith(ImageRecords.PREFIX)) {
-            // First, because followers treat the records that they find at their start as possibly stale.
+            // Before the record is applied, because followers treat the records that they find at their start as
+            // possibly stale.
             takeWaiting().forEach(Lazy::start);
         }
         apply(id, record);
@@ -55,9 +56,9 @@ public final class DeploymentWatch {
         if (records != null) {
             records.changed(id, record);
         } else if (record.isPresent()) {
-            early.put(id, record.get());
+            buffered.put(id, record.get());
         } else {
-            early.remove(id);
+            buffered.remove(id);
         }
     }
 
@@ -80,8 +81,8 @@ public final class DeploymentWatch {
     /** Returns the ledgers, for deployments that are starting. */
     public synchronized DeploymentRecords records() {
         if (records == null) {
-            records = new DeploymentRecords(self, settings, service, List.copyOf(early.values()));
-            early.clear();
+            records = new DeploymentRecords(self, settings, service, List.copyOf(buffered.values()));
+            buffered.clear();
         }
         return records;
     }

@@ -11,7 +11,7 @@ public final class FailureOutput {
     /** The most that nodes of 0.3.0 accept in a report. */
     static final int LINES_MAX = 16;
 
-    /** In UTF-8, so that a response with {@code DeployMessages.PROBES_MAX} reports fits into {@code banyan.state.value-limit}. */
+    /** Counted in UTF-8, so that a response with 8 reports fits into {@code banyan.state.value-limit}. */
     static final int BYTES_MAX = 1280;
 
     private static final int LINE_CHARS_MAX = 200;

@@ -15,7 +15,7 @@ final class ForeignLedgers {
     private static final int RECORDS_MAX = 256;
     private static final int INFLATED_BYTES_MAX = 128 * 1024;
 
-    /** The records that are not in the index as they are now; empty for a deletion. */
+    /** The changed records that have not been indexed yet; an empty value denotes a deletion. */
     private final ConcurrentSkipListMap<RecordId, Optional<DurableRecord>> changes = new ConcurrentSkipListMap<>();
 
     private final Set<RecordId> indexed = new HashSet<>();

@@ -33,7 +33,7 @@ record ImagePage(List<PushedImage> images, List<Long> removed) {
     /** The end of the year 9999. */
     private static final long MILLIS_MAX = 253_402_300_799_000L;
 
-    /** What 0.3.0 recorded without {@code --keep}: its default, or what it inherited from a later release. */
+    /** The numbers that 0.3.0 recorded without {@code --keep}: its default, or one inherited from a later release. */
     private static final Set<Integer> UNCHOSEN_KEEP = Set.of(10, ImageCatalog.KEEP_MAX);
 
     private static final HexFormat HEX = HexFormat.of();

@@ -59,15 +59,15 @@ public record ImagePages(Map<RecordId, ImagePage> pages) {
                                         .toList()));
             }
         });
-        added.forEach(image -> place(new ImagePage(List.of(image), List.of()), own, freeKeys));
+        added.forEach(image -> pack(new ImagePage(List.of(image), List.of()), own, freeKeys));
         removed.stream()
                 .filter(image -> !image.push().author().equals(author))
-                .forEach(image -> place(new ImagePage(List.of(), List.of(image.id())), own, freeKeys));
+                .forEach(image -> pack(new ImagePage(List.of(), List.of(image.id())), own, freeKeys));
         own.entrySet().removeIf(page -> page.getValue().equals(pages.get(new RecordId(author, page.getKey()))));
         return own;
     }
 
-    private static void place(ImagePage entry, Map<String, ImagePage> own, Iterator<String> freeKeys) {
+    private static void pack(ImagePage entry, Map<String, ImagePage> own, Iterator<String> freeKeys) {
         String key = own.entrySet().stream()
                 .filter(page -> page.getValue().plus(entry).fits())
                 .map(Map.Entry::getKey)

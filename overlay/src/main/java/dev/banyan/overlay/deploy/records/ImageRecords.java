@@ -20,7 +20,6 @@ import org.slf4j.LoggerFactory;
 
 /** The pushed images in a node's durable records, for all its groups. Thread-safe; no method blocks. */
 public final class ImageRecords {
-    /** The beginning of the records' keys. */
     static final String PREFIX = RecordTable.IMAGES;
 
     private static final Logger LOG = LoggerFactory.getLogger(ImageRecords.class);
@@ -46,7 +45,7 @@ public final class ImageRecords {
     }
 
     /**
-     * A record has changed.
+     * Applies the change or deletion of a record.
      *
      * @param isTrusted whether its author is this node or one that it follows; other records count only towards revisions
      */

@@ -12,11 +12,11 @@ import dev.banyan.overlay.deploy.core.Failure;
 import dev.banyan.overlay.deploy.core.Generation;
 import dev.banyan.overlay.deploy.core.Intent;
 import dev.banyan.overlay.deploy.core.Ledger;
+import dev.banyan.overlay.deploy.core.MemberHashes;
 import dev.banyan.overlay.deploy.core.Migration;
 import dev.banyan.overlay.deploy.core.Progress;
 import dev.banyan.overlay.deploy.core.Strategy;
 import dev.banyan.overlay.deploy.core.Targets;
-import dev.banyan.overlay.deploy.core.Tickets;
 import dev.banyan.overlay.deploy.core.Waves;
 import dev.banyan.overlay.engine.bulk.transfer.DirectoryHeader;
 import dev.banyan.overlay.engine.bulk.transfer.HookRun;
@@ -56,7 +56,7 @@ public final class LedgerCodec {
     private static final int INFLATED_BYTES_MAX = 512 * 1024;
     private static final int NAMES_MAX = 2048;
 
-    /** No honest author reaches it. */
+    /** The limit of all counters. Only a forged record reaches it. */
     private static final long COUNTER_MAX = Intent.NUMBER_MAX;
 
     private static final Pattern ID = Pattern.compile("[0-9a-f]{16}");
@@ -288,7 +288,7 @@ public final class LedgerCodec {
                 new Waves(
                         count(in),
                         in.list(Waves.SIZES_MAX, LedgerCodec::count),
-                        tickets(in),
+                        hashes(in),
                         in.flag(),
                         in.flag(),
                         count(in)),
@@ -306,16 +306,16 @@ public final class LedgerCodec {
         return new Targets(missed, count(in));
     }
 
-    public static byte[] bytes(Tickets tickets) {
-        ByteBuffer bytes = ByteBuffer.allocate(Integer.BYTES * tickets.hashes().size());
-        tickets.hashes().forEach(bytes::putInt);
+    public static byte[] bytes(MemberHashes members) {
+        ByteBuffer bytes = ByteBuffer.allocate(Integer.BYTES * members.hashes().size());
+        members.hashes().forEach(bytes::putInt);
         return bytes.array();
     }
 
-    public static Tickets tickets(FieldReader in) {
-        IntBuffer hashes = ByteBuffer.wrap(in.bytes()).asIntBuffer();
-        return new Tickets(
-                IntStream.range(0, hashes.limit()).mapToObj(hashes::get).toList());
+    public static MemberHashes hashes(FieldReader in) {
+        IntBuffer values = ByteBuffer.wrap(in.bytes()).asIntBuffer();
+        return new MemberHashes(
+                IntStream.range(0, values.limit()).mapToObj(values::get).toList());
     }
 
     public static String node(FieldReader in) {

@@ -53,7 +53,7 @@ final class LedgerExtension {
         }
     }
 
-    /** The extensions of the strategy that have no field in format 2. */
+    /** The extensions of the strategy that have no field in format 2. Format 4 stores them by name. */
     private static List<Map.Entry<String, Long>> laterOptions(Generation generation) {
         return generation.intent().strategy().extensions().entrySet().stream()
                 .filter(option -> !option.getKey().equals(Strategy.BAKE))

@@ -21,10 +21,8 @@ import java.util.stream.Stream;
 
 /** Finds the ledgers in decoded records, and chooses the record for an author's next write. Thread-safe. */
 final class LedgerIndex {
-    /** The beginning of the keys of deployments' records. */
     static final String PREFIX = "deploy/";
 
-    /** A name in a group. */
     record Name(String group, String name) {}
 
     /** The record in which an author stores a ledger, and the tombstones that it carries along. */

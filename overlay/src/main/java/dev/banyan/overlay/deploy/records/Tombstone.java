@@ -14,8 +14,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The removal of a deployment whose record has been reused for another one. It overrides the older records of other authors, and tells members that were
- * offline.
+ * The removal of a deployment whose record has been reused for another one. It overrides the older records of other authors, and notifies members that
+ * were offline.
  */
 public record Tombstone(
         String group,
@@ -26,7 +26,7 @@ public record Tombstone(
         String author,
         long createdMillis,
         String selector) {
-    /** The maximum number in one record. */
+    /** The maximum number of tombstones in one record. */
     static final int COUNT_MAX = 128;
 
     /** Stands for the removed version. */

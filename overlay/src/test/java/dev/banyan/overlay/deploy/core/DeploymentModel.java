@@ -203,7 +203,7 @@ final class DeploymentModel {
             boolean isPossible = !reverted
                     && machines.stream()
                             .anyMatch(member -> selectsAlone(member)
-                                    && history.standing(member).stream()
+                                    && history.snapshot(member).stream()
                                                     .map(Machine::bytesOf)
                                                     .distinct()
                                                     .count()
@@ -214,11 +214,11 @@ final class DeploymentModel {
         private void revert(String selector, Runnable change) {
             for (Machine member : machines) {
                 Set<String> versions = withdrawn.computeIfAbsent(member, any -> new TreeSet<>());
-                versions.addAll(history.standing(member));
+                versions.addAll(history.snapshot(member));
                 unfinished.forEach(rollout -> versions.add(rollout.order.version()));
             }
             change.run();
-            withdrawn.forEach((member, versions) -> history.standing(member).forEach(versions::remove));
+            withdrawn.forEach((member, versions) -> history.snapshot(member).forEach(versions::remove));
             unfinished.clear();
             selectors = List.of(selector);
             reverted = true;
@@ -250,7 +250,7 @@ final class DeploymentModel {
                                     .equals(Set.of(this))
                             && of(member).labelsAtSwitch.equals(member.labels)
                             && withdrawn.getOrDefault(member, Set.of()).contains(member.current)
-                            && !history.standing(member).contains(member.current)
+                            && !history.snapshot(member).contains(member.current)
                             && !history.stable(member).isEmpty()
                             && !isElsewhere(member))
                     .map(Machine.class::cast)

@@ -11,7 +11,7 @@ final class ModelHistory {
             .toList();
 
     /** A successful deployment, and the combinations from which no rollback has withdrawn it. */
-    private record Success(String version, List<List<String>> selected, List<List<String>> standing) {
+    private record Success(String version, List<List<String>> selected, List<List<String>> snapshot) {
         Success(String version, List<List<String>> selected) {
             this(version, selected, new ArrayList<>(selected));
         }
@@ -41,9 +41,9 @@ final class ModelHistory {
     }
 
     /** The versions that were deployed to a member's labels and not withdrawn, the newest first. */
-    List<String> standing(Machine member) {
+    List<String> snapshot(Machine member) {
         return successes.stream()
-                .filter(one -> one.standing.contains(member.labels))
+                .filter(one -> one.snapshot.contains(member.labels))
                 .map(Success::version)
                 .toList();
     }
@@ -51,7 +51,7 @@ final class ModelHistory {
     /** Empty if the member has no stable version. */
     String stable(Machine member) {
         for (Success one : successes) {
-            if (one.standing.contains(member.labels)) {
+            if (one.snapshot.contains(member.labels)) {
                 return one.version;
             }
         }
@@ -67,14 +67,14 @@ final class ModelHistory {
     /** Withdraws the last deployment within a scope, and its bytes back to the last other version that all those members had. */
     void undo(String scope) {
         Success last = successes.stream()
-                .filter(one -> reaches(one.standing, scope))
+                .filter(one -> reaches(one.snapshot, scope))
                 .findFirst()
                 .orElseThrow(() -> new AssertionError("wrong version: there is nothing to roll back for " + scope));
         List<List<String>> members = within(scope, last.selected);
         for (Success one : successes) {
             if (Machine.bytesOf(one.version).equals(Machine.bytesOf(last.version))) {
-                one.standing.removeAll(members);
-            } else if (one.standing.containsAll(members)) {
+                one.snapshot.removeAll(members);
+            } else if (one.snapshot.containsAll(members)) {
                 return;
             }
         }
@@ -86,14 +86,14 @@ final class ModelHistory {
             if (old.version.equals(version) && !within(scope, old.selected).isEmpty()) {
                 List<List<String>> members = within(scope, old.selected);
                 List<Success> later = successes.stream()
-                        .takeWhile(one -> !one.version.equals(version) || !one.standing.containsAll(members))
+                        .takeWhile(one -> !one.version.equals(version) || !one.snapshot.containsAll(members))
                         .toList();
                 if (later.size() == successes.size()) {
                     successes.add(0, new Success(version, members));
                 } else {
                     later.stream()
                             .filter(one -> !one.version.equals(version))
-                            .forEach(one -> one.standing.removeAll(members));
+                            .forEach(one -> one.snapshot.removeAll(members));
                 }
             }
         }

@@ -164,7 +164,7 @@ final class SimulatedMember extends Machine implements Follower.Actions {
 
     Report respond(String environment, String selector, Optional<String> scope) {
         Report report = matches
-                ? follower.standing(now()).respond(environment, selector, scope)
+                ? follower.snapshot(now()).respond(environment, selector, scope)
                 : Report.of(Report.State.OTHER, "");
         return drives(environment) ? report.with(Report.Flag.DRIVES, true) : report;
     }
@@ -257,7 +257,7 @@ final class SimulatedMember extends Machine implements Follower.Actions {
             whenRunning(
                     200,
                     () -> step.accept(Optional.of(survey)
-                            .filter(any -> world.nowNanos - askedNanos < Standby.TAKEOVER.toNanos())));
+                            .filter(any -> world.nowNanos - askedNanos < Standby.TAKEOVER_DELAY.toNanos())));
         });
     }
 

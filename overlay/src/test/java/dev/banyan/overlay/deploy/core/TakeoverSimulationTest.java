@@ -79,7 +79,7 @@ class TakeoverSimulationTest extends FleetScenario {
         start("good2", LIVE, Fleet.batches(1));
         await(() -> first.migrations.contains("good2"));
         killTheDriver();
-        fleet.world.run(Standby.TAKEOVER);
+        fleet.world.run(Standby.TAKEOVER_DELAY);
         assertThat(progress(standby).turn().driver()).isEqualTo(driver.name);
         await(Progress.Phase.COMPLETE);
         assertThat(progress(standby).turn().driver()).isEqualTo(standby.name);

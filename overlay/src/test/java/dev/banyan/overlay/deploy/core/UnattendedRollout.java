@@ -13,7 +13,7 @@ final class UnattendedRollout implements DeploymentSimulation.Observer {
     private static final int FAULTS = 8;
 
     /** A wave, and the driver that has started it. */
-    private record Wave(Progress.Turn turn, int number, Tickets members) {}
+    private record Wave(Progress.Turn turn, int number, MemberHashes members) {}
 
     private final Random random;
     private final Fleet fleet;

@@ -11,7 +11,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 class VerificationTest {
-    private static final long DEADLINE = Driver.SILENCE.toNanos();
+    private static final long DEADLINE = Driver.SILENCE_TIMEOUT.toNanos();
     private static final Report CURRENT = Report.of(State.CURRENT, "");
     private static final Survey BOTH_CURRENT = with(CURRENT);
     private static final Survey ONE_SILENT = survey(Map.of("prompt", CURRENT), List.of("late"));

@@ -15,13 +15,13 @@ import dev.banyan.overlay.deploy.core.Failure;
 import dev.banyan.overlay.deploy.core.Generation;
 import dev.banyan.overlay.deploy.core.Intent;
 import dev.banyan.overlay.deploy.core.Ledger;
+import dev.banyan.overlay.deploy.core.MemberHashes;
 import dev.banyan.overlay.deploy.core.Migration;
 import dev.banyan.overlay.deploy.core.Progress;
 import dev.banyan.overlay.deploy.core.Sharing;
 import dev.banyan.overlay.deploy.core.StableVersions;
 import dev.banyan.overlay.deploy.core.Strategy;
 import dev.banyan.overlay.deploy.core.Targets;
-import dev.banyan.overlay.deploy.core.Tickets;
 import dev.banyan.overlay.deploy.core.Waves;
 import dev.banyan.tree.Cases;
 import java.io.ByteArrayInputStream;
@@ -90,7 +90,8 @@ public class LedgerCodecTest {
         Waves waves = new Waves(
                 2,
                 List.of(1, 5),
-                Tickets.of(intent.id(), names.stream().limit(Tickets.SIZE_MAX).toList()),
+                MemberHashes.of(
+                        intent.id(), names.stream().limit(MemberHashes.SIZE_MAX).toList()),
                 false,
                 true,
                 5);

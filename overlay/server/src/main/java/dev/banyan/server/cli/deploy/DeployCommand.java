@@ -91,8 +91,7 @@ public final class DeployCommand implements Runnable {
         Path path = path(project.flatMap(ProjectFile::path));
         String deployed =
                 name != null ? name : project.map(ProjectFile::name).orElse(String.valueOf(path.getFileName()));
-        // Anything else that is deployed from the repository must not replace the application, even if the checkout has
-        // its name.
+        // Another path in the repository must not replace the application, even if the checkout has its name.
         boolean isImplied = name == null
                 && (!path.endsWith(deployed)
                         || project.flatMap(ProjectFile::path)

@@ -64,7 +64,6 @@ public final class DeploymentCommand {
     @Mixin
     private final NodeOptions node = new NodeOptions();
 
-    /** The options that make the members check their files. */
     static final class Checks {
         @Option(names = "--verify", description = "Have the members compare their files with the version ID.")
         private boolean verify;
@@ -81,7 +80,7 @@ public final class DeploymentCommand {
         private boolean ignoreOffline;
     }
 
-    /** The deployment that a command means. */
+    /** The name of the deployment, from the command line or the project file. */
     static final class Named {
         @Parameters(
                 paramLabel = "NAME",
@@ -121,7 +120,7 @@ public final class DeploymentCommand {
         return environment != null && !environment.equalsIgnoreCase(expected);
     }
 
-    /** The environments of a name to show one by one; none if the command means a single one. */
+    /** The environments of a name to show one by one; none if the command refers to a single one. */
     private List<String> several(String deployment) {
         List<String> all = environment == null ? client().environments(deployment) : List.of();
         return all.size() > 1 ? all : List.of();

@@ -49,7 +49,7 @@ record ProjectFile(Path file, Config config) {
             .flatMap(keys -> keys)
             .toList();
 
-    /** Adding a pattern must not deploy a file that another one excludes. */
+    /** The options whose values add up across levels, so that one exclude pattern does not cancel another. */
     private static final List<String> CUMULATIVE = List.of("shared", "exclude", "include", "executable");
 
     /** The option that names the file. */
@@ -71,7 +71,10 @@ record ProjectFile(Path file, Config config) {
                                     command.commandLine(), "NAME is missing, and there is no " + NAME + " here"));
         }
 
-        /** The file for a name, or for any name if that is null. One that is found, rather than given, applies only to its own name. */
+        /**
+         * The file for a name, or for any name if that is null. A file that is found, rather than given, applies only to its own
+         * name.
+         */
         Optional<ProjectFile> find(@Nullable String name) {
             return given != null
                     ? Optional.of(read(given))

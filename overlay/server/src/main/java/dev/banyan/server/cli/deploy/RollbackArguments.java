@@ -33,7 +33,7 @@ public final class RollbackArguments {
     @Option(names = "--message", paramLabel = "TEXT", description = "A note for the history of a deployment.")
     private @Nullable String message;
 
-    /** Scripts pass it to all commands that change a deployment. */
+    /** Accepted and ignored, because scripts pass it to all commands that change a deployment. */
     @Option(names = "--yes", hidden = true)
     @SuppressWarnings("UnusedVariable")
     private boolean yes;

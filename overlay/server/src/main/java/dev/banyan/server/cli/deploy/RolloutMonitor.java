@@ -27,13 +27,13 @@ import java.util.stream.Collectors;
 public final class RolloutMonitor {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(300);
 
-    /** Between lines that differ only in their counts. */
+    /** The minimum time between progress lines that differ only in their counts. */
     private static final Duration TALLY_INTERVAL = Duration.ofSeconds(5);
 
     /** Consecutive failed requests after which the node counts as gone. */
     private static final int ERRORS_MAX = 3;
 
-    /** {@code banyan deployment status NAME} shows the others. */
+    /** The number of warnings to print; {@code banyan deployment status NAME} shows the others. */
     private static final int WARNINGS_MAX = 5;
 
     private final Console console;
@@ -41,7 +41,7 @@ public final class RolloutMonitor {
     private final NodeOptions node;
     private final boolean json;
     private final Set<String> failed = new HashSet<>();
-    private String omitted = "";
+    private String confirmedNote = "";
     private String driver = "";
     private String stage = "";
     private String tally = "";
@@ -70,7 +70,7 @@ public final class RolloutMonitor {
 
     /** Suppresses a note that the operator has already confirmed. */
     void omit(String note) {
-        omitted = note;
+        confirmedNote = note;
     }
 
     /**
@@ -80,7 +80,9 @@ public final class RolloutMonitor {
      */
     public void follow(DeploymentClient client, DeploymentReport started, Optional<Duration> limit) {
         GenerationLine generation = started.generation();
-        started.notes().stream().filter(note -> !note.equals(omitted)).forEach(note -> console.note("banyan: " + note));
+        started.notes().stream()
+                .filter(note -> !note.equals(confirmedNote))
+                .forEach(note -> console.note("banyan: " + note));
         progress(DeploymentText.title(started) + ": "
                 + (generation.action().equals("rollback")
                         ? "rolling back to"
@@ -212,7 +214,7 @@ public final class RolloutMonitor {
         }
     }
 
-    /** Prints what members report although they run the version, once for all that report the same. */
+    /** Prints the warnings of the current members, each distinct one once. */
     private void noteWarnings(DeploymentReport report) {
         report.in(MemberState.CURRENT).stream()
                 .filter(member -> !member.detail().isEmpty())

@@ -1,4 +1,4 @@
-/** The commands {@code deploy} and {@code deployments}. They use a node only through its admin API. */
+/** The commands {@code deploy} and {@code deployment}. They use a node only through its admin API. */
 @NullMarked
 package dev.banyan.server.cli.deploy;
 

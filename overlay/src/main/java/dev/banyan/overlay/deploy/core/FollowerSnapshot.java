@@ -10,7 +10,7 @@ import java.util.TreeSet;
  * @param environment the one that the member follows or has last followed
  * @param isTarget whether its current generation applies to the member
  */
-public record Standing(Environments environments, String environment, boolean isTarget, Report report) {
+public record FollowerSnapshot(Environments environments, String environment, boolean isTarget, Report report) {
     /** The report, if the member is a target of an environment. */
     public Optional<Report> in(String asked) {
         return Optional.of(report).filter(own -> isTarget && environment.equals(asked));

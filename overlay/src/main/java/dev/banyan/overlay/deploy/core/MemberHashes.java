@@ -12,24 +12,24 @@ import java.util.List;
  *
  * @param hashes sorted
  */
-public record Tickets(List<Integer> hashes) {
+public record MemberHashes(List<Integer> hashes) {
     /** The maximum size, so that a set fits into a record or a query. */
     public static final int SIZE_MAX = 1024;
 
-    /** The empty set. */
-    public static final Tickets NONE = new Tickets(List.of());
+    public static final MemberHashes NONE = new MemberHashes(List.of());
 
-    public Tickets {
+    public MemberHashes {
         hashes = hashes.stream().sorted().toList();
     }
 
     /** Creates a set. The salt makes collisions differ between sets. */
-    public static Tickets of(String salt, Collection<String> members) {
-        return new Tickets(members.stream().map(member -> hash(salt, member)).toList());
+    public static MemberHashes of(String salt, Collection<String> members) {
+        return new MemberHashes(
+                members.stream().map(member -> hash(salt, member)).toList());
     }
 
     /** Whether the set, which was created with the same salt, contains the member. */
-    public boolean include(String salt, String member) {
+    public boolean contains(String salt, String member) {
         return !hashes.isEmpty() && Collections.binarySearch(hashes, hash(salt, member)) >= 0;
     }
 

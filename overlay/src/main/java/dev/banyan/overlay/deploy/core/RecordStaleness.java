@@ -3,30 +3,30 @@ package dev.banyan.overlay.deploy.core;
 import java.time.Duration;
 
 /**
- * Tracks whether a node may have missed a push. A doubt begins when the node starts, pauses, becomes a root or fails to reach its root. It ends when other
- * members confirm the node's records, and is disregarded after {@link #GRACE}. A pure state machine; not thread-safe.
+ * Tracks whether a node may have missed a push. Its records may be stale after it starts, pauses, becomes a root or fails to reach its root. That ends
+ * when other members confirm them, and is disregarded after {@link #GRACE}. A pure state machine; not thread-safe.
  */
-public final class RecordDoubt {
+public final class RecordStaleness {
     /** The time in which a node normally finds its group again. A node that is alone for longer serves the tags that it knows. */
     public static final Duration GRACE = Duration.ofSeconds(30);
 
     /** A push waits this long for a silent member, so a shorter pause cannot hide one. */
     private static final Duration PAUSE_MIN = Duration.ofSeconds(2);
 
-    private boolean isInDoubt = true;
+    private boolean mayBeStale = true;
     private long sinceNanos;
     private long pausedNanos;
     private long rootSinceNanos;
 
     /** The parameters are those of {@link #observe}. */
-    public RecordDoubt(long nowNanos, long pausedNanos, long rootSinceNanos) {
+    public RecordStaleness(long nowNanos, long pausedNanos, long rootSinceNanos) {
         this.sinceNanos = nowNanos;
         this.pausedNanos = pausedNanos;
         this.rootSinceNanos = rootSinceNanos;
     }
 
     /**
-     * Takes the node's clocks, and returns whether it has paused or become a root since the last call.
+     * Records the node's clocks, and returns whether it has paused or become a root since the last call.
      *
      * @param nowNanos monotonic time without pauses
      * @param totalPausedNanos the sum of all pauses, from any origin
@@ -37,25 +37,24 @@ public final class RecordDoubt {
         boolean isDisturbed = hasPaused || lastRootNanos != rootSinceNanos;
         if (isDisturbed) {
             sinceNanos = hasPaused ? nowNanos : Math.max(sinceNanos, lastRootNanos);
-            isInDoubt = true;
+            mayBeStale = true;
         }
         pausedNanos = totalPausedNanos;
         rootSinceNanos = lastRootNanos;
         return isDisturbed;
     }
 
-    /** Takes the result of a check. */
     public void checked(long nowNanos, boolean isConfirmed) {
-        sinceNanos = isInDoubt ? sinceNanos : nowNanos;
-        isInDoubt = !isConfirmed;
+        sinceNanos = mayBeStale ? sinceNanos : nowNanos;
+        mayBeStale = !isConfirmed;
     }
 
-    public boolean isInDoubt() {
-        return isInDoubt;
+    public boolean mayBeStale() {
+        return mayBeStale;
     }
 
     /** Whether the node may rely on its records although no deployer confirms them. */
     public boolean isSettled(long nowNanos) {
-        return !isInDoubt || nowNanos - sinceNanos >= GRACE.toNanos();
+        return !mayBeStale || nowNanos - sinceNanos >= GRACE.toNanos();
     }
 }
