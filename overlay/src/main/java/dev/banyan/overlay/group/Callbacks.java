@@ -28,9 +28,9 @@ public final class Callbacks {
 
     private Callbacks() {}
 
-    /** Returns a stage that completes like {@code known}, on a callback thread. */
-    public static <T> CompletionStage<T> handOver(CompletionStage<T> known) {
-        return known.whenCompleteAsync((value, failure) -> {}, POOL)
+    /** Returns a stage that completes like {@code stage}, on a callback thread. */
+    public static <T> CompletionStage<T> handOver(CompletionStage<T> stage) {
+        return stage.whenCompleteAsync((value, failure) -> {}, POOL)
                 .toCompletableFuture()
                 .minimalCompletionStage();
     }

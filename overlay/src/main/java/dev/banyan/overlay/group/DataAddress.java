@@ -6,18 +6,17 @@ import io.netty.util.NetUtil;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 
-/** Text form of where a node listens: {@code host:port}, with an IPv6 address in brackets. */
+/**
+ * Parses {@code host:port}, with an IPv6 address in brackets and a port of 1 to 65535. No method resolves a host name. Both
+ * throw an {@link IllegalArgumentException} that quotes a malformed text.
+ */
 public final class DataAddress {
     private static final int PORT_MAX = 65_535;
     private static final int PORT_DIGITS = 5;
 
     private DataAddress() {}
 
-    /**
-     * Where that is. Looks up no host name: {@link LinkService#dial} does.
-     *
-     * @throws IllegalArgumentException naming the text, if it is not {@code host:port} with a port of 1 to 65535
-     */
+    /** Returns an unresolved address unless the host is an IP literal; {@link LinkService#dial} resolves it. */
     public static InetSocketAddress parse(String text) {
         String host = hostOf(text);
         int port = portOf(text);
@@ -25,11 +24,7 @@ public final class DataAddress {
         return literal == null ? InetSocketAddress.createUnresolved(host, port) : new InetSocketAddress(literal, port);
     }
 
-    /**
-     * The one way in which such a text is compared; looks up nothing.
-     *
-     * @throws IllegalArgumentException naming the text, if it is not {@code host:port} with a port of 1 to 65535
-     */
+    /** Returns the canonical form, for comparisons. */
     public static String normalized(String text) {
         return Hosts.withPort(hostOf(text), portOf(text));
     }

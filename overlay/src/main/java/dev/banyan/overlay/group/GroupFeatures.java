@@ -9,7 +9,7 @@ public interface GroupFeatures {
     /** Creates the features of each session. */
     @FunctionalInterface
     interface Factory<F extends GroupFeatures> {
-        /** Creates them. The group is still being constructed: only its name, its host, {@code ended} and {@code enqueue} may be used yet. */
+        /** The group is still being constructed: only its name, its host, {@code ended} and {@code enqueue} may be used yet. */
         F create(GroupContext group, StateLinks links);
     }
 
@@ -19,7 +19,6 @@ public interface GroupFeatures {
         void send(int link, StateMessage message);
     }
 
-    /** Runs the transfers. */
     TransferFeature transfers();
 
     /** Receives changes of replicated state, queries and responses. */

@@ -43,7 +43,7 @@ public record GroupHost(
         BooleanSupplier starved,
         MessageSignatures signatures) {
 
-    /** Whether only this machine can dial the node. False for a node that only dials out, whose address says nothing. */
+    /** Whether only this machine can dial the node. False for a node that only dials out, whose address is irrelevant. */
     public boolean isOnLoopback() {
         return self.isDialable() && dataAddress.matches("(127\\.[0-9.]+|localhost|\\[[0:]+1\\]):[0-9]+");
     }

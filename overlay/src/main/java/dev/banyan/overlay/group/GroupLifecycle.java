@@ -17,10 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * This node's membership in one group, from joining to leaving. When an internal error ends a {@link GroupSession}, the node rejoins with a new
- * one after a backoff. Any thread.
- *
- * @param <F> the features of a session
+ * This node's membership in one group, from joining to leaving. When an internal error ends a {@link GroupSession}, the
+ * node rejoins with a new one after a backoff. Any thread.
  */
 public final class GroupLifecycle<F extends GroupFeatures> {
     private static final Logger LOG = LoggerFactory.getLogger(GroupLifecycle.class);
@@ -61,8 +59,7 @@ public final class GroupLifecycle<F extends GroupFeatures> {
     private final CompletableFuture<Done> ended = new CompletableFuture<>();
     private final CompletionStage<Done> stopped = Callbacks.handOver(ended);
 
-    // Guarded by this object's lock, under which neither the event log nor the node is called: both have locks of their
-    // own.
+    // Guarded by this object. The event log and the node have locks of their own, so neither is called under this one.
     private int rejoinAttempts;
     /** Sessions that have not released all their resources. */
     private int sessionCount = 1;
@@ -88,7 +85,6 @@ public final class GroupLifecycle<F extends GroupFeatures> {
         }
     }
 
-    /** The current session. */
     public GroupSession<F> session() {
         return session;
     }

@@ -278,8 +278,8 @@ final class GroupLoop<F extends GroupFeatures> implements GroupContext, GroupAct
     private void end() {
         if (!over) {
             over = true;
-            finish(() -> live.close(LEFT, false));
-            finish(() -> ports.closeAll(LEFT));
+            closeQuietly(() -> live.close(LEFT, false));
+            closeQuietly(() -> ports.closeAll(LEFT));
             finishTransfers(LEFT, LEFT, nodeStops);
         }
     }
@@ -289,11 +289,11 @@ final class GroupLoop<F extends GroupFeatures> implements GroupContext, GroupAct
         if (!over) {
             over = true;
             if (leaving) {
-                finish(() -> listener.changed(new TreeEvent.Left()));
+                closeQuietly(() -> listener.changed(new TreeEvent.Left()));
             }
-            finish(() -> listener.failed(cause));
-            finish(() -> live.close(INTERRUPTED, true));
-            finish(() -> ports.abortAll(FAILED));
+            closeQuietly(() -> listener.failed(cause));
+            closeQuietly(() -> live.close(INTERRUPTED, true));
+            closeQuietly(() -> ports.abortAll(FAILED));
             finishTransfers(FAILED, INTERRUPTED, nodeStops || !leaving);
         }
     }
@@ -305,7 +305,7 @@ final class GroupLoop<F extends GroupFeatures> implements GroupContext, GroupAct
     }
 
     /** After an internal error any component may be inconsistent; the others must still be closed. */
-    private void finish(Runnable part) {
+    private void closeQuietly(Runnable part) {
         try {
             part.run();
         } catch (RuntimeException e) {

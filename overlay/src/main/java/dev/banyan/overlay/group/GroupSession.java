@@ -46,10 +46,8 @@ import org.apache.pekko.actor.typed.Scheduler;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 
 /**
- * One incarnation of this node in one group, from joining until it leaves or an internal error occurs: the event loop, the actors and the features.
- * Commands wait until {@link #start}. Any thread.
- *
- * @param <F> the features
+ * One incarnation of this node in one group, from joining until it leaves or an internal error occurs: the event loop, the
+ * actors and the features. Commands wait until {@link #start}. Any thread.
  */
 public final class GroupSession<F extends GroupFeatures> {
     /** Receives the session's state changes on the event loop; must not block. */
@@ -79,7 +77,7 @@ public final class GroupSession<F extends GroupFeatures> {
     private final LastPlacement lastPlacement = new LastPlacement();
     private final CompletableFuture<String> ended = new CompletableFuture<>();
     /** Whether the session has started, or never will. */
-    private final AtomicBoolean decided = new AtomicBoolean();
+    private final AtomicBoolean startDecided = new AtomicBoolean();
 
     private volatile List<NodeId> known = List.of();
     private volatile ControlSystem system;
@@ -109,7 +107,7 @@ public final class GroupSession<F extends GroupFeatures> {
 
     /** Whether to call {@link #start}; false if the session ended before it could start. Call once. */
     boolean mayStart() {
-        return !cut && decided.compareAndSet(false, true);
+        return !cut && startDecided.compareAndSet(false, true);
     }
 
     /** Starts looking for a position in the tree. */
@@ -221,7 +219,7 @@ public final class GroupSession<F extends GroupFeatures> {
         @Override
         public void failed(String cause) {
             failed = true;
-            decided.set(true);
+            startDecided.set(true);
             stopActors();
             control.edges().treeChanged(new TreeEvent.Left());
             owner.failed(cause);
@@ -247,8 +245,7 @@ public final class GroupSession<F extends GroupFeatures> {
         @Override
         public void mail(TreeMail mail) {
             if (mail.message() instanceof AttachMessage) {
-                // Not through the actor, whose mailbox would spread a burst of responses over several turns of a busy
-                // loop.
+                // Bypasses the actor, whose mailbox would spread a burst of responses over several turns of the loop.
                 loop.later(() -> loop.tell((core, now) -> core.mail(now, mail.from(), mail.message())));
             } else {
                 tree.tell(mail);
@@ -299,7 +296,6 @@ public final class GroupSession<F extends GroupFeatures> {
         loop.later(() -> loop.failed(cause));
     }
 
-    /** The access of features to the session. */
     public GroupContext context() {
         return loop;
     }
@@ -338,7 +334,7 @@ public final class GroupSession<F extends GroupFeatures> {
 
     /** Leaves; {@link Owner#over} follows. */
     void leave(boolean nodeStops) {
-        if (decided.compareAndSet(false, true)) {
+        if (startDecided.compareAndSet(false, true)) {
             loop.later(() -> loop.changed(new TreeEvent.Left()));
         } else {
             streaming.tell(new GroupCommand.Leave(nodeStops));

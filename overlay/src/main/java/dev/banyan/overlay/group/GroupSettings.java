@@ -20,10 +20,10 @@ import java.util.SortedMap;
  * @param rootPreference the member with the highest value becomes the root
  * @param metered whether the link to the parent stays idle, at a much lower rate
  * @param builder the algorithm that finds nearby members
- * @param directory announcements and results of transfers
+ * @param directory the settings of the transfer coordinator
  * @param live the message streams of topics
  * @param labels this node's labels, by name
- * @param siteLabel which of them holds the site
+ * @param siteLabel the label that holds the site
  * @param leaveTimeout how long a leaving node waits for its published messages to be acknowledged
  * @param receiveDirectory where received files are stored, unless the application chooses another directory
  * @param eventBuffer events that are buffered for a slow consumer
@@ -84,11 +84,11 @@ public record GroupSettings(
                 live.duration("leave-timeout"),
                 bulk.optionalPath("receive-directory"),
                 banyan.intBetween(1, 1_000_000, "event-buffer"),
-                // One and a half times the interval in which Pekko gossips of new actors. Longer avoids a needless
-                // tree of one that must merge.
+                // 1.5 gossip intervals of the receptionist, so that a node rarely forms a tree alone that must then
+                // merge.
                 membership.duration("settle", Duration.ofSeconds(3)),
                 membership.positiveDuration("survey-timeout", Duration.ofSeconds(2)),
-                // Some seconds of a busy node.
+                // The default holds a few seconds of messages on a busy node.
                 membership.intBetween(100, 10_000_000, "rebuild-mail", 100_000),
                 controlBytesMax);
     }

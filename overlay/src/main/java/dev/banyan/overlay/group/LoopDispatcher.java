@@ -20,12 +20,12 @@ import org.apache.pekko.dispatch.MessageDispatcherConfigurator;
 import scala.concurrent.duration.Duration;
 import scala.concurrent.duration.FiniteDuration;
 
-/** Lets actors run on an event loop of links, which lives longer than their ActorSystem. */
+/** A Pekko dispatcher that runs actors on a Netty event loop, which outlives their ActorSystem. */
 final class LoopDispatcher extends MessageDispatcherConfigurator implements ExecutorServiceFactoryProvider {
-    /** Messages of one actor in a row; then sockets have their turn. */
+    /** The messages that an actor processes before it yields the loop to the sockets. */
     private static final int THROUGHPUT = 5;
 
-    private static final FiniteDuration UNUSED_FOR = FiniteDuration.create(1, TimeUnit.SECONDS);
+    private static final FiniteDuration SHUTDOWN_TIMEOUT = FiniteDuration.create(1, TimeUnit.SECONDS);
 
     private final String id;
     private final EventLoop loop;
@@ -36,33 +36,33 @@ final class LoopDispatcher extends MessageDispatcherConfigurator implements Exec
         this.loop = loop;
     }
 
-    /** Where an actor has to be started to run on that loop. */
+    /** Returns the selector with which to spawn an actor on the loop. */
     static DispatcherSelector of(ActorSystem<?> system, EventLoop loop) {
-        // No two threads of links have one name.
+        // The thread names of event loops are unique.
         String id = "banyan."
                 + ((SingleThreadEventExecutor) loop).threadProperties().name();
         Dispatchers dispatchers = Adapter.toClassic(system).dispatchers();
-        // Once for each loop and ActorSystem; later ones are ignored.
+        // Only the first registration of an ID in an ActorSystem takes effect.
         dispatchers.registerConfigurator(id, new LoopDispatcher(dispatchers, id, loop));
         return DispatcherSelector.fromConfig(id);
     }
 
     @Override
     public MessageDispatcher dispatcher() {
-        return new Dispatcher(this, id, THROUGHPUT, Duration.Zero(), this, UNUSED_FOR);
+        return new Dispatcher(this, id, THROUGHPUT, Duration.Zero(), this, SHUTDOWN_TIMEOUT);
     }
 
     @Override
     public ExecutorServiceFactory createExecutorServiceFactory(String name, ThreadFactory threads) {
-        return () -> new OnLoop(loop);
+        return () -> new LoopExecutor(loop);
     }
 
-    /** The loop as Pekko wants it; to end it is the business of whoever owns the links. */
-    private static final class OnLoop extends AbstractExecutorService {
+    /** Adapts the loop to an executor service. Shutting it down leaves the loop running, because the link service owns that. */
+    private static final class LoopExecutor extends AbstractExecutorService {
         private final EventLoop loop;
         private volatile boolean shutdown;
 
-        OnLoop(EventLoop loop) {
+        LoopExecutor(EventLoop loop) {
             this.loop = loop;
         }
 
@@ -71,7 +71,7 @@ final class LoopDispatcher extends MessageDispatcherConfigurator implements Exec
             try {
                 loop.execute(task);
             } catch (RejectedExecutionException e) {
-                // The node's links have ended before its actors, which have to come to their end all the same.
+                // The loop has stopped before the actors, which must still be able to terminate.
                 ForkJoinPool.commonPool().execute(task);
             }
         }

@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 
-/** Resolves names, labels and a selector to member names. Only names travel, so nodes of every version agree on who is meant. */
+/** Resolves names, labels and a selector to member names. Only names are sent, so all nodes agree on the recipients. */
 public final class Recipients {
     private Recipients() {}
 
@@ -25,7 +25,7 @@ public final class Recipients {
         List<String> listed = Selector.namesAndLabels(receivers);
         Set<String> names = new LinkedHashSet<>();
         for (String entry : listed) {
-            names.addAll(entry.indexOf('=') < 0 ? List.of(entry) : having(entry, labels));
+            names.addAll(entry.indexOf('=') < 0 ? List.of(entry) : membersWithLabel(entry, labels));
         }
         Optional<Selector> selector = Selector.in(receivers);
         if (selector.isEmpty()) {
@@ -54,15 +54,15 @@ public final class Recipients {
                 || listed.contains(member)
                 || listed.stream()
                         .filter(entry -> entry.contains("="))
-                        .anyMatch(
-                                label -> labels.map(known -> has(known, label)).orElse(true));
+                        .anyMatch(label ->
+                                labels.map(known -> hasLabel(known, label)).orElse(true));
         return isListed
                 && Selector.in(receivers)
                         .flatMap(selector -> labels.map(selector::matches))
                         .orElse(true);
     }
 
-    private static boolean has(Map<String, String> labels, String label) {
+    private static boolean hasLabel(Map<String, String> labels, String label) {
         int end = label.indexOf('=');
         return label.substring(end + 1).equals(labels.get(label.substring(0, end)));
     }
@@ -75,10 +75,10 @@ public final class Recipients {
                 .orElse(listed);
     }
 
-    private static List<String> having(String label, SortedMap<String, Map<String, String>> labels) {
+    private static List<String> membersWithLabel(String label, SortedMap<String, Map<String, String>> labels) {
         String name = label.substring(0, label.indexOf('='));
         List<String> members = labels.entrySet().stream()
-                .filter(member -> has(member.getValue(), label))
+                .filter(member -> hasLabel(member.getValue(), label))
                 .map(Map.Entry::getKey)
                 .toList();
         if (members.isEmpty()) {

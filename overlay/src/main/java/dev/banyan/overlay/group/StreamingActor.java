@@ -33,9 +33,7 @@ final class StreamingActor extends AbstractBehavior<GroupCommand> {
         group.tell(GroupCore::register);
     }
 
-    /**
-     * @param suspended whether the node's ActorSystem is being replaced, so that actors are expected to stop
-     */
+    /** @param suspended whether the node's ActorSystem is being replaced, so that actors are expected to stop */
     static Behavior<GroupCommand> create(
             GroupLoop<?> group, ActorRef<TreeBuilder.Command> builder, BooleanSupplier suspended) {
         return Behaviors.setup(context -> new StreamingActor(context, group, builder, suspended));
@@ -53,9 +51,9 @@ final class StreamingActor extends AbstractBehavior<GroupCommand> {
                 .onMessage(
                         GroupCommand.MailReceived.class,
                         m -> tell((core, now) -> core.mail(now, m.from(), m.message())))
-                .onMessage(GroupCommand.Happened.class, m -> then(() -> group.changed(m.event())))
-                .onMessage(GroupCommand.Run.class, m -> then(m.command()))
-                .onMessage(GroupCommand.Leave.class, m -> then(() -> group.leave(m.nodeStops())))
+                .onMessage(GroupCommand.Happened.class, m -> run(() -> group.changed(m.event())))
+                .onMessage(GroupCommand.Run.class, m -> run(m.command()))
+                .onMessage(GroupCommand.Leave.class, m -> run(() -> group.leave(m.nodeStops())))
                 .onMessage(GroupCommand.HandOver.class, this::onHandOver)
                 .onMessage(GroupCommand.Stop.class, m -> Behaviors.stopped())
                 .onSignal(Terminated.class, s -> onBuilderGone())
@@ -68,7 +66,7 @@ final class StreamingActor extends AbstractBehavior<GroupCommand> {
         return this;
     }
 
-    private Behavior<GroupCommand> then(Runnable task) {
+    private Behavior<GroupCommand> run(Runnable task) {
         group.run(task);
         return this;
     }

@@ -12,9 +12,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** How messages about the tree and about transfers look on a tree link. For the event loop of the group. */
+/** Encodes and decodes the tree, transfer and state messages on tree links. Confined to the group's event loop. */
 final class TreeFrames {
-    /** A frame on a tree link. */
     @SuppressWarnings("ArrayRecordComponent") // Never compared; a wrapper would only add an allocation.
     record Encoded(int type, byte[] payload) {}
 
@@ -49,13 +48,11 @@ final class TreeFrames {
         }
     }
 
-    /** Frame type of a tree message. */
+    // Frame types.
     static final int TREE_MESSAGE = 16;
-    /** Frame type of a transfer message. */
     static final int TRANSFER_MESSAGE = 17;
-    /** Frame type of a message about shared values. */
     static final int STATE_MESSAGE = 21;
-    /** Frame type of a packet for one member. */
+    /** A routed packet for one member. */
     static final int PACKET = 22;
 
     private static final Logger LOG = LoggerFactory.getLogger(TreeFrames.class);
@@ -67,19 +64,19 @@ final class TreeFrames {
     private @Nullable TransferMessage latest;
     private Optional<Encoded> latestFrame = Optional.empty();
 
-    /** @param bytesMax longest message that a link carries */
+    /** @param bytesMax the frame limit */
     TreeFrames(String group, int bytesMax) {
         this.group = group;
         this.bytesMax = bytesMax;
         this.codecs = Codecs.of(bytesMax);
     }
 
-    /** Empty, with a line in the log, if the message is longer than a frame may be: the peer would close the link. */
+    /** Logs an error and returns empty if the message exceeds the frame limit, because the peer would close the link. */
     Optional<Encoded> encode(TreeMessage message) {
         return checked(message, new Encoded(TREE_MESSAGE, codecs.tree.encode(message)));
     }
 
-    /** As {@link #encode(TreeMessage)}. A message for several neighbours is encoded once, if nothing else comes between. */
+    /** As {@link #encode(TreeMessage)}. Caches the last frame, so that a message for several neighbours is encoded once. */
     Optional<Encoded> encode(TransferMessage message) {
         if (message != latest) {
             latestFrame = checked(
@@ -108,17 +105,14 @@ final class TreeFrames {
         return Optional.empty();
     }
 
-    /** @throws IOException if the bytes are no tree message; the text says why */
     TreeMessage treeMessage(byte[] bytes) throws IOException {
         return codecs.tree.decode(bytes);
     }
 
-    /** @throws IOException if the bytes are no message about shared values; the text says why */
     StateMessage stateMessage(byte[] bytes) throws IOException {
         return codecs.state.decode(bytes);
     }
 
-    /** @throws IOException if the bytes are no transfer message; the text says why */
     TransferMessage transferMessage(byte[] bytes) throws IOException {
         return codecs.transfers().decode(bytes);
     }

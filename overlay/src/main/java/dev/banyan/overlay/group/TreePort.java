@@ -22,8 +22,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One tree link, from the order to dial or accept it until it is closed. What is sent before it opens waits; the core sends a bounded
- * number of messages to a child it has just accepted. On the group's event loop only.
+ * One tree link, from its dial or acceptance until it closes. Frames that are sent before it opens are queued; the core
+ * sends only a few to a new child. Confined to the group's event loop.
  */
 final class TreePort implements LinkListener, TreeBacklog.Wire, Router.Wire {
     private static final int WAITING_MAX = 64;
@@ -34,8 +34,8 @@ final class TreePort implements LinkListener, TreeBacklog.Wire, Router.Wire {
     private final TreeBacklog backlog = new TreeBacklog(this);
     private @Nullable Link link;
     private long keepAliveNanos;
-    private boolean heard;
-    /** Why this node has closed it; null while it has not. */
+    private boolean hasReceived;
+    /** Null until the link has been closed, by either end. */
     private @Nullable String closeReason;
 
     TreePort(TreePorts owner, int number) {
@@ -43,7 +43,7 @@ final class TreePort implements LinkListener, TreeBacklog.Wire, Router.Wire {
         this.number = number;
     }
 
-    /** The way for transfer and state messages, which may have to wait for room. */
+    /** The queue through which transfer and state messages are sent, under back-pressure. */
     TreeBacklog backlog() {
         return backlog;
     }
@@ -84,8 +84,8 @@ final class TreePort implements LinkListener, TreeBacklog.Wire, Router.Wire {
         bytes.release();
     }
 
-    /** Passes on what is not from this node, unless the link is busy with what is. */
-    void passOn(TreeFrames.Encoded frame) {
+    /** Relays a frame of another member, or drops it if the link is not writable. */
+    void relay(TreeFrames.Encoded frame) {
         if (link != null && link.writable()) {
             send(link, frame);
         }
@@ -146,20 +146,20 @@ final class TreePort implements LinkListener, TreeBacklog.Wire, Router.Wire {
     @Override
     public void received(Link from, Frame frame) {
         if (closeReason != null) {
-            // An old link does not speak for its successor.
+            // The core has forgotten this link, and may have a new one to the same peer.
             frame.release();
             return;
         }
         try {
-            take(from, frame);
+            process(from, frame);
         } catch (RuntimeException e) {
             owner.group().failed(e);
         }
     }
 
-    private void take(Link from, Frame frame) {
-        if (!heard) {
-            heard = true;
+    private void process(Link from, Frame frame) {
+        if (!hasReceived) {
+            hasReceived = true;
             // Since 0.3.0, the router's greeting is the first frame.
             if (Baseline.needsTest(from.version()) && frame.type() != TreeFrames.PACKET) {
                 frame.release();
@@ -220,7 +220,7 @@ final class TreePort implements LinkListener, TreeBacklog.Wire, Router.Wire {
         }
     }
 
-    /** A dial that fails may say so on another thread. */
+    /** A failed dial may be reported on another thread. */
     @Override
     public void closed(LinkEnd end) {
         if (owner.loop().inEventLoop()) {

@@ -246,19 +246,19 @@ final class TreePorts {
         } catch (UnknownKindException e) {
             return false;
         }
-        if (WideFrames.isWide(type) && wide.takes(bytes)) {
-            passOn(number, new TreeFrames.Encoded(type, bytes));
+        if (WideFrames.isWide(type) && wide.shouldRelay(bytes)) {
+            relay(number, new TreeFrames.Encoded(type, bytes));
         }
         return false;
     }
 
-    private void passOn(int from, TreeFrames.Encoded frame) {
+    private void relay(int from, TreeFrames.Encoded frame) {
         Optional<NodeId> parent = group.core().attachment().parent();
         ports.forEach((number, port) -> {
             if (number != from
                     && (frame.type() == WideFrames.FOR_ALL
                             || parent.filter(port::isWith).isPresent())) {
-                port.passOn(frame);
+                port.relay(frame);
             }
         });
     }

@@ -6,43 +6,38 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 
 /**
- * Which messages for the root, or for the whole group, a member passes on. Such a frame has a number of 8 bytes in front, which its first
- * sender chose by chance; what follows is passed on unchanged, whether a member knows its kind or not. So members of a later version hear each
- * other through those of this one. One thread.
+ * Decides which broadcast and root-bound frames a member relays. Such a frame starts with a random 8-byte ID, and is
+ * relayed without being decoded, so that members of a later version can communicate through this one. Not thread-safe.
  */
 final class WideFrames {
-    /** Frame type of a message for the root: it goes from child to parent. */
+    /** The type of a frame that is relayed to the parent. */
     static final int FOR_ROOT = 19;
-    /** Frame type of a message for all: it goes over all tree links but the one it came by. */
+    /** The type of a frame that is relayed on all other tree links. */
     static final int FOR_ALL = 20;
 
-    /** Longer ones end here: nobody knows what they would cost those below. */
+    /** Longer frames are dropped, which bounds the traffic that an unknown message can cause. */
     static final int BYTES_MAX = 16 * 1024;
 
-    /** A tree may have a cycle for a second, so what has been here is not passed on again. */
+    /** The number of IDs that are kept to drop duplicates, because a tree can have a transient cycle. */
     private static final int REMEMBERED_MAX = 1024;
 
-    private final Set<Long> passed = new LinkedHashSet<>();
+    private final Set<Long> relayed = new LinkedHashSet<>();
 
     static boolean isWide(int type) {
         return type == FOR_ROOT || type == FOR_ALL;
     }
 
-    /**
-     * Whether this one goes on.
-     *
-     * @throws IOException if it has no number
-     */
-    boolean takes(byte[] payload) throws IOException {
+    /** @throws IOException if the frame is too short to contain an ID */
+    boolean shouldRelay(byte[] payload) throws IOException {
         if (payload.length < Long.BYTES) {
             throw new IOException(
                     "a relayed message of " + payload.length + " bytes is too short to contain its number");
         }
-        if (payload.length > BYTES_MAX || !passed.add(ByteBuffer.wrap(payload).getLong())) {
+        if (payload.length > BYTES_MAX || !relayed.add(ByteBuffer.wrap(payload).getLong())) {
             return false;
         }
-        if (passed.size() > REMEMBERED_MAX) {
-            passed.remove(passed.iterator().next());
+        if (relayed.size() > REMEMBERED_MAX) {
+            relayed.remove(relayed.iterator().next());
         }
         return true;
     }

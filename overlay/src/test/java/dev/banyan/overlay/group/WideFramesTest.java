@@ -16,19 +16,19 @@ class WideFramesTest {
 
     @Test
     void eachMessageGoesOnOnceWhateverWayItComesBack() throws IOException {
-        assertThat(frames.takes(message(1, 100))).isTrue();
-        assertThat(frames.takes(message(2, 100))).isTrue();
-        assertThat(frames.takes(message(1, 100))).isFalse();
+        assertThat(frames.shouldRelay(message(1, 100))).isTrue();
+        assertThat(frames.shouldRelay(message(2, 100))).isTrue();
+        assertThat(frames.shouldRelay(message(1, 100))).isFalse();
     }
 
     @Test
     void aLongMessageEndsHere() throws IOException {
-        assertThat(frames.takes(message(1, WideFrames.BYTES_MAX))).isTrue();
-        assertThat(frames.takes(message(2, WideFrames.BYTES_MAX + 1))).isFalse();
+        assertThat(frames.shouldRelay(message(1, WideFrames.BYTES_MAX))).isTrue();
+        assertThat(frames.shouldRelay(message(2, WideFrames.BYTES_MAX + 1))).isFalse();
     }
 
     @Test
     void aMessageWithoutANumberIsRefused() {
-        assertThatThrownBy(() -> frames.takes(new byte[7])).isInstanceOf(IOException.class);
+        assertThatThrownBy(() -> frames.shouldRelay(new byte[7])).isInstanceOf(IOException.class);
     }
 }

@@ -7,15 +7,15 @@ import dev.banyan.tree.protocol.TreeProtocol;
 import java.util.List;
 
 /**
- * How this node leaves its group. Live streams leave first, since others reach their last messages through this node's place in the tree.
- * Transfers follow, whose results take the same way. The tree comes last. Each step has its own time-out.
+ * Leaves a group in steps, each with its own timeout: first the streams and then the transfers, because their last messages
+ * and results travel through this node's position in the tree, and finally the tree.
  */
 final class Departure {
     private enum Step {
-        NOT_ASKED,
-        /** Publishers write their last words. */
+        NOT_LEAVING,
+        /** Publishers append their last messages. */
         PUBLISHERS,
-        /** All members that count get those. */
+        /** The members that must acknowledge those messages receive them. */
         STREAMS,
         TRANSFERS,
         TREE
@@ -24,10 +24,10 @@ final class Departure {
     private final GroupCore group;
     private final GroupActions actions;
     private final long streamsNanos;
-    private Step step = Step.NOT_ASKED;
-    private long untilNanos = TreeProtocol.NEVER;
+    private Step step = Step.NOT_LEAVING;
+    private long deadlineNanos = TreeProtocol.NEVER;
 
-    /** @param streamsNanos most time for what publishers of this node said to reach all */
+    /** @param streamsNanos the timeout for this node's published messages to be acknowledged */
     Departure(GroupCore group, GroupActions actions, long streamsNanos) {
         this.group = group;
         this.actions = actions;
@@ -35,13 +35,13 @@ final class Departure {
     }
 
     void begin(long nowNanos) {
-        if (step != Step.NOT_ASKED) {
+        if (step != Step.NOT_LEAVING) {
             return;
         }
         actions.closePublishers();
         if (group.hasStreams()) {
             step = Step.PUBLISHERS;
-            untilNanos = nowNanos + streamsNanos;
+            deadlineNanos = nowNanos + streamsNanos;
         } else {
             leaveTransfers();
         }
@@ -54,15 +54,15 @@ final class Departure {
         }
     }
 
-    /** Live streams have moved. */
-    void look() {
+    /** Proceeds if the streams have drained. */
+    void checkDrained() {
         if (step == Step.STREAMS && group.areStreamsDrained()) {
             leaveTransfers();
         }
     }
 
     void tick(long nowNanos) {
-        if (nowNanos < untilNanos) {
+        if (nowNanos < deadlineNanos) {
             return;
         }
         actions.publishersUnheard();
@@ -74,11 +74,11 @@ final class Departure {
 
     private void leaveTransfers() {
         step = Step.TRANSFERS;
-        untilNanos = TreeProtocol.NEVER;
+        deadlineNanos = TreeProtocol.NEVER;
         group.leaveTransfers();
     }
 
-    /** @param unanswered transfers whose sources may not know how they ended here */
+    /** @param unanswered the transfers whose sources have not acknowledged this node's results */
     void transfersLeft(List<TransferId> unanswered) {
         if (!unanswered.isEmpty()) {
             actions.resultsUnheard(unanswered);
@@ -90,12 +90,11 @@ final class Departure {
         group.tellTree(leave);
     }
 
-    /** Whether {@link #look} waits for the streams. */
     boolean awaitsStreams() {
         return step == Step.STREAMS;
     }
 
     long nextWakeNanos() {
-        return untilNanos;
+        return deadlineNanos;
     }
 }

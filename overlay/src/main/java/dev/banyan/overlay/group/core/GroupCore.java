@@ -49,25 +49,24 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One group at one node: its place in the tree, its transfers, its live streams and the values that members share, and every rule that spans them. Nodes and the
- * simulator run this same class.
+ * One group on one node: connects its position in the tree, its transfers, its streams and its state tables. Nodes and the
+ * simulator both run this class.
  *
  * <ul>
- *   <li>A neighbour in the tree is one for transfers and streams as long as its tree link is open.
- *   <li>While a file is on its way through this node, the node keeps its parent as long as that works.
- *   <li>The root counts all members: it tells transfers and streams who came and who was struck.
- *   <li>A receiver first finds out what it has of a file: until then nobody is asked for it.
+ *   <li>A tree neighbour is a neighbour for transfers, streams and state while its tree link is open.
+ *   <li>While a transfer is running on this node, the node changes its parent only after a failure.
+ *   <li>The root reports the changes of its roster to the transfers and the state.
  *   <li>The attachment and the tree builder get the same {@link Contacts}.
- *   <li>A node leaves its streams first, then its transfers, then the member table and the tree.
  * </ul>
  *
- * <p>A pure state machine: one thread, time and input in, calls to its {@link Host} out. Time is monotonic and never decreases.
+ * <p>A pure state machine: one thread, time and input in, calls to its {@link Host} out. Time is monotonic and never
+ * decreases.
  */
 public final class GroupCore {
     /**
-     * Settings of the parts.
+     * The settings of the components.
      *
-     * @param leaveTimeout how long a node that leaves waits until all members have what it published
+     * @param leaveTimeout how long a leaving node waits for its published messages to be acknowledged
      * @param buildVersion the version of Banyan that the node states in the member table
      */
     public record Settings(
@@ -97,7 +96,7 @@ public final class GroupCore {
 
     private final Settings settings;
     private final Attachment attachment;
-    private final TransferCoordinator directory;
+    private final TransferCoordinator coordinator;
     private final GroupActions actions;
     private final StateActions stateActions;
     private final Supplier<StreamHost> streamHost;
@@ -110,15 +109,15 @@ public final class GroupCore {
     private final Pacing pacing;
     private final TreeEffects treeEffects;
     private final TransferEffects transferEffects;
-    /** What one part has to say to another: told when the part at hand has come to its end. */
-    private final ArrayDeque<Runnable> later = new ArrayDeque<>();
+    /** Calls from one component to another, deferred until the current input has been processed. */
+    private final ArrayDeque<Runnable> deferred = new ArrayDeque<>();
 
     private final RosterBatch rosterBatch = new RosterBatch(this::membersAttached, this::membersDetached);
 
     private @Nullable LiveFeed streams;
     private @Nullable StateCore state;
     private long nowNanos;
-    private long directoryWakeNanos = TreeProtocol.NEVER;
+    private long coordinatorWakeNanos = TreeProtocol.NEVER;
     private long stateWakeNanos;
     private boolean stateWakeKnown;
     private boolean handling;
@@ -127,18 +126,12 @@ public final class GroupCore {
     private long flowBytes;
     private long upLimitBitsPerSecond;
 
-    /**
-     * A node that is not in the tree yet.
-     *
-     * @param self this node as the group knows it
-     * @param attachment its machine for the place in the tree
-     */
     public GroupCore(Member self, Attachment attachment, Settings settings, Host host) {
         this.self = self.id();
 
         this.settings = settings;
         this.attachment = attachment;
-        this.directory = new TransferCoordinator(self, settings.directory(), view);
+        this.coordinator = new TransferCoordinator(self, settings.directory(), view);
         this.actions = host.group();
         this.stateActions = host.state();
         this.streamHost = host.streams();
@@ -151,9 +144,8 @@ public final class GroupCore {
         this.transferEffects = new TransferEffects(this, links, actions, host.transfers());
     }
 
-    // ---- what the host asks
+    // ---- queries of the host
 
-    /** This node's place in the tree. */
     public Attachment attachment() {
         return attachment;
     }
@@ -163,28 +155,31 @@ public final class GroupCore {
         return memberTable.idOf(name);
     }
 
-    /** What this node, as its source, knows of a transfer; empty for transfers of others and unknown ones. */
+    /** The outcome of a transfer of which this node is the source; otherwise empty. */
     public Optional<TransferOutcome> outcome(TransferId id) {
-        return directory.outcome(id);
+        return coordinator.outcome(id);
     }
 
     /** The members to which this node could not open a bulk link within the last hour, oldest failure first; at most 32. */
     public List<NodeId> unreachablePeers(long now) {
-        return directory.unreachablePeers(now);
+        return coordinator.unreachablePeers(now);
     }
 
-    /** A number for a fetch of content from outside the group that is higher than all that this node knows. */
+    /** Returns a grant number for a download from an origin, higher than all that this node knows. */
     public long nextGrant(String key) {
-        return directory.nextGrant(key);
+        return coordinator.nextGrant(key);
     }
 
-    /** The core of a transfer that {@link TransferActions#start} begins. A receiver first hears what it has of the file. */
+    /**
+     * Creates the core for {@link TransferActions#start}. A recipient's core requests nothing until it knows which chunks
+     * are on disk.
+     */
     public TransferCore newTransfer(CoordinatorEffect.Start start) {
         TransferCore core = start.learntFrom().isEmpty()
                 ? TransferCore.source(start.header(), settings.transfer())
                 : TransferCore.recovering(
                         start.header(), settings.transfer(), start.learntFrom(), recipientCount(start.header()));
-        return core.on(attachment.self()).withCrossSiteLimit(directory.crossSiteLimitBitsPerSecond());
+        return core.on(attachment.self()).withCrossSiteLimit(coordinator.crossSiteLimitBitsPerSecond());
     }
 
     /** An estimate. A new edge node knows only itself until the member table arrives. */
@@ -205,7 +200,7 @@ public final class GroupCore {
             return Optional.of(LinkRole.CHILD);
         }
         if (!header.involves(peer)) {
-            return directory.isPlanned(header.id(), peer) ? Optional.of(LinkRole.CHILD) : Optional.empty();
+            return coordinator.isPlanned(header.id(), peer) ? Optional.of(LinkRole.CHILD) : Optional.empty();
         }
         TreeLink link = links.to(peer);
         if (link != null && link.open) {
@@ -216,7 +211,7 @@ public final class GroupCore {
 
     /** The site of a peer of a transfer, if it is known to be another one than this node's. */
     public Optional<Site> otherSiteOf(TransferId id, NodeId peer) {
-        return directory
+        return coordinator
                 .peer(id, peer)
                 .flatMap(Routing.Peer::site)
                 .or(() -> view.siteOf(peer))
@@ -259,39 +254,35 @@ public final class GroupCore {
         }
     }
 
-    /**
-     * The live streams. There are none before this is first called, so that a group without topics costs nothing.
-     *
-     * @param now monotonic time
-     */
+    /** The streams of topics. They are created by the first call, so that a group without topics costs nothing. */
     public LiveFeed streams(long now) {
-        LiveFeed there = streams;
-        if (there == null) {
-            there = new LiveFeed(new LiveCore(self, settings.live()), streamHost.get(), this::streamsMoved);
-            streams = there;
+        LiveFeed current = streams;
+        if (current == null) {
+            current = new LiveFeed(new LiveCore(self, settings.live()), streamHost.get(), this::streamsAdvanced);
+            streams = current;
             for (TreeLink link : links.all()) {
                 if (link.open) {
-                    there.add((core, at) -> core.linkOpened(at, link.number, link.peer, link.role));
+                    current.add((core, at) -> core.linkOpened(at, link.number, link.peer, link.role));
                 }
             }
             Optional<Member> treeRoot = attachment.root();
             if (treeRoot.isPresent()) {
-                there.add((core, at) -> core.rootKnown(at, treeRoot.get().id()));
+                current.add((core, at) -> core.rootKnown(at, treeRoot.get().id()));
             }
             boolean isRoot = root;
-            there.tell(now, (core, at) -> core.rootChanged(at, isRoot));
+            current.tell(now, (core, at) -> core.rootChanged(at, isRoot));
         }
-        return there;
+        return current;
     }
 
-    /** Null if nobody here or at a neighbour has used a topic yet. */
+    /** Null until this node or a neighbour has used a topic. */
     public @Nullable LiveFeed streamsIfAny() {
         return streams;
     }
 
     /** When the core wants a {@link #tick} at the latest, or {@link TreeProtocol#NEVER}. */
     public long nextWakeNanos() {
-        long next = Math.min(attachment.nextWakeNanos(), directoryWakeNanos);
+        long next = Math.min(attachment.nextWakeNanos(), coordinatorWakeNanos);
         next = Math.min(next, Math.min(departure.nextWakeNanos(), contacts.nextWakeNanos()));
         next = Math.min(next, pacing.nextWakeNanos());
         next = Math.min(next, stateWakeNanos());
@@ -339,7 +330,7 @@ public final class GroupCore {
 
     private void updateContacts() {
         Optional<List<NodeId>> changed = contacts.update(nowNanos);
-        carryOut(directory.group(nowNanos, contacts.expected()));
+        execute(coordinator.group(nowNanos, contacts.expected()));
         changed.map(Input.ContactsChanged::new).ifPresent(input -> {
             actions.tellBuilder(input);
             tellTree(input);
@@ -352,41 +343,36 @@ public final class GroupCore {
      */
     public void starved(long now, boolean starved) {
         begin(now);
-        values().starved(starved);
-        directory.starved(starved);
+        stateForInput().starved(starved);
+        coordinator.starved(starved);
         tellTree(new Input.Starved(starved));
         finish();
     }
 
-    /** The tree builder offers its candidates, nearest first; they replace those before. */
+    /** The tree builder's candidates, which replace the previous ones. */
     public void candidates(long now, List<Candidate> nearestFirst) {
         begin(now);
         tellTree(new Input.CandidatesOffered(nearestFirst));
         finish();
     }
 
-    /** A message for the place in the tree came over the control channel. */
+    /** A tree message has arrived over the control channel. */
     public void mail(long now, NodeId from, TreeMessage message) {
         begin(now);
         if (message instanceof AttachMessage.Abdicated || message instanceof AttachMessage.Leaving) {
-            directory.neighbourExited(from);
+            coordinator.neighbourExited(from);
         }
         tellTree(new Input.Received(from, message));
         finish();
     }
 
-    /**
-     * A peer has dialled a tree link and shows a reservation, or asks for one; answered by accept or refuse.
-     *
-     * @param request what it asks, if it has no reservation
-     */
+    /** A peer has dialled a tree link, with a reservation or a request for one. The core accepts or refuses it. */
     public void linkOffered(long now, NodeId peer, long reservation, Optional<TreeMessage> request) {
         begin(now);
         tellTree(new Input.LinkOffered(peer, reservation, request));
         finish();
     }
 
-    /** A tree link that was dialled or accepted is open. */
     public void linkOpened(long now, int number) {
         TreeLink link = links.get(number);
         if (link == null || link.open) {
@@ -394,7 +380,7 @@ public final class GroupCore {
         }
         begin(now);
         link.open = true;
-        carryOut(directory.neighbourUp(now, link.peer, link.role));
+        execute(coordinator.neighbourUp(now, link.peer, link.role));
         tellStreams((core, at) -> core.linkOpened(at, number, link.peer, link.role));
         tellState(core -> core.linkOpened(now, number, link.role == LinkRole.PARENT));
         if (link.role == LinkRole.PARENT) {
@@ -403,38 +389,33 @@ public final class GroupCore {
         finish();
     }
 
-    /**
-     * A tree link is gone, or the dial failed.
-     *
-     * @param processGone the peer's process is known to be dead
-     */
+    /** A tree link has closed, or its dial has failed. {@code processGone} says that the peer is known to be dead. */
     public void linkClosed(long now, int number, String cause, boolean processGone) {
         TreeLink link = links.get(number);
         if (link == null) {
             return;
         }
         begin(now);
-        lose(link, processGone);
+        linkRemoved(link, processGone);
         Input closed = new Input.LinkClosed(link.peer, cause, processGone);
         actions.tellBuilder(closed);
         tellTree(closed);
         finish();
     }
 
-    /** A tree link is no more. */
-    void lose(TreeLink link, boolean processGone) {
+    void linkRemoved(TreeLink link, boolean processGone) {
         links.remove(link);
         if (link.open) {
             if (processGone) {
-                directory.neighbourExited(link.peer);
+                coordinator.neighbourExited(link.peer);
             }
-            carryOut(directory.neighbourDown(nowNanos, link.peer));
+            execute(coordinator.neighbourDown(nowNanos, link.peer));
             tellStreams((core, at) -> core.linkClosed(at, link.number, processGone));
             tellState(core -> core.linkClosed(nowNanos, link.number));
         }
     }
 
-    /** Nothing has come over a tree link for longer than a healthy one is ever silent; or something comes again. */
+    /** A tree link has been silent for longer than a healthy one can be, or has recovered. */
     public void linkSuspected(long now, int number, boolean suspected) {
         TreeLink link = links.get(number);
         if (link == null) {
@@ -446,7 +427,6 @@ public final class GroupCore {
         finish();
     }
 
-    /** A round trip over a tree link was measured. */
     public void rtt(long now, int number, long rttNanos) {
         TreeLink link = links.get(number);
         if (link == null) {
@@ -459,7 +439,6 @@ public final class GroupCore {
         finish();
     }
 
-    /** A message for the place in the tree came over a tree link. */
     public void received(long now, int number, TreeMessage message) {
         TreeLink link = links.get(number);
         if (link != null) {
@@ -470,32 +449,30 @@ public final class GroupCore {
         }
     }
 
-    /** A message about transfers came over a tree link. */
     public void received(long now, int number, TransferMessage message) {
         TreeLink link = links.get(number);
         if (link != null) {
             begin(now);
-            carryOut(directory.messageReceived(now, link.peer, message));
+            execute(coordinator.messageReceived(now, link.peer, message));
             finish();
         }
     }
 
-    /** A message about shared values came over a tree link. */
     public void received(long now, int number, StateMessage message) {
         if (links.get(number) != null) {
             begin(now);
-            values().received(now, number, message);
+            stateForInput().received(now, number, message);
             finish();
         }
     }
 
-    // ---- shared values
+    // ---- state and queries
 
-    /** Writes this node's value in a table; see {@link StateCore#put}. */
+    /** See {@link StateCore#put}. */
     public Optional<String> put(long now, String table, long writtenMillis, Optional<Value> value) {
         begin(now);
         pacing.dataFlows(now);
-        Optional<String> refusal = values().put(now, table, writtenMillis, value);
+        Optional<String> refusal = stateForInput().put(now, table, writtenMillis, value);
         if (table.equals(SiteSettings.TABLE)) {
             tellTree(new Input.SiteLabelled(value.map(settings.siteLabel()::of).orElse(Site.NONE)));
         }
@@ -503,39 +480,39 @@ public final class GroupCore {
         return refusal;
     }
 
-    /** Asks all members; see {@link QueryRouter#ask}. */
+    /** See {@link QueryRouter#ask}. */
     public void ask(long now, StateMessage.Asked question, Collection<String> members) {
         begin(now);
         pacing.dataFlows(now);
-        values().queries().ask(now, question, members);
+        stateForInput().queries().ask(now, question, members);
         finish();
     }
 
     /** Passes an input to the state engine, such as a response or the result of a verification. */
     public void state(long now, Consumer<StateCore> input) {
         begin(now);
-        input.accept(values());
+        input.accept(stateForInput());
         finish();
     }
 
-    /** There are none before somebody writes one, so that a group without them costs nothing. */
-    private StateCore values() {
+    /** Returns the state core for an input, and creates it on first use. */
+    private StateCore stateForInput() {
         stateWakeKnown = false;
-        StateCore there = state;
-        if (there == null) {
-            there = new StateCore(self, settings.state(), stateActions, new FromMemberTable());
-            memberTable.readFrom(there);
-            state = there;
+        StateCore current = state;
+        if (current == null) {
+            current = new StateCore(self, settings.state(), stateActions, new FromMemberTable());
+            memberTable.readFrom(current);
+            state = current;
             for (TreeLink link : links.all()) {
                 if (link.open) {
-                    there.linkOpened(nowNanos, link.number, link.role == LinkRole.PARENT);
+                    current.linkOpened(nowNanos, link.number, link.role == LinkRole.PARENT);
                 }
             }
             if (root) {
-                there.rootChanged(nowNanos, true, members());
+                current.rootChanged(nowNanos, true, members());
             }
         }
-        return there;
+        return current;
     }
 
     private final class FromMemberTable implements MemberTableListener {
@@ -570,7 +547,7 @@ public final class GroupCore {
 
     private void tellState(Consumer<StateCore> input) {
         if (state != null) {
-            input.accept(values());
+            input.accept(stateForInput());
         }
     }
 
@@ -590,12 +567,12 @@ public final class GroupCore {
         return members;
     }
 
-    // ---- transfers, and the end
+    // ---- transfers, leaving and timers
 
-    /** Something about transfers: a request of the application, news of one that runs here, or of its links. */
+    /** Passes an input to the transfer coordinator. */
     public void transfer(long now, TransferCoordinator.Call call) {
         begin(now);
-        carryOut(call.on(directory, now));
+        execute(call.on(coordinator, now));
         finish();
     }
 
@@ -603,47 +580,47 @@ public final class GroupCore {
     public void upLimited(long now, long bitsPerSecond) {
         if (bitsPerSecond != upLimitBitsPerSecond) {
             upLimitBitsPerSecond = bitsPerSecond;
-            transfer(now, (coordinator, at) -> coordinator.upLimited(at, bitsPerSecond));
+            transfer(now, (transfers, at) -> transfers.upLimited(at, bitsPerSecond));
         }
     }
 
     /** Sets the limit on the file data that leaves this node's site, and on the data that enters it; 0, the initial value, for no limit. */
     public void crossSiteLimited(long now, long bitsPerSecond) {
-        if (bitsPerSecond != directory.crossSiteLimitBitsPerSecond()) {
-            transfer(now, (coordinator, at) -> coordinator.crossSiteLimited(at, bitsPerSecond));
+        if (bitsPerSecond != coordinator.crossSiteLimitBitsPerSecond()) {
+            transfer(now, (transfers, at) -> transfers.crossSiteLimited(at, bitsPerSecond));
         }
     }
 
-    /** The application wants to leave the group, or the node stops; {@link TreeEvent.Left} is the answer. */
+    /** Leaves the group; {@link TreeEvent.Left} follows. */
     public void leave(long now) {
         begin(now);
         departure.begin(now);
         finish();
     }
 
-    /** After {@link GroupActions#closePublishers}: all that publishers of this node had to say is in the logs. */
+    /** Completes {@link GroupActions#closePublishers}: the last messages are in the logs. */
     public void publishersClosed(long now) {
         begin(now);
         departure.publishersClosed();
         finish();
     }
 
-    /** The moment of {@link #nextWakeNanos} has come, or an earlier one. */
+    /** Runs the timers that are due. May be called early. */
     public void tick(long now) {
         begin(now);
         pacing.takeActivity().ifPresent(this::tellTree);
         if (attachment.nextWakeNanos() <= now) {
             tellTree(new Input.Tick());
         }
-        if (directoryWakeNanos <= now) {
-            carryOut(directory.tick(now));
+        if (coordinatorWakeNanos <= now) {
+            execute(coordinator.tick(now));
         }
-        LiveFeed there = streams;
-        if (there != null && there.core().nextWakeNanos() <= now) {
-            there.tell(now, LiveCore::tick);
+        LiveFeed current = streams;
+        if (current != null && current.core().nextWakeNanos() <= now) {
+            current.tell(now, LiveCore::tick);
         }
         if (stateWakeNanos() <= now) {
-            values().tick(now);
+            stateForInput().tick(now);
         }
         if (contacts.nextWakeNanos() <= now) {
             updateContacts();
@@ -652,8 +629,8 @@ public final class GroupCore {
         finish();
     }
 
-    /** Live streams have moved, perhaps to where nothing is left to wait for. */
-    private void streamsMoved(long now) {
+    /** Called after each input to the streams, which may have drained. */
+    private void streamsAdvanced(long now) {
         if (streams != null && streams.core().flowBytes() != flowBytes) {
             flowBytes = streams.core().flowBytes();
             pacing.dataFlows(now);
@@ -662,15 +639,15 @@ public final class GroupCore {
             return;
         }
         if (handling) {
-            later.add(departure::look);
+            deferred.add(departure::checkDrained);
         } else {
             begin(now);
-            departure.look();
+            departure.checkDrained();
             finish();
         }
     }
 
-    // ---- between the parts
+    // ---- calls between the components
 
     private void begin(long now) {
         if (handling) {
@@ -682,7 +659,7 @@ public final class GroupCore {
 
     private void finish() {
         try {
-            for (Runnable next = later.poll(); next != null; next = later.poll()) {
+            for (Runnable next = deferred.poll(); next != null; next = deferred.poll()) {
                 next.run();
             }
         } finally {
@@ -700,11 +677,10 @@ public final class GroupCore {
         for (int i = 0; i < effects.size(); i++) {
             effects.get(i).accept(treeEffects);
         }
-        pacing.treeIs(attachment.isSettled());
+        pacing.treeSettled(attachment.isSettled());
         rosterBatch.flush();
     }
 
-    /** Something has changed in the tree. */
     void happened(TreeEvent event) {
         if (event instanceof TreeEvent.RootChanged changed) {
             rosterBatch.flush();
@@ -714,57 +690,56 @@ public final class GroupCore {
             contacts.parentChanged(nowNanos);
         } else if (event instanceof TreeEvent.SiteChanged changed) {
             siteChanged(changed.site());
-        } else if (root && event instanceof TreeEvent.MemberAttached came) {
-            rosterBatch.attached(new RosterMember(came.member(), Optional.of(came.parent())));
-        } else if (root && event instanceof TreeEvent.MemberDetached went) {
-            rosterBatch.detached(went);
+        } else if (root && event instanceof TreeEvent.MemberAttached attached) {
+            rosterBatch.attached(new RosterMember(attached.member(), Optional.of(attached.parent())));
+        } else if (root && event instanceof TreeEvent.MemberDetached detached) {
+            rosterBatch.detached(detached);
         }
         actions.changed(event);
     }
 
     private void siteChanged(Site site) {
-        carryOut(directory.siteChanged(nowNanos, site));
+        execute(coordinator.siteChanged(nowNanos, site));
         selfChanged();
     }
 
     private void selfChanged() {
         contacts.selfChanged(attachment.self(), nowNanos);
         ownEntry.update(attachment.self())
-                .ifPresent(entry -> values().put(nowNanos, MemberEntry.TABLE, self.incarnation(), Optional.of(entry)));
+                .ifPresent(entry ->
+                        stateForInput().put(nowNanos, MemberEntry.TABLE, self.incarnation(), Optional.of(entry)));
     }
 
     private void membersAttached(List<RosterMember> attached) {
-        carryOut(directory.membersAttached(nowNanos, attached));
+        execute(coordinator.membersAttached(nowNanos, attached));
         tellState(core ->
                 core.attached(nowNanos, attached.stream().map(RosterMember::id).toList()));
     }
 
     private void membersDetached(List<TreeEvent.MemberDetached> detached) {
-        carryOut(directory.membersDetached(nowNanos, detached));
+        execute(coordinator.membersDetached(nowNanos, detached));
         tellState(core -> detached.forEach(gone -> core.detached(nowNanos, gone.member())));
     }
 
-    /** This node is about to leave: its transfers come to their end first. */
     void leaveTransfers() {
-        carryOut(directory.leave(nowNanos));
+        execute(coordinator.leave(nowNanos));
     }
 
-    /** The transfers are ready for leaving. The sources of those in {@code unanswered} have not acknowledged this node's results. */
     void transfersLeft(List<TransferId> unanswered) {
-        later.add(() -> departure.transfersLeft(unanswered));
+        deferred.add(() -> departure.transfersLeft(unanswered));
     }
 
-    /** Nobody knows where the peer is to be dialled for a transfer. */
+    /** Fails the dial of a bulk link, because the peer's address is unknown. */
     void bulkLinkFailed(TransferId id, NodeId peer) {
-        later.add(() -> carryOut(directory.bulkLinkClosed(nowNanos, id, peer, TransferCoordinator.Closing.ORDERLY)));
+        deferred.add(
+                () -> execute(coordinator.bulkLinkClosed(nowNanos, id, peer, TransferCoordinator.Closing.ORDERLY)));
     }
 
-    /** What the directory of transfers answers to whatever it is told. */
-    private void carryOut(List<CoordinatorEffect> effects) {
+    private void execute(List<CoordinatorEffect> effects) {
         for (CoordinatorEffect effect : effects) {
             transferEffects.execute(effect);
         }
-        directoryWakeNanos = directory.nextWakeNanos();
+        coordinatorWakeNanos = coordinator.nextWakeNanos();
         holdMoves();
     }
 
@@ -782,13 +757,13 @@ public final class GroupCore {
         return streams == null || streams.core().isDrained();
     }
 
-    /** A move costs the transfers of the whole subtree time and bytes sent twice; a better place can wait. */
+    /** Postpones optional changes of parent during a transfer, because they delay the whole subtree and duplicate data. */
     private void holdMoves() {
-        boolean hold = directory.isUnderWay();
+        boolean hold = coordinator.isUnderWay();
         if (hold != movesHeld) {
             movesHeld = hold;
             pacing.transferring(nowNanos, hold);
-            later.add(() -> tellTree(new Input.MovesHeld(hold)));
+            deferred.add(() -> tellTree(new Input.MovesHeld(hold)));
         }
     }
 
@@ -799,12 +774,12 @@ public final class GroupCore {
         root = isRoot;
         contacts.rootChanged(isRoot, nowNanos);
         if (isRoot) {
-            carryOut(directory.group(nowNanos, contacts.expected()));
+            execute(coordinator.group(nowNanos, contacts.expected()));
             List<RosterMember> members = new ArrayList<>();
             attachment.forEachInSubtree((member, parent) -> members.add(new RosterMember(member, Optional.of(parent))));
-            carryOut(directory.membersAttached(nowNanos, members));
+            execute(coordinator.membersAttached(nowNanos, members));
         } else {
-            carryOut(directory.rootLost(nowNanos));
+            execute(coordinator.rootLost(nowNanos));
         }
         tellStreams((core, at) -> core.rootChanged(at, isRoot));
         tellState(core -> core.rootChanged(nowNanos, isRoot, isRoot ? members() : List.of()));

@@ -23,7 +23,6 @@ import java.util.Optional;
  */
 public record MemberEntry(
         NodeId id, String linkAddress, int version, Site site, String buildVersion, Connectivity connectivity) {
-    /** The name of the reserved state table. */
     public static final String TABLE = StateCore.MEMBER_TABLE;
 
     private static final int FIELDS = 4;
@@ -39,7 +38,6 @@ public record MemberEntry(
         return new MemberEntry(id, linkAddress, version, otherSite, buildVersion, otherConnectivity);
     }
 
-    /** Returns the value to write to the table. */
     public Value encode() {
         String siteField = site.isNone()
                 ? NONE

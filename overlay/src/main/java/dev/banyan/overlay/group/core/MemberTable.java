@@ -12,11 +12,11 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the contact rules need of the member table, in constant memory and constant time per entry. The table is read in full only to replace a
- * contact that has departed.
+ * Maintains the contact samples from the member table, in constant memory and constant time per entry. The table is read in
+ * full only to replace a contact that has departed.
  *
- * <p>A member behind NAT is a contact only for its own network. Such members have a sample of their own, so that a branch without its uplink
- * can form a tree however large the group is.
+ * <p>A member behind NAT is a contact only for its own network. Such members have a separate sample, so that a branch
+ * without its uplink can form a tree however large the group is.
  */
 final class MemberTable {
     private final NodeId self;

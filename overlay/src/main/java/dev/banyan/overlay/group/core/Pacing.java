@@ -60,8 +60,8 @@ final class Pacing {
         }
     }
 
-    /** Tells the builder if the tree has settled, or is changing. */
-    void treeIs(boolean nowIdle) {
+    /** Notifies the builder when the tree has settled, or has started to change. */
+    void treeSettled(boolean nowIdle) {
         if (nowIdle != idle) {
             idle = nowIdle;
             actions.tellBuilder(new Input.IdleChanged(nowIdle));

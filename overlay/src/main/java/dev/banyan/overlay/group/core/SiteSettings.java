@@ -49,10 +49,9 @@ public record SiteSettings(String name) {
     }
 
     /**
-     * The site of a member according to the shared tables. A member of an earlier release has labels, but no entry in the member table.
+     * The site of a member according to the state tables; empty if neither its labels nor its member entry has arrived.
      *
      * @param tables returns the member's value in a table
-     * @return empty if neither value has arrived
      */
     public Optional<Site> of(String member, Function<String, Optional<Value>> tables) {
         return tables.apply(MemberEntry.TABLE)

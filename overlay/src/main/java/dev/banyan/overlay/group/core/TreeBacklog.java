@@ -22,7 +22,6 @@ import java.util.Collection;
  * <p>Not thread-safe.
  */
 public final class TreeBacklog {
-    /** The link. */
     public interface Wire {
         /** Whether the link has room. After false, the host calls {@link TreeBacklog#resume} when it has room again. */
         boolean isWritable();
@@ -40,7 +39,7 @@ public final class TreeBacklog {
     /** Beyond this, the oldest plan is dropped. A plan is only a hint. */
     static final int PLANS_MAX = 512;
 
-    /** Of one plan; enough for the routes of 100,000 members. A member whose route is dropped asks for it. */
+    /** The queued parts of one plan; enough for the routes of 100,000 members. A member whose route is dropped requests it. */
     private static final int PIECES_MAX = 16_384;
 
     /** Bytes of responses that are written to a full link. A quarter of what the link tolerates by default. */

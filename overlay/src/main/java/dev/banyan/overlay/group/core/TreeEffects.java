@@ -5,7 +5,7 @@ import dev.banyan.tree.protocol.Effect;
 import dev.banyan.tree.protocol.LinkRole;
 import dev.banyan.tree.protocol.NodeId;
 
-/** Carries out what the place in the tree asks for; links to peers are looked up here. */
+/** Executes the attachment's effects, translating peers to link numbers. */
 final class TreeEffects implements Effect.Visitor {
     private final GroupCore group;
     private final TreeLinks links;
@@ -65,7 +65,7 @@ final class TreeEffects implements Effect.Visitor {
         TreeLink link = links.to(peer);
         if (link != null) {
             actions.close(link.number, reason);
-            group.lose(link, false);
+            group.linkRemoved(link, false);
         }
     }
 

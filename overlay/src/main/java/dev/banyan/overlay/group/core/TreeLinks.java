@@ -6,15 +6,15 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The tree links of one group at one node, open or on the way: at most one for each peer. */
+/** The tree links of one group, open or still connecting: at most one for each peer. */
 final class TreeLinks {
-    /** One link, from the order to dial or accept it until it is closed. */
+    /** One link, from its dial or acceptance until it closes. */
     static final class TreeLink {
         final int number;
         final NodeId peer;
-        /** What the peer is to this node. */
+        /** The peer's role. */
         final LinkRole role;
-        /** Where the peer accepts links; empty for a child, which dials itself. */
+        /** The parent's link address; empty for a child. */
         final String dataAddress;
 
         boolean open;
@@ -26,13 +26,13 @@ final class TreeLinks {
             this.dataAddress = dataAddress;
         }
 
-        /** What is sent to a child that was just accepted waits until its link is open. */
+        /** A link to a child is writable before it opens, because the host queues its messages. */
         boolean isWritable() {
             return open || role == LinkRole.CHILD;
         }
     }
 
-    /** A handful, looked through for every message. */
+    /** A list, because a linear search of so few links is fast enough for every message. */
     private final List<TreeLink> links = new ArrayList<>(4);
 
     private int lastNumber;
@@ -43,7 +43,6 @@ final class TreeLinks {
         return link;
     }
 
-    /** Null if that link is no more. */
     @Nullable
     TreeLink get(int number) {
         for (int i = 0; i < links.size(); i++) {
@@ -54,7 +53,6 @@ final class TreeLinks {
         return null;
     }
 
-    /** Null if there is none. */
     @Nullable
     TreeLink to(NodeId peer) {
         for (int i = 0; i < links.size(); i++) {

@@ -12,11 +12,10 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * What a node tells the issuer about itself, when it joins and whenever this changes.
+ * The facts that a node reports to the issuer when it joins, and whenever they change.
  *
  * @param linkAddress where revocations can reach it; empty if it accepts no links or does not know its port yet
- * @param senders the names, and patterns such as {@code build-*}, to which it grants a permission, and which the issuer therefore reserves. Earlier
- *     issuers ignore patterns.
+ * @param senders the names and patterns to which it grants a permission, and which the issuer therefore reserves
  */
 public record Declaration(String linkAddress, List<String> senders) {
     private static final int SENDERS_MAX = 64;

@@ -19,7 +19,7 @@ public final class EnrolException extends IOException {
         this.mayRetry = mayRetry;
     }
 
-    /** False also if a proxy has refused. The kind is then {@code RETRY}, because the issuer has not judged the request. */
+    /** Whether to try again. False after a proxy has refused, although the kind is then {@code RETRY}. */
     public boolean mayRetry() {
         return mayRetry;
     }

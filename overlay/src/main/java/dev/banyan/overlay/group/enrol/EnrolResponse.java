@@ -46,11 +46,7 @@ public sealed interface EnrolResponse {
         }
     }
 
-    /**
-     * The request was not granted.
-     *
-     * @param text the reason and the next step, for the operator
-     */
+    /** A refusal, with the reason and the next step for the operator. */
     record Refused(Cause cause, String text) implements EnrolResponse {}
 
     /** The names are part of the wire format. */

@@ -52,7 +52,6 @@ public record IdentityDirectory(Path path) {
      */
     public record Address(String host, boolean detected) {}
 
-    /** The identity in that state directory. */
     public static IdentityDirectory in(Path stateDirectory) {
         return new IdentityDirectory(stateDirectory.toAbsolutePath().normalize().resolve("identity"));
     }
@@ -81,7 +80,7 @@ public record IdentityDirectory(Path path) {
         }
     }
 
-    /** The issuer knows the node only by this key if its response to a renewal was lost. */
+    /** The key of an unfinished renewal. If the issuer's response was lost, the issuer knows the node only by this key. */
     private Optional<KeyPair> nextKeys() throws IOException {
         return KeyReplacement.pending(files().key(), chain());
     }
@@ -90,7 +89,6 @@ public record IdentityDirectory(Path path) {
         return exists() ? PemFile.readCertificates(files().certificate()) : List.of();
     }
 
-    /** The node's certificate. */
     public X509Certificate certificate() throws IOException {
         return PemFile.readCertificates(files().certificate()).get(0);
     }
@@ -98,7 +96,7 @@ public record IdentityDirectory(Path path) {
     /**
      * Obtains a certificate with a token, and stores it.
      *
-     * @param patience how long to retry while the issuer is unreachable or busy
+     * @param timeout how long to retry while the issuer is unreachable or busy
      * @param notes receives progress and warnings for the operator
      * @throws EnrolException if the issuer has refused or was not reached
      */
@@ -107,14 +105,14 @@ public record IdentityDirectory(Path path) {
             ProxySettings route,
             String name,
             Declaration declaration,
-            Duration patience,
+            Duration timeout,
             Consumer<String> notes)
             throws IOException {
         KeyPair keys = keys();
         byte[] request =
                 EnrolRequest.join(token, name, keys.getPublic(), declaration).encode(keys.getPrivate(), nextKeys());
         EnrolResponse.Granted granted = new IssuerClient(token.issuer(), route)
-                .request(request, patience, why -> notes.accept(why + "; retrying for " + Durations.text(patience)));
+                .request(request, timeout, why -> notes.accept(why + "; retrying for " + Durations.text(timeout)));
         store(name, granted, token.issuer(), declaration);
         Renewal.clockAdvice(granted.issuerTime(), Instant.now()).ifPresent(notes);
     }

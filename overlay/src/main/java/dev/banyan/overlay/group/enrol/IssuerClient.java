@@ -62,7 +62,6 @@ public final class IssuerClient {
         this.route = route;
     }
 
-    /** Work that may be repeated. */
     interface Attempt<T> {
         T run() throws EnrolException;
     }
@@ -83,17 +82,17 @@ public final class IssuerClient {
     }
 
     /**
-     * Sends a request until it is granted, is refused for good, or the time is over.
+     * Sends a request until it is granted, is refused permanently, or the timeout expires.
      *
      * @param waiting receives the reason for the first retry
      */
-    public EnrolResponse.Granted request(byte[] request, Duration patience, Consumer<String> waiting)
+    public EnrolResponse.Granted request(byte[] request, Duration timeout, Consumer<String> waiting)
             throws EnrolException {
-        return retrying(() -> request(request), patience, waiting);
+        return retrying(() -> request(request), timeout, waiting);
     }
 
-    static <T> T retrying(Attempt<T> work, Duration patience, Consumer<String> waiting) throws EnrolException {
-        long endNanos = System.nanoTime() + patience.toNanos();
+    static <T> T retrying(Attempt<T> work, Duration timeout, Consumer<String> waiting) throws EnrolException {
+        long endNanos = System.nanoTime() + timeout.toNanos();
         for (int attempt = 0; ; attempt++) {
             try {
                 return work.run();

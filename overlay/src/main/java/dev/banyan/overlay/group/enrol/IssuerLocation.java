@@ -6,7 +6,7 @@ import dev.banyan.overlay.group.DataAddress;
 import java.util.List;
 
 /**
- * Where the issuer is, and how it proves that it is the issuer.
+ * The issuer's addresses, and the key that authenticates it.
  *
  * @param addresses link addresses to try, in order; 1 to {@value #ADDRESSES_MAX}
  * @param keyId the {@linkplain Certificates#keyId ID} of the issuer's own TLS key, which no other member has
@@ -15,7 +15,6 @@ public record IssuerLocation(List<String> addresses, String keyId) {
     /** The key of the durable record in which the issuer announces its location. */
     public static final String RECORD_KEY = "issuer";
 
-    /** Maximum number of addresses. */
     public static final int ADDRESSES_MAX = 8;
 
     public IssuerLocation {

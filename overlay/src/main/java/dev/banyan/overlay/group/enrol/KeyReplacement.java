@@ -72,7 +72,7 @@ public record KeyReplacement(SecuritySettings.Files files, Signer current, Optio
         return new KeyPair(signer.certificate().getPublicKey(), signer.key());
     }
 
-    /** Writes the keys, the certificates or both, according to what the file has now. */
+    /** Writes the keys, the certificates or both, whichever the file already contains. */
     private static void write(Path path, List<KeyPair> keys, List<X509Certificate> chain) throws IOException {
         Path file = path.toRealPath();
         PemFile before = PemFile.read(file);

@@ -26,7 +26,7 @@ public final class LocalMachine {
     private static final String LOOPBACK = "127.0.0.1";
 
     /** Reserved for documentation (RFC 5737 and 3849), so they are reached by the default route. No packet is sent to them. */
-    private static final List<String> ANYWHERE = List.of("192.0.2.1:9", "[2001:db8::1]:9");
+    private static final List<String> DEFAULT_ROUTE_PROBES = List.of("192.0.2.1:9", "[2001:db8::1]:9");
 
     private static final int LABEL_CHARS_MAX = 64;
 
@@ -41,7 +41,7 @@ public final class LocalMachine {
         return Names.NODE.matcher(host).matches() ? host : label(host);
     }
 
-    /** Replaces what a node name cannot contain. Of a long text, it keeps the end. */
+    /** Replaces the characters that a node name cannot contain, and keeps only the end of a long text. */
     public static String label(String text) {
         String label = text.replaceAll("[^A-Za-z0-9_]+", "-");
         label = label.substring(Math.max(0, label.length() - LABEL_CHARS_MAX)).replaceAll("^[-_]+|-+$", "");
@@ -76,7 +76,7 @@ public final class LocalMachine {
     static Optional<String> routedAddress(List<String> peers, ProxySettings route) {
         return Stream.concat(
                         peers.stream().map(peer -> sourceAddress(DataAddress.parse(peer), route)),
-                        ANYWHERE.stream().map(peer -> sourceAddress(DataAddress.parse(peer))))
+                        DEFAULT_ROUTE_PROBES.stream().map(peer -> sourceAddress(DataAddress.parse(peer))))
                 .flatMap(Optional::stream)
                 .findFirst()
                 .map(NetUtil::toAddressString);

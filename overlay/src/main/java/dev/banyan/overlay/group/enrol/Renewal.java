@@ -97,7 +97,6 @@ public final class Renewal {
                         + " the issuer's, so certificates may appear invalid; synchronise the clocks");
     }
 
-    /** The issuer, if one is known. */
     public Optional<IssuerLocation> issuer() {
         return issuer;
     }

@@ -41,11 +41,11 @@ public final class RouteSearch {
      * @param waiting receives the reason for the first retry
      * @throws EnrolException with the failure of each route
      */
-    public ProxySettings run(Duration patience, Consumer<String> waiting) throws EnrolException {
+    public ProxySettings run(Duration timeout, Consumer<String> waiting) throws EnrolException {
         // One share remains for the request.
-        long turnNanos = Math.max(TURN_NANOS_MIN, Math.min(TURN_NANOS_MAX, patience.toNanos() / (routes.size() + 1)));
-        long endNanos = System.nanoTime() + Math.max(patience.toNanos(), routes.size() * TURN_NANOS_MIN);
-        return IssuerClient.retrying(() -> round(turnNanos, endNanos), patience, waiting);
+        long turnNanos = Math.max(TURN_NANOS_MIN, Math.min(TURN_NANOS_MAX, timeout.toNanos() / (routes.size() + 1)));
+        long endNanos = System.nanoTime() + Math.max(timeout.toNanos(), routes.size() * TURN_NANOS_MIN);
+        return IssuerClient.retrying(() -> round(turnNanos, endNanos), timeout, waiting);
     }
 
     private ProxySettings round(long turnNanos, long endNanos) throws EnrolException {

@@ -1,5 +1,5 @@
 /**
- * How a machine obtains and renews its certificate: join tokens, the client of the issuer, and the identity in the state directory.
+ * Obtaining and renewing certificates: join tokens, the client of the issuer, and the identity in the state directory.
  *
  * <p>In: a token, or a certificate to renew. Out: PEM files, and the settings that refer to them. Must not be here: the issuer's decisions, and the
  * signing of certificates.

@@ -17,10 +17,8 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Publishes events to streams and listeners, each with its own bounded buffer. Events that a slow consumer misses are counted, and
- * reported by a placeholder element if the event type has one, or else to the owner. Thread-safe.
- *
- * @param <T> the events
+ * Publishes events to streams and listeners, each with its own bounded buffer. Events that a slow consumer misses are
+ * counted, and reported by a placeholder element if the event type has one, or else to the owner. Thread-safe.
  */
 public final class EventHub<T> {
     private static final class StreamConsumer<T> {
@@ -34,19 +32,19 @@ public final class EventHub<T> {
 
     private final int bufferMax;
     private final @Nullable LongFunction<T> missedElement;
-    private final LongConsumer missedTold;
+    private final LongConsumer onMissed;
     private final List<StreamConsumer<T>> consumers = new ArrayList<>();
     private final Set<Buffer> buffers = new LinkedHashSet<>();
     private boolean closed;
 
     /**
-     * @param missedElement makes the element that tells how many were missed; null if there is none
-     * @param missedTold hears of each missed event where there is no such element
+     * @param missedElement creates the placeholder for a number of missed events; null if there is none
+     * @param onMissed receives the running count at each missed event, if there is no placeholder
      */
-    public EventHub(int bufferMax, @Nullable LongFunction<T> missedElement, LongConsumer missedTold) {
+    public EventHub(int bufferMax, @Nullable LongFunction<T> missedElement, LongConsumer onMissed) {
         this.bufferMax = bufferMax;
         this.missedElement = missedElement;
-        this.missedTold = missedTold;
+        this.onMissed = onMissed;
     }
 
     /** Events from the moment of materialization on; completes when the hub is closed. */
@@ -76,7 +74,7 @@ public final class EventHub<T> {
         if (closed) {
             queue.complete();
         } else {
-            // Who looks now and then would leave a queue behind each time, for as long as nothing happens.
+            // Without events, the queues of short-lived streams would otherwise accumulate.
             consumers.removeIf(consumer -> consumer.queue.isCompleted());
             consumers.add(new StreamConsumer<>(queue));
         }
@@ -89,7 +87,7 @@ public final class EventHub<T> {
         }
     }
 
-    /** Returns whether the consumer is still there. */
+    /** Returns false if the stream has ended. */
     private boolean offer(StreamConsumer<T> consumer, T event) {
         if (consumer.missed > 0 && missedElement != null) {
             if (!consumer.queue.offer(missedElement.apply(consumer.missed)).isEnqueued()) {
@@ -104,7 +102,7 @@ public final class EventHub<T> {
             }
             consumer.missed++;
             if (missedElement == null) {
-                missedTold.accept(consumer.missed);
+                onMissed.accept(consumer.missed);
             }
         }
         return true;
@@ -140,7 +138,7 @@ public final class EventHub<T> {
             }
             missed++;
             if (missedElement == null) {
-                missedTold.accept(missed);
+                onMissed.accept(missed);
             }
         }
 

@@ -12,18 +12,14 @@ import java.util.EnumSet;
 import java.util.Optional;
 import java.util.Set;
 
-/** Events of the tree and of live streams as the API tells them: with names instead of ids. */
+/** Converts the events of the tree and of streams to those of the API, which have names instead of IDs. */
 public final class Events {
     private static final Set<TreeEvent.Cause> REPAIRS =
             EnumSet.of(TreeEvent.Cause.PARENT_LOST, TreeEvent.Cause.BEACON_LOST, TreeEvent.Cause.CYCLE);
 
     private Events() {}
 
-    /**
-     * What live streams have to tell operators; empty for the rest.
-     *
-     * @param self this node
-     */
+    /** Returns empty for an effect that is not an event for operators. */
     public static Optional<OverlayEvent> of(LiveEffect effect, NodeId self, Instant at) {
         if (effect instanceof LiveEffect.NeighbourDemoted e) {
             return Optional.of(demoted(at, e.neighbour(), e.stream(), e.stalledNanos()));
@@ -71,7 +67,7 @@ public final class Events {
                         .toList());
     }
 
-    /** Empty for what concerns nobody outside. */
+    /** Returns empty for an internal event. */
     public static Optional<OverlayEvent> of(TreeEvent event, Instant at) {
         if (event instanceof TreeEvent.ParentChanged e) {
             return Optional.of(new OverlayEvent.ParentChanged(

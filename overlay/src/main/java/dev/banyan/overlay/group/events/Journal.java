@@ -9,27 +9,26 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The newest events of a group. At the root every member that comes or goes is an event: these fill half of the journal at most once there
- * are others, so that a large group does not push out what happened to the node itself. Used under the lock of its owner.
+ * The newest events of a group. The root has an event for every member that attaches or detaches. These displace other
+ * events only up to half of the capacity, so that a large group does not evict the node's own history. Not thread-safe.
  */
 public final class Journal {
-    private final int size;
+    private final int capacity;
     private final Deque<Line> own = new ArrayDeque<>();
     private final Deque<Line> ofMembers = new ArrayDeque<>();
     private long count;
 
     private record Line(long number, OverlayEvent event) {}
 
-    /** @param size most events that are kept */
-    public Journal(int size) {
-        this.size = size;
+    public Journal(int capacity) {
+        this.capacity = capacity;
     }
 
     public void add(OverlayEvent event) {
         boolean ofMember = event instanceof OverlayEvent.MemberAttached || event instanceof OverlayEvent.MemberDetached;
         (ofMember ? ofMembers : own).addLast(new Line(count++, event));
-        if (own.size() + ofMembers.size() > size) {
-            (ofMembers.size() > size / 2 ? ofMembers : own).removeFirst();
+        if (own.size() + ofMembers.size() > capacity) {
+            (ofMembers.size() > capacity / 2 ? ofMembers : own).removeFirst();
         }
     }
 

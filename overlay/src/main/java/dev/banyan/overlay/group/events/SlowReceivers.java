@@ -7,7 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Counts who was too slow for which topic. Names beyond a bound are counted together. One thread at a time. */
+/** Counts the slow receivers of each topic. Those beyond a limit share one counter per policy. Not thread-safe. */
 final class SlowReceivers {
     private record Key(String topic, String receiver, SlowPolicy policy) {}
 
@@ -15,7 +15,7 @@ final class SlowReceivers {
     private final int namesMax;
     private final Map<Key, Long> counts = new LinkedHashMap<>();
 
-    /** @param self the node whose subscribers are cut off */
+    /** @param self this node's name, under which its disconnected subscribers are counted */
     SlowReceivers(String self, int namesMax) {
         this.self = self;
         this.namesMax = namesMax;
@@ -36,7 +36,7 @@ final class SlowReceivers {
         counts.merge(room ? key : new Key(SlowReceiver.OTHERS, SlowReceiver.OTHERS, key.policy()), 1L, Long::sum);
     }
 
-    /** In the order in which they were first too slow. */
+    /** In the order of their first occurrence. */
     List<SlowReceiver> all() {
         return counts.entrySet().stream()
                 .map(entry -> new SlowReceiver(

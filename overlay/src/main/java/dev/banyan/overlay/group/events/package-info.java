@@ -1,6 +1,4 @@
-/**
- * The events of a group as applications see them: the event streams, the event log and the table of slow subscribers.
- */
+/** The events of a group as applications see them: the event streams, the event log and the table of slow subscribers. */
 @NullMarked
 package dev.banyan.overlay.group.events;
 

@@ -39,7 +39,6 @@ final class MailCodec {
                     List.of()),
             BYTES_MAX);
 
-    /** An encoded frame. */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     record Encoded(int type, byte[] payload) {}
 

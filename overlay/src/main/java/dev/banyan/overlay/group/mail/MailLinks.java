@@ -38,7 +38,7 @@ import org.slf4j.LoggerFactory;
  * tree links. Methods run on that loop unless noted.
  */
 final class MailLinks {
-    /** Receives what arrives, on the loop. */
+    /** Receives the input of the links, on the loop. */
     interface Receiver {
         /**
          * Processes a frame.
@@ -132,7 +132,7 @@ final class MailLinks {
         payload.release();
     }
 
-    /** Every node responds to a check as a seed does, and only 0.3.0 and later say from which address it came. */
+    /** Recognises an unsupported release: only 0.3.0 and later state the source address in their response to a check. */
     private static final class SeedQuestion implements MailScreen.Question {
         @Override
         public void ask(Link link) {

@@ -77,7 +77,6 @@ public final class MailService {
 
     private volatile boolean stopped;
 
-    /** Creates a service that has no links yet. */
     public MailService(Wiring wiring) {
         this.wiring = wiring;
         this.links = new MailLinks(wiring.links(), wiring.linksMax(), wiring.nanoClock(), new Incoming());

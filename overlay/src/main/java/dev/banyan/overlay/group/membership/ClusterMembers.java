@@ -21,8 +21,8 @@ import org.apache.pekko.cluster.UniqueAddress;
 import scala.jdk.javaapi.CollectionConverters;
 
 /**
- * The members of a cluster as its events tell of them, one after the other. Pekko's own picture of them follows the events by a moment: who
- * looks at that when told of a change may find what was before it, and nobody says when it is right.
+ * The cluster's members, derived from its events. Pekko's own snapshot lags behind the events, so a subscriber that reads
+ * the snapshot on an event may see the previous state.
  */
 final class ClusterMembers {
     private final TreeMap<UniqueAddress, Member> members = new TreeMap<>();
@@ -31,7 +31,7 @@ final class ClusterMembers {
     private Set<String> seenBy = Set.of();
     private Optional<Address> leader = Optional.empty();
 
-    /** Takes what a subscription tells, from its beginning. */
+    /** Applies an event. All events since the subscription began must be passed, in order. */
     void happened(ClusterEvent.ClusterDomainEvent event) {
         if (event instanceof ClusterEvent.MemberRemoved removed) {
             members.remove(removed.member().uniqueAddress());
@@ -58,8 +58,8 @@ final class ClusterMembers {
         }
     }
 
-    /** Who reaches whom; empty while everybody reaches everybody. */
-    Optional<ClusterPicture> trouble(Address self) {
+    /** Returns the reachability in the cluster; empty if all members reach each other. */
+    Optional<ClusterPicture> reachability(Address self) {
         if (observations.isEmpty()) {
             return Optional.empty();
         }
@@ -87,7 +87,7 @@ final class ClusterMembers {
         return member.status().equals(MemberStatus.leaving()) || member.status().equals(MemberStatus.exiting());
     }
 
-    /** As members of a cluster are named outside Pekko. */
+    /** Returns the form in which addresses appear outside Pekko. */
     static String hostPort(Address address) {
         return address.getHost().get() + ":" + address.getPort().get();
     }

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Sends the tree messages of one group: over Artery between core nodes, after any emulated delay, and otherwise over mail links. */
 public final class ControlChannel implements TreePost {
-    /** Time that mail takes from this node to another, in nanoseconds; for tests. */
+    /** The emulated one-way delay to another node, for tests. */
     @FunctionalInterface
     public interface Delay {
         /** 0 for none. */
@@ -34,7 +34,7 @@ public final class ControlChannel implements TreePost {
 
     /**
      * @param delayed one thread, so that equal delays keep the order
-     * @param knownMax most resolved references that are remembered
+     * @param knownMax the capacity of the cache of resolved references
      * @param refused selects the nodes whose mail is dropped; must not block
      */
     public ControlChannel(
@@ -57,7 +57,7 @@ public final class ControlChannel implements TreePost {
         return edges;
     }
 
-    /** Sends by this ActorSystem from now on. */
+    /** Sends through this ActorSystem from now on. */
     public void sendBy(ControlSystem control) {
         carrier = new Carrier(control, new ConcurrentHashMap<>());
     }

@@ -16,21 +16,21 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 
 /**
- * Looks at the port of another node's control channel, past Pekko, which keeps trying and says nothing where it is not understood. Each method
- * blocks for some seconds at most.
+ * Diagnoses another node's control port with plain sockets, because Pekko retries silently when a peer is incompatible.
+ * Each method blocks for a few seconds at most.
  */
 final class ControlPort {
-    private static final Duration PATIENCE = Duration.ofSeconds(2);
+    private static final Duration TIMEOUT = Duration.ofSeconds(2);
     private static final int PROXY_CLOSE_MILLIS = 100;
 
-    /** First bytes of what TLS answers: a handshake, or an alert. */
+    /** The TLS record types with which a server can respond to a ClientHello. */
     private static final int HANDSHAKE = 22;
 
     private static final int ALERT = 21;
 
     private ControlPort() {}
 
-    /** Whether anybody listens at {@code host:port}. */
+    /** Returns whether a process listens at {@code host:port}. */
     static PortState state(String address) {
         try (Socket socket = connect(address)) {
             return staysOpen(socket) ? PortState.OPEN : PortState.UNCERTAIN;
@@ -69,14 +69,13 @@ final class ControlPort {
     }
 
     /**
-     * Why a node that listens there can never take this one in, in words; empty if that is not certain.
+     * Describes the mismatch if exactly one of the two nodes uses TLS; empty if there is none, or the test fails.
      *
-     * @param encrypted whether this node speaks TLS
+     * @param encrypted whether this node uses TLS
      */
     static Optional<String> obstacle(String address, boolean encrypted) {
         try {
-            // A node that was just ended closes the connection like one that does not know TLS; a second look finds it
-            // gone.
+            // A stopping node closes the connection as one without TLS does, so a second attempt must confirm it.
             boolean answered = answersTls(address) || (encrypted && answersTls(address));
             if (answered == encrypted) {
                 return Optional.empty();
@@ -94,12 +93,12 @@ final class ControlPort {
         }
     }
 
-    /** @throws IOException if nobody is there, or nobody answers in time, which says nothing */
+    /** @throws IOException if the connection fails or times out, so that the result is unknown */
     private static boolean answersTls(String address) throws IOException, GeneralSecurityException {
         try (Socket socket = connect(address)) {
             int first;
             try {
-                socket.getOutputStream().write(greeting());
+                socket.getOutputStream().write(clientHello());
                 first = socket.getInputStream().read();
             } catch (SocketTimeoutException e) {
                 throw e;
@@ -110,8 +109,7 @@ final class ControlPort {
         }
     }
 
-    /** How a client of TLS begins. */
-    private static byte[] greeting() throws IOException, GeneralSecurityException {
+    private static byte[] clientHello() throws IOException, GeneralSecurityException {
         SSLContext context = SSLContext.getInstance("TLS");
         context.init(null, null, null);
         SSLEngine engine = context.createSSLEngine();
@@ -123,15 +121,14 @@ final class ControlPort {
         return bytes;
     }
 
-    /** @throws IOException if nobody takes the connection in time */
     static Socket connect(String address) throws IOException {
         int colon = address.lastIndexOf(':');
         String host = address.substring(0, colon);
         int port = Integer.parseInt(address.substring(colon + 1));
         Socket socket = new Socket();
         try {
-            socket.setSoTimeout((int) PATIENCE.toMillis());
-            socket.connect(new InetSocketAddress(host, port), (int) PATIENCE.toMillis());
+            socket.setSoTimeout((int) TIMEOUT.toMillis());
+            socket.connect(new InetSocketAddress(host, port), (int) TIMEOUT.toMillis());
             return socket;
         } catch (IOException | IllegalArgumentException e) {
             socket.close();

@@ -15,10 +15,7 @@ import org.apache.pekko.actor.typed.SpawnProtocol;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 
-/**
- * An ActorSystem that carries a node's control plane: the first one of the node, or one that replaces another after the cluster
- * downed the node. Any thread.
- */
+/** The ActorSystem of a node's control plane. It is replaced when the cluster has downed the node. Any thread. */
 public record ControlSystem(ActorSystem<SpawnProtocol.Command> system) {
     /** Longest wait for an actor of this node. */
     public static final Duration ASK_TIMEOUT = Duration.ofSeconds(5);
@@ -31,7 +28,7 @@ public record ControlSystem(ActorSystem<SpawnProtocol.Command> system) {
         return spawn(behavior, name, Props.empty());
     }
 
-    /** As {@link #spawn(Behavior, String)}, where the properties say. */
+    /** As {@link #spawn(Behavior, String)}, with properties such as a dispatcher. */
     public <T> ActorRef<T> spawn(Behavior<T> behavior, String name, Props props) {
         CompletionStage<ActorRef<T>> spawned = AskPattern.ask(
                 system,
@@ -41,7 +38,7 @@ public record ControlSystem(ActorSystem<SpawnProtocol.Command> system) {
         return spawned.toCompletableFuture().join();
     }
 
-    /** Starts an actor that nobody needs to know; returns at once. */
+    /** Starts an anonymous actor. Does not block. */
     public void launch(Behavior<?> behavior) {
         system.tell(new SpawnProtocol.Spawn<>(behavior, "", Props.empty(), system.ignoreRef()));
     }
@@ -59,7 +56,6 @@ public record ControlSystem(ActorSystem<SpawnProtocol.Command> system) {
                 : system.deadLetters();
     }
 
-    /** For questions with a time-out. */
     public Scheduler scheduler() {
         return system.scheduler();
     }

@@ -17,7 +17,7 @@ final class DispatcherBacklog {
     private final Executor dispatcher;
     private volatile boolean waiting;
     private long submittedNanos;
-    private long calmFromNanos = Long.MIN_VALUE;
+    private long backlogUntilNanos = Long.MIN_VALUE;
 
     DispatcherBacklog(Executor dispatcher) {
         this.dispatcher = dispatcher;
@@ -30,8 +30,8 @@ final class DispatcherBacklog {
             submittedNanos = nowNanos;
             dispatcher.execute(() -> waiting = false);
         } else if (nowNanos - submittedNanos >= WAIT_NANOS_MAX) {
-            calmFromNanos = nowNanos + HOLD_NANOS;
+            backlogUntilNanos = nowNanos + HOLD_NANOS;
         }
-        return nowNanos < calmFromNanos;
+        return nowNanos < backlogUntilNanos;
     }
 }

@@ -8,11 +8,11 @@ import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /**
- * How a node's tree builder of one group is found: its actor path tells group, incarnation and node name, so that whoever knows
- * a {@link NodeId} can write to it, and a listing of actors is a listing of nodes.
+ * The names and paths of a group's actors. A tree builder's path contains the group, the incarnation and the node name, so
+ * a {@link NodeId} can be converted to a path and back.
  */
 public final class GroupAddress {
-    /** What a cluster or group name may look like; 1 to 64 characters. */
+    /** The syntax of a cluster or group name; 1 to 64 characters. */
     public static final Pattern NAME = Names.SIMPLE;
 
     private static final String PREFIX = "tree";
@@ -21,12 +21,12 @@ public final class GroupAddress {
 
     private GroupAddress() {}
 
-    /** Name of the actor below the guardian. */
+    /** The name of the tree builder. */
     public static String actorName(String group, NodeId node) {
         return actorName(PREFIX, group, node);
     }
 
-    /** Name of the actor that describes the node's place to whoever asks. */
+    /** The name of the actor that responds to surveys. */
     public static String describerName(String group, NodeId node) {
         return actorName(DESCRIBER, group, node);
     }
@@ -36,12 +36,10 @@ public final class GroupAddress {
         return prefix + "." + group + "." + node.incarnation() + "." + node.name();
     }
 
-    /** Path of the actor, wherever it runs. */
     public static String actorPath(String system, String group, NodeId node) {
         return path(system, node, actorName(group, node));
     }
 
-    /** Path of the actor that describes the node's place, wherever it runs. */
     public static String describerPath(String system, String group, NodeId node) {
         return path(system, node, describerName(group, node));
     }
@@ -54,18 +52,17 @@ public final class GroupAddress {
         return "pekko://" + system + "@" + address + "/user/" + actorName;
     }
 
-    /** Name of the actor that knows the members of a group, the same at all of them. */
+    /** The name of the {@link GroupContacts} actor, which is the same on all nodes. */
     public static String contactsName(String group) {
         return CONTACTS + "." + group;
     }
 
-    /** Path of the actor that knows the members of a group, at that {@code host:port}. */
     static String contactsPath(String system, String group, String address) {
         return path(system, address, contactsName(group));
     }
 
     /**
-     * The node whose tree builder that is; empty if the reference is not one.
+     * Returns the node of a tree builder; empty for any other actor.
      *
      * @param self address of this node's control channel, for local references, which carry none
      */

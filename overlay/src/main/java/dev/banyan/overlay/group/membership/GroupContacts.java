@@ -29,7 +29,6 @@ import org.apache.pekko.cluster.typed.Subscribe;
 
 /** Reports the core nodes of one group, oldest cluster member first, whenever that changes. */
 public final class GroupContacts extends AbstractBehavior<GroupContacts.Command> {
-    /** What the actor is told. */
     public sealed interface Command {}
 
     private record Listed(Receptionist.Listing listing) implements Command {}
@@ -55,34 +54,33 @@ public final class GroupContacts extends AbstractBehavior<GroupContacts.Command>
     public record MembersTold(List<NodeId> members) implements Command {
         public MembersTold {
             members = List.copyOf(members);
-            if (members.size() > TOLD_MAX) {
-                throw new IllegalArgumentException(members.size() + " members; at most " + TOLD_MAX + " are allowed");
+            if (members.size() > RESPONSE_MEMBERS_MAX) {
+                throw new IllegalArgumentException(
+                        members.size() + " members; at most " + RESPONSE_MEMBERS_MAX + " are allowed");
             }
         }
     }
 
     /**
-     * What the actor works with.
+     * The actor's collaborators.
      *
-     * @param group name of the group
-     * @param self this node
-     * @param tree the tree builder to list
-     * @param settle how long a node that knows nobody else waits before it takes itself for alone, zero for a founder; empty for one
-     *     that knew others before: it goes by those until it knows others again
-     * @param told receives the members whenever they change
+     * @param tree the tree builder to register with the receptionist
+     * @param settle how long a node that knows no other member waits before it reports only itself; zero for a founder, and
+     *     empty for a node that keeps its earlier contacts until it finds others
+     * @param listener receives the members whenever they change
      */
     public record Wiring(
             String group,
             NodeId self,
             ActorRef<TreeBuilder.Command> tree,
             Optional<Duration> settle,
-            Consumer<List<NodeId>> told) {}
+            Consumer<List<NodeId>> listener) {}
 
-    /** Members come by the dozen: what their ages mean for the contacts is looked at once for all of so long a time. */
-    private static final Duration AGES_TOGETHER = Duration.ofMillis(200);
+    /** Cluster events arrive in bursts, so those within this time cause one update of the order. */
+    private static final Duration AGES_DEBOUNCE = Duration.ofMillis(200);
 
-    /** Enough to find the tree. */
-    private static final int TOLD_MAX = 32;
+    /** The most members in a response; enough to find the tree. */
+    private static final int RESPONSE_MEMBERS_MAX = 32;
 
     private static final Duration ASK_EVERY = Duration.ofMillis(300);
 
@@ -91,7 +89,7 @@ public final class GroupContacts extends AbstractBehavior<GroupContacts.Command>
     private final ClusterMembers members = new ClusterMembers();
     private final ServiceKey<TreeBuilder.Command> key;
     private final MemberSearch search;
-    private List<NodeId> told = List.of();
+    private List<NodeId> reported = List.of();
     private boolean settled;
     private boolean agesChanged;
     /** False while a node that has settled outside its cluster has yet to ask the members. */
@@ -126,7 +124,6 @@ public final class GroupContacts extends AbstractBehavior<GroupContacts.Command>
         }
     }
 
-    /** The only way to start it. */
     public static Behavior<Command> create(Wiring wiring) {
         return Behaviors.setup(context -> Behaviors.withTimers(timers -> new GroupContacts(context, timers, wiring)));
     }
@@ -150,10 +147,10 @@ public final class GroupContacts extends AbstractBehavior<GroupContacts.Command>
         search.listed(listed.listing().getServiceInstances(key).stream()
                 .flatMap(ref -> GroupAddress.nodeOf(ref, wiring.self().address()).stream())
                 .toList());
-        return tell();
+        return reportIfChanged();
     }
 
-    /** The listing may have named somebody before the cluster did, or said how old it is. */
+    /** The listing can name a node before the cluster has reported its age, so the contacts are sorted again. */
     private Behavior<Command> onMemberChanged(MemberChanged changed) {
         members.happened(changed.event());
         String address = addressOf(changed.event().member());
@@ -164,21 +161,21 @@ public final class GroupContacts extends AbstractBehavior<GroupContacts.Command>
         }
         if (!agesChanged) {
             agesChanged = true;
-            timers.startSingleTimer(new AgesChanged(), AGES_TOGETHER);
+            timers.startSingleTimer(new AgesChanged(), AGES_DEBOUNCE);
         }
         return this;
     }
 
     private Behavior<Command> onUnreachable(Unreachable lost) {
         search.lost(addressOf(lost.member()));
-        return tell();
+        return reportIfChanged();
     }
 
     private Behavior<Command> onAgesChanged() {
         agesChanged = false;
         wasAdmitted = true;
         settled |= wiring.settle().isPresent() && isAloneInCluster();
-        return tell();
+        return reportIfChanged();
     }
 
     private boolean isAloneInCluster() {
@@ -188,7 +185,7 @@ public final class GroupContacts extends AbstractBehavior<GroupContacts.Command>
 
     private Behavior<Command> onSettled() {
         settled = true;
-        return tell();
+        return reportIfChanged();
     }
 
     private Behavior<Command> onAskAgain() {
@@ -213,31 +210,31 @@ public final class GroupContacts extends AbstractBehavior<GroupContacts.Command>
 
     private Behavior<Command> onMembersAsked(MembersAsked question) {
         List<NodeId> known = oldestFirst(search.members());
-        question.replyTo().tell(new MembersTold(known.subList(0, Math.min(known.size(), TOLD_MAX))));
+        question.replyTo().tell(new MembersTold(known.subList(0, Math.min(known.size(), RESPONSE_MEMBERS_MAX))));
         return this;
     }
 
     private Behavior<Command> onMembersTold(MembersTold answer) {
         search.answered(answer.members());
-        return tell();
+        return reportIfChanged();
     }
 
-    private Behavior<Command> tell() {
+    private Behavior<Command> reportIfChanged() {
         List<NodeId> known = search.members();
         boolean knowsOthers = known.stream().anyMatch(c -> !c.equals(wiring.self()));
         if (knowsOthers && members.all().isEmpty()) {
-            // The cluster is about to say who is the oldest.
+            // The order is unknown until the first cluster event arrives.
             return this;
         }
         List<NodeId> contacts = oldestFirst(known);
-        if ((settled || knowsOthers) && !contacts.equals(told)) {
-            told = contacts;
-            wiring.told().accept(contacts);
+        if ((settled || knowsOthers) && !contacts.equals(reported)) {
+            reported = contacts;
+            wiring.listener().accept(contacts);
         }
         return this;
     }
 
-    /** By age in the cluster; who is not known to be in it yet comes last, by id. */
+    /** Sorts by age in the cluster. Nodes that the cluster has not reported yet come last, by ID. */
     private List<NodeId> oldestFirst(List<NodeId> known) {
         TreeMap<String, Member> byAddress = new TreeMap<>();
         members.all().forEach(m -> byAddress.put(addressOf(m), m));

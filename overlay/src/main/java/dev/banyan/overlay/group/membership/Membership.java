@@ -57,16 +57,15 @@ import org.apache.pekko.remote.artery.GracefulShutdownQuarantinedEvent;
 import org.apache.pekko.remote.artery.QuarantinedEvent;
 import org.apache.pekko.remote.artery.ThisActorSystemQuarantinedEvent;
 
-/** Runs the membership core of a node in one ActorSystem: cluster events become inputs, effects become orders to the cluster. */
+/** Runs a node's {@link MembershipCore} in one ActorSystem: cluster events become inputs, and effects become cluster commands. */
 public final class Membership extends AbstractBehavior<Membership.Command> {
-    /** What the actor is told. */
     public sealed interface Command {}
 
     /** The tree of a group changed at this node. */
     public record TreeChanged(String group, TreeEvent event) implements Command {}
 
-    /** Asks how things stand; a question of this JVM, so the answer needs no address. */
-    public record Look(CompletableFuture<MembershipView> answer) implements Command {}
+    /** Requests the current view. Local only, because it carries a future. */
+    public record GetView(CompletableFuture<MembershipView> answer) implements Command {}
 
     /**
      * The node is being stopped, and no longer tries to join.
@@ -75,17 +74,17 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
      */
     public record Leaving(CompletableFuture<Boolean> joinRequested) implements Command {}
 
-    /** {@link CoreNodes} has something to tell other members, which should not wait for the next tick. */
+    /** {@link CoreNodes} has a new epoch, which is sent to other members without waiting for the next tick. */
     public record Synchronise() implements Command {}
 
     /** The node's ActorSystem is about to be replaced: the actor stops, the core stays for the next one. */
     public record HandOver(ActorRef<Done> replyTo) implements Command {}
 
     /**
-     * A node that is not in this node's cluster asks in which one this node is. These are the first words between any two nodes, so this and
-     * {@link HailAnswered} keep their names and fields for ever: nodes of all versions read them.
+     * A discovery probe, which asks which cluster the receiver is in. This and {@link HailAnswered} are the first messages
+     * between any two nodes, so their names and fields never change.
      *
-     * @param address where it is
+     * @param address the sender's control address
      * @param nobody always empty; a required field that only the first 0.1.0 build interprets
      * @param greeting absent from that build
      */
@@ -95,16 +94,15 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
             @JsonProperty("cluster") ClusterSize nobody,
             Optional<Greeting> greeting)
             implements Command, MembershipMail {
-        /** @throws IllegalArgumentException if the address is none */
         public Hailed {
             requireAddress(address);
         }
     }
 
     /**
-     * The answer to {@link Hailed}, with the same fields.
+     * The response to a discovery probe.
      *
-     * @param clockMillis time of day there, since 1970; absent from nodes of earlier versions
+     * @param clockMillis the responder's clock, since the Unix epoch; absent from earlier versions
      */
     public record HailAnswered(
             String address,
@@ -112,13 +110,12 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
             Optional<Greeting> greeting,
             Optional<Long> clockMillis)
             implements Command, MembershipMail {
-        /** @throws IllegalArgumentException if the address is none */
         public HailAnswered {
             requireAddress(address);
         }
     }
 
-    /** The node will write to that address and name it in its log, so a peer must not say anything else. */
+    /** Throws {@link IllegalArgumentException} for a malformed address, which this node would otherwise dial and log. */
     private static void requireAddress(String address) {
         if (!isAddress(address)) {
             String shown = address.substring(0, Math.min(address.length(), ADDRESS_CHARS_MAX));
@@ -142,9 +139,9 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
     }
 
     /**
-     * What nodes say of themselves before they have to do with each other.
+     * The content of a discovery probe or its response.
      *
-     * @param cluster its own, so that the other one finds the way there even if it knows nobody
+     * @param cluster the sender's cluster, so that a receiver in a smaller one can move there
      * @param core absent from older nodes, and from a probe of {@code banyan doctor}
      */
     public record Greeting(WireVersions versions, ClusterSize cluster, Optional<CoreGreeting> core) {}
@@ -152,19 +149,18 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
     /** Another member asks which groups this node is in. */
     public record GroupsAsked(ActorRef<Command> replyTo) implements Command {}
 
-    /** The answer to {@link GroupsAsked}. */
     public record GroupsTold(List<String> groups) implements Command {
         public GroupsTold {
             groups = List.copyOf(groups);
         }
     }
 
-    private record Looked(String address, Optional<String> obstacle) implements Command {}
+    private record Diagnosed(String address, Optional<String> obstacle) implements Command {}
 
     private record Changed(ClusterEvent.ClusterDomainEvent event) implements Command {}
 
     /** Queued behind the cluster events that have arrived, so that a burst of them is processed once. */
-    private record Gathered() implements Command {}
+    private record FlushChanges() implements Command {}
 
     private record PortChecked(String address, PortState state) implements Command {}
 
@@ -180,11 +176,10 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
     private record Tick() implements Command {}
 
     /**
-     * What the actor works with.
+     * The actor's collaborators.
      *
-     * @param core one actor at a time
-     * @param host carries out what concerns the whole node: rebuild, give up, restored, remember; on the actor's thread, must not block
-     * @param nanoClock monotonic time
+     * @param core outlives the actor; used by one actor at a time
+     * @param host executes the effects that concern the whole node, on the actor's thread; must not block
      * @param starved whether the node is short of CPU time
      * @param tls as for {@link SeedCheck#look}
      * @param isOlder tests the core node with a control address and a link address; see {@link Baseline#isOlderCoreNode}
@@ -201,7 +196,7 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
     /** Name of the actor below the guardian, by which others probe it. */
     public static final String ACTOR_NAME = "membership";
 
-    /** The longest name of a host, a colon and a port. */
+    /** The maximum length of a host name, a colon and a port. */
     private static final int ADDRESS_CHARS_MAX = 253 + 1 + 5;
 
     private static final int PORT_MAX = 65_535;
@@ -211,7 +206,7 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
 
     private static final Duration TICK = Duration.ofSeconds(1);
 
-    /** Nodes that start at the same time meet sooner: for so long a node that looks for its cluster asks more often. */
+    /** A node that is not a member yet starts with this many faster ticks, so that nodes that start together meet sooner. */
     private static final int EARLY_TICKS = 40;
 
     private static final Duration EARLY_TICK = Duration.ofMillis(250);
@@ -222,10 +217,10 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
     private final ClusterMembers members = new ClusterMembers();
     private final LeaveAccelerator leaves;
     private final TimerScheduler<Command> timers;
-    /** Members whose changes the core has not been told yet. */
-    private final Set<UniqueAddress> gathered = new HashSet<>();
+    /** The members whose changes have not been passed to the core yet. */
+    private final Set<UniqueAddress> changedMembers = new HashSet<>();
 
-    /** Holds the handling of each message, which takes whether its sender is an older node. */
+    /** Defers the handlers of probes and responses until their senders' releases have been tested. */
     private final ProbeScreen<Consumer<Boolean>> screen = new ProbeScreen<>();
 
     private final StoppedPeers stoppedPeers;
@@ -269,7 +264,6 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
         getContext().getSystem().eventStream().tell(new EventStream.Subscribe<>(type, adapter));
     }
 
-    /** The only way to start it. */
     public static Behavior<Command> create(Wiring wiring) {
         return Behaviors.setup(context -> Behaviors.withTimers(timers -> new Membership(context, timers, wiring)));
     }
@@ -283,7 +277,7 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
     public Receive<Command> createReceive() {
         return newReceiveBuilder()
                 .onMessage(Changed.class, this::onChanged)
-                .onMessage(Gathered.class, m -> tellGathered())
+                .onMessage(FlushChanges.class, m -> flushChanges())
                 .onMessage(Removed.class, m -> onRemoved())
                 .onMessage(Quarantined.class, this::onQuarantined)
                 .onMessage(Stopped.class, this::onStopped)
@@ -291,14 +285,14 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
                 .onMessage(Synchronise.class, m -> synchronise())
                 .onMessage(Tick.class, m -> onTick())
                 .onMessage(TreeChanged.class, this::onTreeChanged)
-                .onMessage(Look.class, this::onLook)
+                .onMessage(GetView.class, this::onGetView)
                 .onMessage(Leaving.class, this::onLeaving)
-                .onMessage(Hailed.class, m -> screened(m.address(), m.greeting(), older -> onHailed(m, older)))
-                .onMessage(HailAnswered.class, this::onHailAnswered)
+                .onMessage(Hailed.class, m -> screened(m.address(), m.greeting(), older -> onProbe(m, older)))
+                .onMessage(HailAnswered.class, this::onProbeResponse)
                 .onMessage(Tested.class, m -> tested(m.address(), m.older()))
                 .onMessage(GroupsAsked.class, this::onGroupsAsked)
                 .onMessage(GroupsTold.class, this::onGroupsTold)
-                .onMessage(Looked.class, m -> run(wiring.core().looked(m.address(), m.obstacle())))
+                .onMessage(Diagnosed.class, m -> run(wiring.core().diagnosed(m.address(), m.obstacle())))
                 .onMessage(HandOver.class, this::onHandOver)
                 .build();
     }
@@ -307,8 +301,8 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
         return wiring.nanoClock().getAsLong();
     }
 
-    private Behavior<Command> run(List<MembershipEffect> whatToDo) {
-        whatToDo.forEach(effect -> effect.accept(effects));
+    private Behavior<Command> run(List<MembershipEffect> due) {
+        due.forEach(effect -> effect.accept(effects));
         return this;
     }
 
@@ -320,11 +314,12 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
         }
         long nowNanos = now();
         core.elapsed(nowNanos, backlog.check(nowNanos) || wiring.starved().getAsBoolean());
-        Optional<ClusterPicture> trouble = members.trouble(cluster.selfMember().address());
-        if (trouble.isPresent()) {
-            run(core.troubled(nowNanos, trouble.get()));
+        Optional<ClusterPicture> reachability =
+                members.reachability(cluster.selfMember().address());
+        if (reachability.isPresent()) {
+            run(core.someUnreachable(nowNanos, reachability.get()));
         } else {
-            core.calm();
+            core.allReachable();
         }
         synchronise();
         return run(core.tick(nowNanos));
@@ -381,16 +376,17 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
         return greeting.map(Greeting::versions).orElse(WireVersions.UNTOLD);
     }
 
-    private void onHailed(Hailed probed, boolean older) {
+    private void onProbe(Hailed probed, boolean older) {
         Greeting own = older
-                ? greeting(Baseline.FOR_OLDER_NODES, nobody())
+                ? greeting(Baseline.FOR_OLDER_NODES, noCluster())
                 : greeting(WireVersions.OWN, wiring.core().size());
         probed.replyTo()
-                .tell(new HailAnswered(address(), nobody(), Optional.of(own), Optional.of(System.currentTimeMillis())));
+                .tell(new HailAnswered(
+                        address(), noCluster(), Optional.of(own), Optional.of(System.currentTimeMillis())));
         met(probed.address(), probed.greeting(), older, false);
     }
 
-    private Behavior<Command> onHailAnswered(HailAnswered answer) {
+    private Behavior<Command> onProbeResponse(HailAnswered answer) {
         String address = answer.address();
         boolean hadPassed = screen.hasPassed(now(), address);
         return screened(address, answer.greeting(), older -> {
@@ -417,7 +413,7 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
                 : WireVersions.OWN.obstacle("this node at " + address(), versionsOf(greeting), peer);
         MembershipCore core = wiring.core();
         if (obstacle.isPresent()) {
-            run(core.unfit(address, obstacle.get()));
+            run(core.incompatible(address, obstacle.get()));
             return;
         }
         greeting.flatMap(Greeting::core).ifPresent(said -> wiring.coreNodes().greeted(address, said));
@@ -429,7 +425,7 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
         return new Greeting(versions, size, Optional.of(wiring.coreNodes().greeting()));
     }
 
-    private ClusterSize nobody() {
+    private ClusterSize noCluster() {
         return new ClusterSize(0, address());
     }
 
@@ -439,7 +435,7 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
     }
 
     private Behavior<Command> onGroupsTold(GroupsTold told) {
-        wiring.core().groupsTold(told.groups());
+        wiring.core().groupsReceived(told.groups());
         return this;
     }
 
@@ -458,9 +454,9 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
         return Behaviors.stopped();
     }
 
-    private Behavior<Command> onLook(Look look) {
+    private Behavior<Command> onGetView(GetView request) {
         MembershipCore core = wiring.core();
-        look.answer()
+        request.answer()
                 .complete(new MembershipView(
                         core.isMember(),
                         core.waitsFor(now()),
@@ -473,39 +469,39 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
     private Behavior<Command> onChanged(Changed changed) {
         ClusterEvent.ClusterDomainEvent event = changed.event();
         if (event instanceof ClusterEvent.MemberRemoved removed) {
-            if (gathered.contains(removed.member().uniqueAddress())) {
+            if (changedMembers.contains(removed.member().uniqueAddress())) {
                 // The core must see whether the member left or was downed.
-                tellGathered();
+                flushChanges();
             }
             wiring.coreNodes().removed(ClusterMembers.hostPort(removed.member().address()));
         }
         members.happened(event);
         leaves.happened(event);
         if (event instanceof ClusterEvent.MemberEvent about) {
-            gather(about.member());
+            markChanged(about.member());
         } else if (event instanceof ClusterEvent.ReachabilityEvent about) {
-            gather(about.member());
+            markChanged(about.member());
         }
         return this;
     }
 
-    private void gather(Member member) {
-        if (gathered.isEmpty()) {
-            getContext().getSelf().tell(new Gathered());
+    private void markChanged(Member member) {
+        if (changedMembers.isEmpty()) {
+            getContext().getSelf().tell(new FlushChanges());
         }
-        gathered.add(member.uniqueAddress());
+        changedMembers.add(member.uniqueAddress());
     }
 
     private Behavior<Command> onRemoved() {
-        tellGathered();
+        flushChanges();
         return run(wiring.core().removed(now()));
     }
 
-    private Behavior<Command> tellGathered() {
-        if (gathered.isEmpty()) {
+    private Behavior<Command> flushChanges() {
+        if (changedMembers.isEmpty()) {
             return this;
         }
-        gathered.clear();
+        changedMembers.clear();
         UniqueAddress own = cluster.selfMember().uniqueAddress();
         Optional<Member> self = members.at(own).filter(Membership::isActive);
         List<ClusterPeer> peers = new ArrayList<>();
@@ -552,8 +548,8 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
     private final class Effects implements MembershipEffect.Visitor {
         @Override
         public void join(MembershipEffect.Join effect) {
-            // Not by JoinSeedNodes, which compares configurations at each attempt and drops a late welcome:
-            // a seed that a hundred nodes ask never gets done. The probe has compared versions already.
+            // JoinSeedNodes compares configurations at each attempt and drops a late welcome, so it never completes
+            // when a hundred nodes ask one seed. The probe has already compared the versions.
             cluster.manager().tell(new Join(addressOf(effect.address())));
             joinRequested = true;
         }
@@ -593,13 +589,15 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
             for (String address : effect.addresses()) {
                 if (!screen.hasFailed(now(), address)) {
                     // An older node would leave its own cluster for a larger one.
-                    Greeting own = greeting(WireVersions.OWN, screen.hasPassed(now(), address) ? size : nobody());
-                    say(List.of(address), new Hailed(getContext().getSelf(), address(), nobody(), Optional.of(own)));
+                    Greeting own = greeting(WireVersions.OWN, screen.hasPassed(now(), address) ? size : noCluster());
+                    send(
+                            List.of(address),
+                            new Hailed(getContext().getSelf(), address(), noCluster(), Optional.of(own)));
                 }
             }
         }
 
-        private void say(List<String> addresses, Command what) {
+        private void send(List<String> addresses, Command message) {
             ActorRefResolver resolver = ActorRefResolver.get(getContext().getSystem());
             for (String address : addresses) {
                 String path = uriOf(address) + "/user/" + ACTOR_NAME;
@@ -608,30 +606,30 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
                             .getSystem()
                             .classicSystem()
                             .actorSelection(path)
-                            .tell(what, null);
+                            .tell(message, null);
                 } else {
-                    resolver.<Command>resolveActorRef(path).tell(what);
+                    resolver.<Command>resolveActorRef(path).tell(message);
                 }
             }
         }
 
         @Override
         public void askGroups(MembershipEffect.AskGroups effect) {
-            say(effect.addresses(), new GroupsAsked(getContext().getSelf()));
+            send(effect.addresses(), new GroupsAsked(getContext().getSelf()));
         }
 
         @Override
         public void checkPorts(MembershipEffect.CheckPorts effect) {
             for (String address : effect.addresses()) {
-                later(() -> new PortChecked(address, ControlPort.state(address)));
+                runBlocking(() -> new PortChecked(address, ControlPort.state(address)));
             }
         }
 
         @Override
-        public void look(MembershipEffect.Look effect) {
+        public void diagnose(MembershipEffect.Diagnose effect) {
             String transport = getContext().getSystem().settings().config().getString("pekko.remote.artery.transport");
             for (String address : effect.addresses()) {
-                later(() -> new Looked(
+                runBlocking(() -> new Diagnosed(
                         address,
                         ControlPort.obstacle(address, transport.equals("tls-tcp"))
                                 .or(() ->
@@ -639,11 +637,11 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
             }
         }
 
-        /** @param question blocks for some seconds and does not fail */
-        private void later(Supplier<Command> question) {
+        /** Runs a blocking check, which must not throw, and sends its result to this actor. */
+        private void runBlocking(Supplier<Command> check) {
             Executor blocking = getContext().getSystem().dispatchers().lookup(DispatcherSelector.blocking());
             ActorRef<Command> self = getContext().getSelf();
-            blocking.execute(() -> self.tell(question.get()));
+            blocking.execute(() -> self.tell(check.get()));
         }
 
         @Override

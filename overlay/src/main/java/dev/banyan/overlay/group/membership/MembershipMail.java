@@ -1,4 +1,4 @@
 package dev.banyan.overlay.group.membership;
 
-/** The first words of two nodes to each other, in a form that all versions read; bound to its serializer in banyan-pekko.conf. */
+/** A discovery probe or its response, in an encoding that all versions read. banyan-pekko.conf binds its serializer. */
 public interface MembershipMail {}

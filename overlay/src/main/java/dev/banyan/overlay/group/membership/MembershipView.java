@@ -5,13 +5,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A node's place in the cluster at one moment.
+ * A snapshot of a node's cluster membership.
  *
- * @param member whether it is a member
- * @param waitsFor if not, what it waits for, in words
- * @param obstacle if not, why no place that it knows can take it in, where that is certain
- * @param peers the other members it knows
- * @param othersGroups groups that they are in, as far as some of them were asked
+ * @param waitsFor a description of the search; empty for a member
+ * @param obstacle why no known address can admit the node, if that is certain
+ * @param peers the other members
+ * @param othersGroups the groups of the few members that were asked
  */
 public record MembershipView(
         boolean member,
@@ -19,6 +18,6 @@ public record MembershipView(
         Optional<String> obstacle,
         List<ClusterPeer> peers,
         List<String> othersGroups) {
-    /** Of a node that has no control plane yet. */
+    /** The view of a node that has no control plane yet. */
     public static final MembershipView NONE = new MembershipView(false, "", Optional.empty(), List.of(), List.of());
 }

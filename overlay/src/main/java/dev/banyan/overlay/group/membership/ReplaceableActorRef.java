@@ -9,10 +9,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * An address that outlives the actor behind it. While the node's ActorSystem is replaced, what is told waits here in order and is
- * handed to the next actor. Any thread.
- *
- * @param <T> what the actor understands
+ * A reference that outlives its actor. While the node's ActorSystem is replaced, it buffers messages in order for the next
+ * actor. Thread-safe.
  */
 public final class ReplaceableActorRef<T> {
     private static final Logger LOG = LoggerFactory.getLogger(ReplaceableActorRef.class);
@@ -24,18 +22,13 @@ public final class ReplaceableActorRef<T> {
     private long dropped;
     private boolean closed;
 
-    /**
-     * Nobody is behind it yet.
-     *
-     * @param name for the log
-     * @param waitingMax most that waits; what exceeds it is dropped and logged
-     */
+    /** Creates a reference without an actor. Messages beyond {@code waitingMax} are dropped, and logged under the name. */
     public ReplaceableActorRef(String name, int waitingMax) {
         this.name = name;
         this.waitingMax = waitingMax;
     }
 
-    /** Hands it to the actor, or keeps it for the next one. */
+    /** Sends a message to the actor, or buffers it for the next one. */
     public synchronized void tell(T message) {
         ActorRef<T> to = actor;
         if (to != null) {
@@ -47,7 +40,7 @@ public final class ReplaceableActorRef<T> {
         }
     }
 
-    /** Hands on what waits, then everything that is told from now on. */
+    /** Sends the buffered messages and all later ones to this actor. */
     public synchronized void deliverTo(ActorRef<T> next) {
         if (closed) {
             return;
@@ -64,14 +57,14 @@ public final class ReplaceableActorRef<T> {
         }
     }
 
-    /** What is told from now on waits; returns who was behind it, whose mailbox has all that was told before. */
+    /** Starts to buffer. Returns the previous actor, whose mailbox has all earlier messages. */
     public synchronized ActorRef<T> hold() {
         ActorRef<T> former = Objects.requireNonNull(actor, name + " has no current actor");
         actor = null;
         return former;
     }
 
-    /** Whatever is told from now on is of no interest to anybody. */
+    /** Discards the buffered messages and all later ones. */
     public synchronized void close() {
         closed = true;
         actor = null;

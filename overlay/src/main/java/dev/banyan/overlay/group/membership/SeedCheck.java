@@ -9,7 +9,6 @@ import java.net.Socket;
 import java.net.UnknownHostException;
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -22,42 +21,41 @@ import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
-/** Looks at places as a node does that is about to join its cluster there, and says what it finds. Joins nothing. */
+/** Diagnoses seeds by probing them as a joining node does, without joining. */
 public final class SeedCheck {
-    /** Most places that are looked at. */
-    private static final int PLACES_MAX = 16;
+    private static final int ADDRESSES_MAX = 16;
 
-    /** For an answer that has to come over a connection of its own. */
-    private static final Duration PATIENCE = Duration.ofSeconds(8);
+    /** Includes the time for the seed to open its own connection, over which it responds. */
+    private static final Duration TIMEOUT = Duration.ofSeconds(8);
 
-    private static final Duration HAIL_EVERY = Duration.ofMillis(250);
+    private static final Duration PROBE_INTERVAL = Duration.ofMillis(250);
 
     /** After this many unanswered probes the certificates are checked. */
-    private static final int PROBE_TURN = 4;
+    private static final int CERTIFICATE_CHECK_TURN = 4;
 
-    /** What became of it. */
+    /** The result of checking a seed. */
     public enum Outcome {
         /** A node of this cluster answers. */
         ANSWERS,
-        /** No name server knows the host. */
+        /** The host name does not resolve. */
         UNKNOWN_HOST,
-        /** The machine answers, and nobody listens at the port. */
+        /** The connection is refused. */
         NOBODY,
-        /** Connections get no answer at all. */
+        /** The connection times out, or there is no route. */
         DROPPED,
-        /** The node there can never take this one in; the detail says why. */
+        /** The node is incompatible; the detail says why. */
         UNFIT,
         /** One of the two nodes rejects the certificate of the other; the detail says which. */
         DISTRUSTED,
-        /** Somebody listens and does not answer a node of this cluster. */
+        /** The port is open, but the probe gets no response. */
         MUTE
     }
 
     /**
-     * What was found at one place.
+     * The diagnosis of one address.
      *
-     * @param detail in words; may be empty
-     * @param clockAhead by how much the clock there is ahead of this one, if the node there says it; below zero if it is behind
+     * @param detail for the operator; may be empty
+     * @param clockAhead how far that node's clock is ahead of this one, if it states its time; negative if it is behind
      */
     public record Seen(String address, Outcome outcome, String detail, Optional<Duration> clockAhead) {
         private static Seen of(String address, Outcome outcome, String detail) {
@@ -77,22 +75,22 @@ public final class SeedCheck {
     }
 
     /**
-     * Looks at all places at once. Blocks for some seconds.
+     * Checks the first 16 addresses concurrently. Blocks for a few seconds.
      *
-     * @param system of the node's cluster, and in none
-     * @param self where the others reach that system
-     * @param places {@code host:port} each; those behind the first 16 are left out
-     * @param tls performs a handshake over a socket, closes it, and says why a certificate is rejected; empty if this node does not use TLS
+     * @param system has the cluster's name, but has not joined it
+     * @param self the control address of that system
+     * @param tls performs a handshake over a socket, closes it, and returns why a certificate is rejected; empty without
+     *     TLS
      */
     public static List<Seen> look(
             ControlSystem system,
             String self,
-            List<String> places,
+            List<String> addresses,
             Optional<Function<Socket, Optional<String>>> tls,
             InstantSource clock) {
-        List<String> looked = places.stream().limit(PLACES_MAX).toList();
+        List<String> checked = addresses.stream().limit(ADDRESSES_MAX).toList();
         SeedCheck check = new SeedCheck(system, self, clock);
-        ActorRef<Membership.Command> ear = system.spawn(
+        ActorRef<Membership.Command> replyTo = system.spawn(
                 Behaviors.receive(Membership.Command.class)
                         .onMessage(Membership.HailAnswered.class, answer -> {
                             check.answered(answer);
@@ -101,14 +99,12 @@ public final class SeedCheck {
                         .onAnyMessage(other -> Behaviors.same())
                         .build(),
                 "seed-check");
-        ExecutorService threads = Executors.newFixedThreadPool(Math.max(1, looked.size()));
+        ExecutorService threads = Executors.newFixedThreadPool(Math.max(1, checked.size()));
         try {
-            List<CompletableFuture<Seen>> all = looked.stream()
-                    .map(place -> CompletableFuture.supplyAsync(() -> check.look(place, ear, tls), threads))
+            List<CompletableFuture<Seen>> all = checked.stream()
+                    .map(address -> CompletableFuture.supplyAsync(() -> check.look(address, replyTo, tls), threads))
                     .toList();
-            List<Seen> seen = new ArrayList<>();
-            all.forEach(one -> seen.add(one.join()));
-            return seen;
+            return all.stream().map(CompletableFuture::join).toList();
         } finally {
             threads.shutdown();
         }
@@ -129,49 +125,48 @@ public final class SeedCheck {
     }
 
     private Seen look(
-            String place, ActorRef<Membership.Command> ear, Optional<Function<Socket, Optional<String>>> tls) {
-        Optional<Seen> noWay = noWayTo(place);
-        if (noWay.isPresent()) {
-            return noWay.get();
+            String address, ActorRef<Membership.Command> replyTo, Optional<Function<Socket, Optional<String>>> tls) {
+        Optional<Seen> failure = connectionFailure(address);
+        if (failure.isPresent()) {
+            return failure.get();
         }
-        Optional<String> obstacle = ControlPort.obstacle(place, tls.isPresent());
+        Optional<String> obstacle = ControlPort.obstacle(address, tls.isPresent());
         if (obstacle.isPresent()) {
-            return Seen.of(place, Outcome.UNFIT, obstacle.get());
+            return Seen.of(address, Outcome.UNFIT, obstacle.get());
         }
-        ClusterSize nobody = new ClusterSize(0, self);
+        ClusterSize noCluster = new ClusterSize(0, self);
         Membership.Hailed probe = new Membership.Hailed(
-                ear, self, nobody, Optional.of(new Membership.Greeting(WireVersions.OWN, nobody, Optional.empty())));
+                replyTo,
+                self,
+                noCluster,
+                Optional.of(new Membership.Greeting(WireVersions.OWN, noCluster, Optional.empty())));
         ActorRef<Membership.Command> there =
-                system.resolve("pekko://" + system.system().name() + "@" + place + "/user/" + Membership.ACTOR_NAME);
-        long turns = PATIENCE.dividedBy(HAIL_EVERY);
-        for (int turn = 0; turn < turns && !answers.containsKey(place); turn++) {
+                system.resolve("pekko://" + system.system().name() + "@" + address + "/user/" + Membership.ACTOR_NAME);
+        long turns = TIMEOUT.dividedBy(PROBE_INTERVAL);
+        for (int turn = 0; turn < turns && !answers.containsKey(address); turn++) {
             there.tell(probe);
-            Optional<String> distrust = turn == PROBE_TURN
-                    ? tls.flatMap(handshake -> ControlPort.distrust(place, handshake))
+            Optional<String> distrust = turn == CERTIFICATE_CHECK_TURN
+                    ? tls.flatMap(handshake -> ControlPort.distrust(address, handshake))
                     : Optional.empty();
-            distrust.ifPresent(why -> answers.putIfAbsent(place, Seen.of(place, Outcome.DISTRUSTED, why)));
-            LockSupport.parkNanos(HAIL_EVERY.toNanos());
+            distrust.ifPresent(why -> answers.putIfAbsent(address, Seen.of(address, Outcome.DISTRUSTED, why)));
+            LockSupport.parkNanos(PROBE_INTERVAL.toNanos());
         }
-        return answers.getOrDefault(place, Seen.of(place, Outcome.MUTE, ""));
+        return answers.getOrDefault(address, Seen.of(address, Outcome.MUTE, ""));
     }
 
-    private static Optional<Seen> noWayTo(String place) {
+    private static Optional<Seen> connectionFailure(String address) {
         try {
-            InetAddress.getByName(place.substring(0, place.lastIndexOf(':')));
+            InetAddress.getByName(address.substring(0, address.lastIndexOf(':')));
         } catch (UnknownHostException e) {
-            return Optional.of(Seen.of(place, Outcome.UNKNOWN_HOST, ""));
+            return Optional.of(Seen.of(address, Outcome.UNKNOWN_HOST, ""));
         }
-        return connect(place).map(outcome -> Seen.of(place, outcome, ""));
+        return connect(address).map(outcome -> Seen.of(address, outcome, ""));
     }
 
-    /**
-     * Whether a TCP connection comes about; empty if it does.
-     *
-     * @return {@link Outcome#NOBODY} or {@link Outcome#DROPPED}
-     */
-    public static Optional<Outcome> connect(String place) {
+    /** Opens a TCP connection. Returns empty on success, and otherwise {@link Outcome#NOBODY} or {@link Outcome#DROPPED}. */
+    public static Optional<Outcome> connect(String address) {
         try {
-            ControlPort.connect(place).close();
+            ControlPort.connect(address).close();
             return Optional.empty();
         } catch (ConnectException e) {
             return Optional.of(Outcome.NOBODY);

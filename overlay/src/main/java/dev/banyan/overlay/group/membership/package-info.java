@@ -1,9 +1,9 @@
 /**
- * From Pekko Cluster and its Receptionist to contacts: which nodes are in a group now, oldest first. Contacts are only hints;
- * the tree's own messages decide who is attached. Also: how a node joins its cluster and comes back after the cluster downed it.
+ * Joins Pekko Cluster, rejoins it after a downing, and lists the core nodes of each group, oldest first. These contacts are
+ * only hints: the tree's own messages decide which members are attached.
  *
- * <p>Flows in: cluster state and listings, changes of the tree. Flows out: {@link
- * dev.banyan.tree.protocol.Input.ContactsChanged}, orders to the cluster. Must not be here: trees, links.
+ * <p>In: cluster events, receptionist listings, changes of the tree. Out: contacts, cluster commands. Must not be here:
+ * trees, links.
  */
 @NullMarked
 package dev.banyan.overlay.group.membership;

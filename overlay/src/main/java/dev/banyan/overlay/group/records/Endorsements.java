@@ -26,11 +26,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Carries records over to a new CA. The CA signs revocations again. It cannot sign a node's records, so it lists them in an <em>endorsement</em>,
+ * Carries records over to a new CA. The CA signs revocations again. It cannot sign a node's records, so it lists them in an endorsement,
  * which makes exactly those records valid without the CA of their signer.
  *
  * <p>Endorsements also carry records past the expiry of their certificate, since a signature does not prove when it was made. The CA endorses
- * the records whose certificates have expired, and then announces that time as its <em>cutoff</em>. Those certificates can sign nothing else.
+ * the records whose certificates have expired, and then announces that time as its cutoff. Those certificates can sign nothing else.
  */
 public final class Endorsements {
     private static final String PREFIX = "endorsed/";

@@ -21,7 +21,6 @@ public final class RecordCodec {
 
     private RecordCodec() {}
 
-    /** Returns the payload of a frame. */
     public static byte[] encode(RecordMessage message) {
         FieldWriter out = new FieldWriter();
         if (message instanceof RecordMessage.Summary summary) {

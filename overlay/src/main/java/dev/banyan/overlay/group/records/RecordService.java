@@ -80,7 +80,7 @@ public final class RecordService implements SideChannel {
     private static final Duration WRITE_RETRY = Duration.ofSeconds(2);
     private static final Duration STOP_TIME = Duration.ofSeconds(5);
 
-    /** How long a node waits for its damaged records, of which no peer may have a copy. */
+    /** How long a node waits for peers to replace its damaged records. Bounded, because no peer may have a copy. */
     private static final Duration RESTORE_TIME = Duration.ofMinutes(2);
 
     private record Port(int number, Link link, AtomicInteger backlog) {}
@@ -109,12 +109,7 @@ public final class RecordService implements SideChannel {
     private volatile boolean stopped;
     private volatile BiConsumer<RecordId, Optional<DurableRecord>> watcher = (id, record) -> {};
 
-    /**
-     * Creates the service.
-     *
-     * @param files empty to keep records in memory only
-     * @param stored the result of {@link #load}
-     */
+    /** Creates the service with the result of {@link #load}. Without {@code files}, it keeps records in memory only. */
     public RecordService(
             String self,
             Optional<NodeTls> tls,
@@ -145,7 +140,7 @@ public final class RecordService implements SideChannel {
         }
     }
 
-    /** Otherwise, every later start would wait for them again. */
+    /** Sets aside the damaged files that no peer has replaced, so that later starts do not wait for them again. */
     private void abandonDamaged() {
         damaged.forEach(RecordFiles::setAside);
         damaged.clear();

@@ -21,7 +21,7 @@ public final class RecordSignatures {
     private static final String REVOKED = "revoked/";
     private static final int AUTHORITY_ID_CHARS = 32;
 
-    /** No honest author reaches it. A revoked author's record above it would block its key forever, so it is never kept. */
+    /** No honest author reaches this sequence. A revocation keeps no record above it, which would block its key forever. */
     private static final long PLAUSIBLE_SEQUENCE_MAX = 1L << 48;
 
     private RecordSignatures() {}

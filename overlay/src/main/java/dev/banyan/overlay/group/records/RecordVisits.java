@@ -35,14 +35,14 @@ public final class RecordVisits {
     private static final int QUEUED_MAX = 100_000;
     private static final int ACCEPTED_MAX = 128;
 
-    /** So that a node that is about to be revoked cannot occupy all slots. */
+    /** Keeps a node that is about to be revoked from occupying all slots. */
     private static final int ACCEPTED_PER_PEER_MAX = 4;
 
     /** A visit with many records continues in the next one. */
     private static final Duration DURATION_MAX = Duration.ofSeconds(20);
 
     /**
-     * How a visit went.
+     * The result of a visit.
      *
      * @param peer the node that accepted it
      * @param busy whether something listens at the address, but did not complete the handshake for lack of resources

@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
 final class RecordWriter {
     private static final Logger LOG = LoggerFactory.getLogger(RecordWriter.class);
 
-    /** A file in the state directory that only holds space. */
+    /** A file in the state directory that reserves disk space for records. */
     private static final String SPARE = "spare";
 
     private static final int SPARE_BYTES = 4 * DurableRecord.BYTES_MAX;
@@ -83,7 +83,7 @@ final class RecordWriter {
         }
     }
 
-    /** Gives up the spare file on a full disk, so that a rollback is not forgotten with the next restart. */
+    /** Deletes the spare file if the write fails, so that a full disk cannot make a node forget a rollback at its restart. */
     private void write(DurableRecord record) throws IOException {
         Path spare = files.directory().resolveSibling(SPARE);
         try {

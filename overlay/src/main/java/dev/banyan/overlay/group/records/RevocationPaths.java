@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 
 /**
  * Chooses the paths on which a revocation bypasses the revoked node in one group. Each path exists twice, because any one node may be the revoked
- * one. Two members, the <em>sentinels</em>, stay connected to the seeds and take revocations to all members that accept links. A member that only
+ * one. Two members, the sentinels, stay connected to the seeds and take revocations to all members that accept links. A member that only
  * dials out stays connected to two of those. A site behind NAT has two sentinels of its own, which stay connected to one public member each and
  * take revocations to the rest of the site.
  *

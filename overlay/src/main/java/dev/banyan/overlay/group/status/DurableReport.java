@@ -3,7 +3,7 @@ package dev.banyan.overlay.group.status;
 import java.util.List;
 
 /**
- * What is stored where in a group, and its durable subscribers.
+ * The stores of a group, their topics, and the durable subscribers.
  *
  * @param incomplete the members that did not respond, or have more entries than fit into a response
  */

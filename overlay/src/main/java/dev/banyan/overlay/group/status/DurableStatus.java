@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * @param lags by durable name, as of the last measurement, which a request for metrics starts
  */
 public record DurableStatus(@Nullable Store store, Map<String, Long> lags) {
-    /** Of a node that does not use durable topics. */
+    /** The status of a node that does not use durable topics. */
     public static final DurableStatus UNUSED = new DurableStatus(null, Map.of());
 
     /**

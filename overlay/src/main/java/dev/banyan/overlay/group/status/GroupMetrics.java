@@ -87,8 +87,8 @@ final class GroupMetrics {
                 status.transfersKept());
         NodeStatus.TransferEnds ends = status.transferEnds();
         Map<Map<String, String>, Long> counts = new LinkedHashMap<>();
-        ends.sent().forEach((how, count) -> counts.put(ended("source", how), count));
-        ends.received().forEach((how, count) -> counts.put(ended("receiver", how), count));
+        ends.sent().forEach((outcome, count) -> counts.put(ended("source", outcome), count));
+        ends.received().forEach((outcome, count) -> counts.put(ended("receiver", outcome), count));
         all.counters(
                 "banyan_transfers_ended",
                 "Finished transfers, by role (source, receiver) and outcome: complete, partial (some"
@@ -129,8 +129,8 @@ final class GroupMetrics {
         all.gauges(name, help, "deployment", values);
     }
 
-    private static Map<String, String> ended(String role, String how) {
-        return Map.of("role", role, "outcome", how.toLowerCase(Locale.ROOT));
+    private static Map<String, String> ended(String role, String outcome) {
+        return Map.of("role", role, "outcome", outcome.toLowerCase(Locale.ROOT));
     }
 
     private void add(NodeStatus.Progress progress) {

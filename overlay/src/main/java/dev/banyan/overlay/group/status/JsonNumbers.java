@@ -13,7 +13,6 @@ public final class JsonNumbers {
         return duration.toNanos() / 1e6;
     }
 
-    /** Returns the value, or null if it is absent. */
     public static @Nullable Double orNull(OptionalDouble value) {
         return value.isPresent() ? value.getAsDouble() : null;
     }

@@ -7,14 +7,17 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-/** The last change of a node's place as a message, and back: other versions may know other causes, so these are words there. */
+/**
+ * Converts the last change of a node's position to a message and back. Causes are strings, because other versions may have
+ * more.
+ */
 final class Explanation {
-    /** Longer details of a loss are cut. */
+    /** The detail of a lost parent is truncated to this length. */
     private static final int DETAIL_MAX = 500;
 
     private Explanation() {}
 
-    /** @param last a change of parent with its reason, or the loss of one; anything else counts as none */
+    /** Events other than a change or loss of the parent yield an empty message. */
     static SurveyMail.Explained of(Optional<OverlayEvent> last) {
         return new SurveyMail.Explained(last.flatMap(Explanation::change));
     }
@@ -67,7 +70,6 @@ final class Explanation {
                         .toList());
     }
 
-    /** What was told as the event that it was. */
     static Optional<OverlayEvent> event(SurveyMail.Explained explained) {
         return explained.last().map(Explanation::event);
     }

@@ -3,14 +3,14 @@ package dev.banyan.overlay.group.survey;
 import dev.banyan.overlay.OverlayEvent;
 import java.util.Optional;
 
-/** Why this node has its place in the tree, or has none: the event that tells. Any thread. */
+/** The event that explains why this node has its position in the tree, or has none. Thread-safe. */
 public final class LastPlacement {
     private Optional<OverlayEvent> place = Optional.empty();
     private Optional<OverlayEvent> loss = Optional.empty();
 
     public synchronized void happened(OverlayEvent event) {
         if (event instanceof OverlayEvent.ParentChanged changed) {
-            // Without a reason the lost parent is heard again: the place is what it was.
+            // An event without a reason means that the lost parent has recovered, so the earlier reason still holds.
             place = changed.reason().isPresent() ? Optional.of(event) : place;
             loss = Optional.empty();
         } else if (event instanceof OverlayEvent.Orphaned) {
@@ -18,7 +18,7 @@ public final class LastPlacement {
         }
     }
 
-    /** Empty before the node has its first place. */
+    /** Empty until the node has had a position. */
     public synchronized Optional<OverlayEvent> event() {
         return loss.or(() -> place);
     }

@@ -6,18 +6,18 @@ import java.util.Optional;
 import java.util.OptionalDouble;
 import org.apache.pekko.actor.typed.ActorRef;
 
-/** What members tell each other for a survey of their tree; its names on the wire are in reference.conf. */
+/** The survey messages of the control channel. Their wire names are in reference.conf. */
 public sealed interface SurveyMail {
-    /** Asks a member for its place in the tree. */
+    /** Asks a member for its position in the tree. */
     record Describe(ActorRef<Description> replyTo) implements SurveyMail {}
 
     /**
-     * A member's place in the tree.
+     * A member's position in the tree.
      *
-     * @param attached whether it has heard the root's beacon lately
-     * @param coordinateErrorP50 relative error of the round trips that coordinates predicted of late, the median
-     * @param fanOut most children it takes
-     * @param members in its subtree, itself included; at the root all
+     * @param attached whether it has received a recent heartbeat of the root
+     * @param coordinateErrorP50 the median relative error of recently predicted round-trip times
+     * @param fanOut the maximum number of children
+     * @param members the size of its subtree, including itself
      * @param neighbours the parent first, then the children
      */
     record Description(
@@ -34,20 +34,20 @@ public sealed interface SurveyMail {
         }
     }
 
-    /** A tree neighbour of the member that describes itself; bytes over all links with it. */
+    /** A tree neighbour, with the bytes exchanged with it over all links. */
     record Neighbour(NodeId node, boolean child, long rttNanos, long bytesSent, long bytesReceived) {}
 
-    /** Asks a member why it has its place in the tree. */
+    /** Asks a member why it has its position in the tree. */
     record Explain(ActorRef<Explained> replyTo) implements SurveyMail {}
 
     /** The last change of the member's position; empty before it has one. */
     record Explained(Optional<Change> last) implements SurveyMail {}
 
     /**
-     * A change of a member's place, as the events of the API tell it.
+     * A change of a member's position, with the fields of the API's event.
      *
-     * @param atMillis by the member's clock, since the epoch
-     * @param lost it has lost the parent {@code from} and looks for another
+     * @param atMillis by the member's clock, since the Unix epoch
+     * @param lost whether it has lost the parent {@code from}, and is searching for another
      */
     record Change(
             long atMillis,
@@ -62,13 +62,13 @@ public sealed interface SurveyMail {
             long detachedNanos,
             Optional<Reason> reason) {}
 
-    /** Why it is this place, as {@link dev.banyan.overlay.PlaceReason} says. */
+    /** The wire form of {@link dev.banyan.overlay.PlaceReason}. */
     record Reason(String basis, Optional<String> other, long costNanos, List<Option> turnedDown) {
         public Reason {
             turnedDown = List.copyOf(turnedDown);
         }
     }
 
-    /** A possible parent that was turned down. */
+    /** A candidate parent that was rejected. */
     record Option(String member, String verdict, long rttNanos, long delayNanos, long costNanos) {}
 }

@@ -261,7 +261,7 @@ final class ClusterControlPlane implements ControlPlane {
             return CompletableFuture.completedFuture(view(lastView));
         }
         CompletableFuture<MembershipView> answer = new CompletableFuture<>();
-        watch.tell(new Membership.Look(answer));
+        watch.tell(new Membership.GetView(answer));
         return answer.orTimeout(ControlSystem.ASK_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                 .thenApply(view -> {
                     lastView = view;
@@ -333,7 +333,7 @@ final class ClusterControlPlane implements ControlPlane {
             }
         }
 
-        private void order(MembershipEffect effect) {
+        private void order(MembershipEffect.ForNode effect) {
             if (effect instanceof MembershipEffect.Rebuild rebuild) {
                 rebuilding = true;
                 later(() -> rebuild(rebuild.cause()));

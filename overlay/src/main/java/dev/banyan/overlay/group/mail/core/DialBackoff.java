@@ -24,7 +24,7 @@ final class DialBackoff {
         this.random = random;
     }
 
-    /** Whether the peer may be dialled now. One that has restarted since the failure may. */
+    /** Whether the peer may be dialled now. A newer incarnation ends the back-off. */
     boolean allows(long nowNanos, Route route, long incarnation) {
         Failure failure = failures.get(route);
         return failure == null || nowNanos >= failure.untilNanos() || incarnation > failure.incarnation();

@@ -19,8 +19,6 @@ import org.jspecify.annotations.Nullable;
  * the pool drops messages and refuses links, and the protocols above it retry.
  *
  * <p>A pure state machine: one thread, time and input in, calls of {@link Actions} out. Links are identified by numbers that the pool assigns.
- *
- * @param <M> a message
  */
 public final class MailPool<M> {
     /** Executes the pool's effects. Must not call the pool. */
@@ -274,8 +272,7 @@ public final class MailPool<M> {
             slot.received = Math.min(REGULAR_MESSAGES, slot.received + 1);
             slot.usedNanos = nowNanos;
             slot.receivedNanos = nowNanos;
-            // Of two links to a peer, the other one may have been closed since, or abandoned by the peer that dialled
-            // both.
+            // Of two links to a peer, the other may have been closed, or abandoned by the peer that dialled both.
             Route route = Route.to(slot.peer);
             Slot current = routes.get(route);
             if (current != null && current.open && current.address.isEmpty() && slot.address.isEmpty()) {

@@ -8,7 +8,7 @@ record Route(String name, String address) {
         return new Route(node.name(), node.address());
     }
 
-    /** To whichever node listens at a link address. */
+    /** The route to whichever node listens at a link address. */
     static Route to(String linkAddress) {
         return new Route("", linkAddress);
     }

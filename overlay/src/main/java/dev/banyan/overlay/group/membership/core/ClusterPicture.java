@@ -7,13 +7,11 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * What the gossip of a cluster says at one moment about who reaches whom. Members are named by address, {@code host:port}.
+ * A snapshot of the reachability in a cluster, from its gossip. Members are identified by {@code host:port}.
  *
- * @param self this node
- * @param leads whether this node acts for all that it reaches
- * @param members all members, this node included
- * @param unreachable who does not reach whom
- * @param seenBy who has the newest gossip, by whatever way it came
+ * @param leads whether this node is the leader of the members that it reaches
+ * @param members all members, including this node
+ * @param seenBy the members that have seen the latest version of the gossip
  */
 public record ClusterPicture(
         String self, boolean leads, Map<String, Standing> members, List<Observation> unreachable, Set<String> seenBy) {
@@ -23,15 +21,13 @@ public record ClusterPicture(
         seenBy = new TreeSet<>(seenBy);
     }
 
-    /** How a member takes part in its cluster. */
+    /** A member's status, reduced to the cases that downing distinguishes. */
     public enum Standing {
-        /** It was let in a moment ago, and may be gone before it knew. */
         JOINING,
-        /** A member, up or weakly up. */
+        /** Up or weakly up. */
         ACTIVE,
-        /** It takes its leave. */
         LEAVING,
-        /** It was downed and is not removed yet. */
+        /** Downed, but not removed yet. */
         DOWN
     }
 

@@ -16,24 +16,23 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a node that is in no cluster finds one: whom it probes, where it joins, when it founds one, and what it tells its operator until then.
- * {@link MembershipCore} says what the rules are for.
+ * The search of a node that is in no cluster: probes candidates, joins or founds a cluster, and warns the operator
+ * meanwhile. {@link MembershipCore} states the rules.
  */
 final class ClusterSearch {
-    /** Most places that are asked at once what is in the way. */
-    private static final int LOOKED_AT_ONCE = 4;
+    private static final int DIAGNOSED_AT_ONCE = 4;
 
-    /** Time for a cluster nearby to take a node in, before this one looks what is in the way. */
-    private static final Duration FIRST_LOOK = Duration.ofSeconds(3);
+    /** How long a node searches before it diagnoses the first candidates. */
+    private static final Duration FIRST_DIAGNOSIS = Duration.ofSeconds(3);
 
-    /** So many seeds and former members found the cluster one after the other; those behind them, none of whom is likely, at random. */
+    /** The seeds and former members that have a founding turn of their own. The rest share a staggered last turn. */
     private static final int TURNS_MAX = 10;
 
-    /** A member that answered and does not take this node in for so long gives way to the next one that answers. */
-    private static final Duration JOIN_PATIENCE = Duration.ofSeconds(10);
+    /** A join that has not completed in this time is replaced by one at the next member that responds. */
+    private static final Duration JOIN_TIMEOUT = Duration.ofSeconds(10);
 
-    /** So many nodes that must be upgraded are named; whoever has more of them knows by then. */
-    private static final int UNFIT_MAX = 100;
+    /** The most incompatible nodes that are recorded and logged. */
+    private static final int INCOMPATIBLE_MAX = 100;
 
     /** The most seeds whose ports are checked before a cluster is founded. */
     private static final int CHECKED_MAX = 16;
@@ -41,94 +40,95 @@ final class ClusterSearch {
     private final NodeId self;
     private final MembershipSettings settings;
     private final Duration firstTurn;
-    private final JoinPlaces places;
+    private final JoinAddresses joinAddresses;
     private final SortedMap<String, NodeId> roots;
     private final Effects<MembershipEffect> effects;
     private final ProbeSchedule probes;
     private final FoundingCheck founding;
 
-    /** Why these places cannot take this node in; by address. */
+    /** By address: why the node there cannot admit this one. */
     private final TreeMap<String, String> obstacles = new TreeMap<>();
-    /** Which node must be upgraded, by the address of the other one; told once each. */
-    private final TreeMap<String, String> unfit = new TreeMap<>();
-    /** Places that answered that they are in no cluster. */
+    /** By address: which of the two nodes must be upgraded. Each is logged once. */
+    private final TreeMap<String, String> incompatible = new TreeMap<>();
+    /** The candidates that have responded that they are in no cluster. */
     private final Set<String> idle = new TreeSet<>();
     /** When each earlier seed was first seen searching. */
     private final TreeMap<String, Long> yieldedSince = new TreeMap<>();
 
-    /** Where the cluster may be, the most likely address first. */
-    private List<String> asked = List.of();
+    /** The addresses at which the cluster may be, the most likely first. */
+    private List<String> candidates = List.of();
 
-    private Set<String> askedSet = new LinkedHashSet<>();
+    private Set<String> candidateSet = new LinkedHashSet<>();
     private @Nullable String target;
     private boolean wasMember;
     private boolean cutOff;
     private boolean founded;
-    private boolean widened;
-    private boolean held;
+    private boolean targetTimedOut;
+    private boolean foundingHeld;
     private long sinceNanos;
     private long turnsBeganNanos;
-    private long lookedNanos;
-    private long complainedNanos;
-    private long complaintIntervalNanos;
+    private long diagnosedNanos;
+    private long warnedNanos;
+    private long warningIntervalNanos;
     private @Nullable Long answeredNanos;
     private @Nullable Long joinedNanos;
     private @Nullable String quarantined;
     private long quarantinedNanos;
 
     /**
-     * @param firstTurn how long the first seed waits for an answer before it founds the cluster
-     * @param roots the root that this node follows in each group, as they are at any time; the first group's root is the one that founds
-     * @param effects gets what is to be done
+     * @param firstTurn how long the first seed waits for a response before it founds the cluster
+     * @param roots a live view of the root of each group; that of the first group founds the cluster after a downing
      */
     ClusterSearch(
             NodeId self,
             MembershipSettings settings,
             Duration firstTurn,
-            JoinPlaces places,
+            JoinAddresses joinAddresses,
             SortedMap<String, NodeId> roots,
             Effects<MembershipEffect> effects) {
         this.self = self;
         this.settings = settings;
         this.firstTurn = firstTurn;
-        this.places = places;
+        this.joinAddresses = joinAddresses;
         this.roots = roots;
         this.effects = effects;
-        this.founding = new FoundingCheck(settings.foundAfter(), places.expectsCluster(), effects);
+        this.founding = new FoundingCheck(settings.foundAfter(), joinAddresses.expectsCluster(), effects);
         this.probes = new ProbeSchedule(
-                settings.hailEvery(), 31 * self.incarnation() + self.name().hashCode(), effects);
+                settings.probeInterval(), 31 * self.incarnation() + self.name().hashCode(), effects);
     }
 
-    /** An ActorSystem runs that is in no cluster. */
+    /** Starts a search, for a new ActorSystem. */
     void begin(long nowNanos) {
         founded = false;
-        widened = false;
+        targetTimedOut = false;
         answeredNanos = null;
         joinedNanos = null;
         quarantined = null;
         idle.clear();
         yieldedSince.clear();
         obstacles.clear();
-        held = false;
+        foundingHeld = false;
         founding.begin();
         sinceNanos = nowNanos;
         turnsBeganNanos = nowNanos;
-        complainedNanos = nowNanos;
-        complaintIntervalNanos = settings.complainEvery().toNanos();
-        lookedNanos = nowNanos + FIRST_LOOK.toNanos() - settings.complainEvery().toNanos();
+        warnedNanos = nowNanos;
+        warningIntervalNanos = settings.warningInterval().toNanos();
+        diagnosedNanos = nowNanos
+                + FIRST_DIAGNOSIS.toNanos()
+                - settings.warningInterval().toNanos();
         probes.begin(nowNanos);
-        listPlaces();
-        if (asked.isEmpty()) {
+        listCandidates();
+        if (candidates.isEmpty()) {
             found();
         } else {
-            probes.probe(nowNanos, asked);
-            if (!wasMember && isOutOfReachOf(asked)) {
-                warn("is looking for its cluster at " + shortened(asked) + ", but " + outOfReach());
+            probes.probe(nowNanos, candidates);
+            if (!wasMember && isOutOfReachOf(candidates)) {
+                warn("is looking for its cluster at " + shortened(candidates) + ", but " + outOfReach());
             }
         }
     }
 
-    /** The node is a member. */
+    /** Ends the search, because the node has become a member. */
     void end() {
         target = null;
         cutOff = false;
@@ -140,7 +140,7 @@ final class ClusterSearch {
         return founded;
     }
 
-    /** The next search begins since this node did not reach the larger part of its cluster, and so has looked for the others already. */
+    /** Shortens the wait before founding, because this node has already failed to reach the majority for a while. */
     void cutOff() {
         cutOff = true;
     }
@@ -152,25 +152,24 @@ final class ClusterSearch {
         }
     }
 
-    /** The next search is for the cluster of that node; null: for any. */
-    void aimAt(@Nullable String address) {
+    /** Directs the next search to the cluster of the node at this address; null for any cluster. */
+    void setTarget(@Nullable String address) {
         target = address;
     }
 
-    /** Whether the next search is for the cluster of one of these. */
-    boolean isAimedAtOneOf(Set<String> addresses) {
+    boolean hasTargetIn(Set<String> addresses) {
         return target != null && addresses.contains(target);
     }
 
     /**
-     * Another node was probed and answers, or it probes.
+     * Another node has sent a discovery probe, or a response to one.
      *
-     * @param inCluster whether it is in a cluster
-     * @param searching whether this node looks for one
+     * @param inCluster whether that node is in a cluster
+     * @param searching whether this node is searching for one
      * @param isResponse false for a probe, which may have been queued before its sender founded a cluster
      */
     void met(long nowNanos, String address, boolean inCluster, boolean searching, boolean isResponse) {
-        unfit.remove(address);
+        incompatible.remove(address);
         probes.answered(nowNanos, address);
         if (inCluster) {
             answeredNanos = nowNanos;
@@ -178,7 +177,7 @@ final class ClusterSearch {
             if (searching) {
                 joinAt(nowNanos, address);
             }
-        } else if (askedSet.contains(address)) {
+        } else if (candidateSet.contains(address)) {
             if (isResponse) {
                 idle.add(address);
             }
@@ -191,7 +190,7 @@ final class ClusterSearch {
      * because the other node may have a different list of seeds, and wait for this one.
      */
     private void yieldTo(long nowNanos, String address) {
-        if (!wasMember && places.isEarlierSeed(address)) {
+        if (!wasMember && joinAddresses.isEarlierSeed(address)) {
             long since = yieldedSince.computeIfAbsent(address, seed -> nowNanos);
             if (nowNanos - since < settings.foundAfter().toNanos() + staggered(self, settings.foundAfter())) {
                 turnsBeganNanos = nowNanos;
@@ -199,11 +198,11 @@ final class ClusterSearch {
         }
     }
 
-    /** Who moves to the larger part of its cluster joins there and nowhere else, for those left behind answer as well. */
+    /** A node with a target joins only there at first, because the members that it has left respond too. */
     private void joinAt(long nowNanos, String address) {
-        boolean wanted = target == null || widened || address.equals(target);
-        boolean due = joinedNanos == null || nowNanos - joinedNanos >= JOIN_PATIENCE.toNanos();
-        if (!founded && wanted && due && askedSet.contains(address)) {
+        boolean wanted = target == null || targetTimedOut || address.equals(target);
+        boolean due = joinedNanos == null || nowNanos - joinedNanos >= JOIN_TIMEOUT.toNanos();
+        if (!founded && wanted && due && candidateSet.contains(address)) {
             joinedNanos = nowNanos;
             effects.add(new MembershipEffect.Join(address));
         }
@@ -219,7 +218,7 @@ final class ClusterSearch {
 
     /** See {@link MembershipCore#quarantined}. */
     void quarantined(long nowNanos, String address) {
-        if (quarantined == null && askedSet.contains(address)) {
+        if (quarantined == null && candidateSet.contains(address)) {
             quarantined = address;
             quarantinedNanos = nowNanos;
         }
@@ -229,19 +228,19 @@ final class ClusterSearch {
     Optional<String> blockedAt(long nowNanos) {
         return Optional.ofNullable(quarantined)
                 .filter(address ->
-                        nowNanos - quarantinedNanos >= settings.hailEvery().toNanos())
+                        nowNanos - quarantinedNanos >= settings.probeInterval().toNanos())
                 .filter(address -> !founded && !isAnswered(nowNanos));
     }
 
-    /** See {@link MembershipCore#unfit}. */
-    void unfit(String address, String obstacle) {
-        if (unfit.size() < UNFIT_MAX && unfit.put(address, obstacle) == null) {
+    /** See {@link MembershipCore#incompatible}. */
+    void incompatible(String address, String obstacle) {
+        if (incompatible.size() < INCOMPATIBLE_MAX && incompatible.put(address, obstacle) == null) {
             warn("ignores an incompatible node: " + obstacle);
         }
     }
 
-    /** See {@link MembershipCore#looked}. */
-    void looked(String address, Optional<String> obstacle) {
+    /** See {@link MembershipCore#diagnosed}. */
+    void diagnosed(String address, Optional<String> obstacle) {
         if (obstacle.isEmpty()) {
             obstacles.remove(address);
         } else if (obstacles.put(address, obstacle.get()) == null) {
@@ -249,32 +248,31 @@ final class ClusterSearch {
         }
     }
 
-    /** Time has passed, and the node is still no member. */
+    /** Called periodically while the node is not a member. */
     void tick(long nowNanos) {
         if (wasMember) {
             // The roots may have changed.
-            listPlaces();
+            listCandidates();
         }
         long waited = nowNanos - sinceNanos;
-        if (target != null && !widened && waited >= settings.foundAfter().toNanos()) {
-            widened = true;
+        if (target != null && !targetTimedOut && waited >= settings.foundAfter().toNanos()) {
+            targetTimedOut = true;
         } else {
             foundIfDue(nowNanos);
         }
-        // More often than a member does: a cluster that was founded a moment ago must be noticed before this node
-        // founds another one.
+        // At every tick, so that a cluster that has just been founded is noticed before this node founds another.
         if (!founded) {
-            probes.probe(nowNanos, asked);
+            probes.probe(nowNanos, candidates);
         }
-        // Whoever answers understands this node, and takes it in as soon as it can.
-        if (nowNanos - lookedNanos >= settings.complainEvery().toNanos() && !isAnswered(nowNanos)) {
-            lookedNanos = nowNanos;
-            effects.add(new MembershipEffect.Look(
-                    asked.stream().limit(LOOKED_AT_ONCE).toList()));
+        // A member that responds is compatible and will admit this node, so no diagnosis is needed then.
+        if (nowNanos - diagnosedNanos >= settings.warningInterval().toNanos() && !isAnswered(nowNanos)) {
+            diagnosedNanos = nowNanos;
+            effects.add(new MembershipEffect.Diagnose(
+                    candidates.stream().limit(DIAGNOSED_AT_ONCE).toList()));
         }
-        if (nowNanos - complainedNanos >= complaintIntervalNanos) {
-            complainedNanos = nowNanos;
-            complaintIntervalNanos = WarningBackoff.nextIntervalNanos(complaintIntervalNanos);
+        if (nowNanos - warnedNanos >= warningIntervalNanos) {
+            warnedNanos = nowNanos;
+            warningIntervalNanos = WarningBackoff.nextIntervalNanos(warningIntervalNanos);
             warn(waitsFor(nowNanos));
         }
     }
@@ -286,10 +284,10 @@ final class ClusterSearch {
         // A former member has kept its address, so responses reach it.
         FoundingCheck.Verdict verdict = founding.judge(nowNanos, wasMember ? List.of() : silentSeeds());
         if (verdict == FoundingCheck.Verdict.HOLD) {
-            held = true;
-        } else if (verdict == FoundingCheck.Verdict.CLEAR && held) {
+            foundingHeld = true;
+        } else if (verdict == FoundingCheck.Verdict.CLEAR && foundingHeld) {
             // Other seeds may have waited for the same event, so all take turns again.
-            held = false;
+            foundingHeld = false;
             turnsBeganNanos = nowNanos;
         } else if (verdict == FoundingCheck.Verdict.CLEAR) {
             found();
@@ -298,12 +296,13 @@ final class ClusterSearch {
 
     /** Seeds that can never admit this node count only as a majority, which suggests that this node is the misconfigured one. */
     private List<String> silentSeeds() {
-        boolean outvoted = 2 * obstacles.size() > Math.min(asked.size(), LOOKED_AT_ONCE) + 1;
-        return asked.stream()
+        boolean outvoted = 2 * obstacles.size() > Math.min(candidates.size(), DIAGNOSED_AT_ONCE) + 1;
+        return candidates.stream()
                 .limit(Math.min(
-                        CHECKED_MAX, Math.max(LOOKED_AT_ONCE, places.seeds().size())))
-                .filter(place -> !idle.contains(place) && !unfit.containsKey(place))
-                .filter(place -> outvoted || !obstacles.containsKey(place))
+                        CHECKED_MAX,
+                        Math.max(DIAGNOSED_AT_ONCE, joinAddresses.seeds().size())))
+                .filter(address -> !idle.contains(address) && !incompatible.containsKey(address))
+                .filter(address -> outvoted || !obstacles.containsKey(address))
                 .toList();
     }
 
@@ -314,69 +313,69 @@ final class ClusterSearch {
         }
     }
 
-    /** A member may not let this node in at once, as long as it waits for the end of this node's former life. */
+    /** Whether a member has responded recently. It may delay the join until this node's previous incarnation is removed. */
     private boolean isAnswered(long nowNanos) {
         return answeredNanos != null
-                && nowNanos - answeredNanos <= 2 * settings.hailEvery().toNanos();
+                && nowNanos - answeredNanos <= 2 * settings.probeInterval().toNanos();
     }
 
-    private void listPlaces() {
+    private void listCandidates() {
         Set<String> all = new LinkedHashSet<>();
         if (target != null) {
             all.add(target);
         }
-        all.addAll(wasMember ? places.toComeBackTo(roots.values()) : places.first());
+        all.addAll(wasMember ? joinAddresses.forRejoin(roots.values()) : joinAddresses.forStart());
         all.remove(self.address());
-        askedSet = all;
-        asked = List.copyOf(all);
+        candidateSet = all;
+        candidates = List.copyOf(all);
     }
 
-    /** How long this node waits for others before it founds a cluster; for ever if that is not its business. */
+    /** How long this node waits before it founds a cluster; {@code Long.MAX_VALUE} if it never does. */
     private long foundsAfter() {
-        long late = settings.foundAfter().toNanos();
-        long turnNanos = late / 3;
-        if (!wasMember && places.isFirst()) {
-            // It need not wait where all others have said that they are in no cluster, or never take it in.
-            return asked.stream().allMatch(place -> idle.contains(place) || unfit.containsKey(place))
+        long foundAfterNanos = settings.foundAfter().toNanos();
+        long turnNanos = foundAfterNanos / 3;
+        if (!wasMember && joinAddresses.isFirst()) {
+            // The first seed need not wait if all others are in no cluster, or are incompatible.
+            return candidates.stream().allMatch(address -> idle.contains(address) || incompatible.containsKey(address))
                     ? 0
                     : firstTurn.toNanos();
         }
         long staggered = staggered(self, settings.foundAfter());
         if (!wasMember) {
-            int turn = places.turn().orElse(0);
+            int turn = joinAddresses.turn().orElse(0);
             return turn == 0
                     ? Long.MAX_VALUE
                     : turn <= TURNS_MAX ? turn * turnNanos : TURNS_MAX * turnNanos + staggered;
         }
-        // Those who were cut off have looked for the others for long enough.
-        long alone = cutOff ? turnNanos : late;
+        // A node that was cut off has already waited while it could not reach the majority.
+        long alone = cutOff ? turnNanos : foundAfterNanos;
         if (roots.isEmpty() || roots.values().iterator().next().isEdge()) {
-            // An edge node founds no cluster, so there is no root to wait for.
-            // Whoever went to a larger part that is gone asks everybody else first.
-            return (widened ? 2 * late : alone) + staggered;
+            // An edge node founds no cluster, so there is no root to wait for. A node whose target has vanished waits
+            // longer, to try all other candidates.
+            return (targetTimedOut ? 2 * foundAfterNanos : alone) + staggered;
         }
-        // By name: in a group that it has joined anew the node has another life.
+        // By name, because the node has another incarnation in a group that it has rejoined.
         return self.name().equals(roots.values().iterator().next().name()) ? alone : Long.MAX_VALUE;
     }
 
-    /** A part of that time, not the same for all nodes, so that many do not do a thing at one moment. */
+    /** A fraction of the duration that depends on the node's name, so that nodes do not all act at once. */
     static long staggered(NodeId self, Duration within) {
         int parts = 64;
         return within.toNanos() * Math.floorMod(self.name().hashCode(), parts) / parts;
     }
 
-    // ---- what the operator is told
+    // ---- messages for the operator
 
     private void warn(String what) {
         effects.add(new MembershipEffect.Warn("node " + self.name() + " " + what));
     }
 
-    /** What the node waits for, in words. */
+    /** Describes the search, to follow the name of the node. */
     String waitsFor(long nowNanos) {
         return "has not been in a cluster for " + TimeUnit.NANOSECONDS.toSeconds(nowNanos - sinceNanos) + " s: none of "
-                + shortened(asked) + " has admitted it; still trying"
-                + hindrances().map(known -> ". " + known).orElse("")
-                + (isOutOfReachOf(asked) ? ", but " + outOfReach() : "")
+                + shortened(candidates) + " has admitted it; still trying"
+                + describeObstacles().map(known -> ". " + known).orElse("")
+                + (isOutOfReachOf(candidates) ? ", but " + outOfReach() : "")
                 + unresponsive(nowNanos)
                 + ". Check that banyan.seed-nodes lists a running node, as the exact host:port that it"
                 + " advertises, and that both nodes have certificates from the same CA or both have none"
@@ -394,15 +393,18 @@ final class ClusterSearch {
                         + ", which after a change of IP address takes until DNS caches expire";
     }
 
-    /** Why no place that was looked at can take this node in, in words; empty if that is not certain. */
+    /** Describes why the candidates cannot admit this node; empty if that is not certain. */
     Optional<String> obstacle() {
-        boolean certain = !obstacles.isEmpty() || unfit.keySet().containsAll(asked);
-        return certain ? hindrances() : Optional.empty();
+        boolean certain = !obstacles.isEmpty() || incompatible.keySet().containsAll(candidates);
+        return certain ? describeObstacles() : Optional.empty();
     }
 
-    private Optional<String> hindrances() {
+    private Optional<String> describeObstacles() {
         List<String> known = new ArrayList<>(obstacles.values());
-        asked.stream().filter(unfit::containsKey).map(unfit::get).forEach(known::add);
+        candidates.stream()
+                .filter(incompatible::containsKey)
+                .map(incompatible::get)
+                .forEach(known::add);
         return known.isEmpty() ? Optional.empty() : Optional.of(String.join("; ", known));
     }
 
@@ -413,13 +415,13 @@ final class ClusterSearch {
                 : addresses.subList(0, most) + " and " + (addresses.size() - most) + " more";
     }
 
-    /** Names are not looked up here: that of a loopback address is mostly this one. */
+    /** Resolves no host name, so it recognises only the usual spellings. */
     private static boolean isLoopback(String address) {
         return address.startsWith("127.") || address.startsWith("[::1]:") || address.startsWith("localhost:");
     }
 
-    private boolean isOutOfReachOf(List<String> places) {
-        return isLoopback(self.address()) && !places.stream().allMatch(ClusterSearch::isLoopback);
+    private boolean isOutOfReachOf(List<String> peers) {
+        return isLoopback(self.address()) && !peers.stream().allMatch(ClusterSearch::isLoopback);
     }
 
     private String outOfReach() {

@@ -1,13 +1,11 @@
 package dev.banyan.overlay.group.membership.core;
 
 /**
- * Which of two parts of a cluster the members of the other one move to.
+ * Ranks the partitions of a cluster: the members of the smaller one move to the larger one.
  *
- * @param members how many it has
- * @param lowestAddress the lowest address of a member in the order of texts; decides between parts of one size
+ * @param lowestAddress the lexicographically lowest address of a member, which breaks a tie
  */
 public record ClusterSize(int members, String lowestAddress) {
-    /** Whether members of the other part move to this one. */
     public boolean isLargerThan(ClusterSize other) {
         return members != other.members ? members > other.members : lowestAddress.compareTo(other.lowestAddress) < 0;
     }

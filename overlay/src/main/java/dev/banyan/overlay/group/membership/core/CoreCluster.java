@@ -4,7 +4,7 @@ import dev.banyan.tree.protocol.NodeId;
 import java.util.List;
 import java.util.Optional;
 
-/** What a core node knows of its cluster for serving edge nodes. Any thread; no method blocks. */
+/** A core node's view of its cluster, for serving edge nodes. Any thread; no method blocks. */
 public interface CoreCluster {
     /**
      * A core node.

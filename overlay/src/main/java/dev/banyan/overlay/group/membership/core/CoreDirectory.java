@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * What a core node knows of the other core nodes on behalf of edge nodes: their link addresses, and whether edge nodes have been admitted.
+ * The facts that core nodes share for edge nodes: their link addresses, and whether edge nodes have been admitted.
  *
  * <p>The facts travel in the {@link CoreGreeting} of probes. Each member exchanges them with a few hubs, the members with the lowest
  * addresses, and the hubs pass a new epoch on to all. Nothing is sent while all agree.
@@ -18,7 +18,7 @@ public final class CoreDirectory {
     /** Beyond so many core nodes, operators are advised to run the others as edge nodes. */
     public static final int ADVISED_MAX = 20;
 
-    /** Also the most members that are probed at once. */
+    /** The number of hubs, and the most members that are probed at once. */
     private static final int HUBS = 8;
 
     private final CoreCluster.Core self;
@@ -84,7 +84,6 @@ public final class CoreDirectory {
         return List.copyOf(cores);
     }
 
-    /** Returns this node's greeting. */
     public CoreGreeting greeting() {
         return new CoreGreeting(epoch, self.linkAddress(), hasEdges());
     }

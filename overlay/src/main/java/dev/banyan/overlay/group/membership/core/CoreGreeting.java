@@ -1,7 +1,7 @@
 package dev.banyan.overlay.group.membership.core;
 
 /**
- * What core nodes tell each other about edge nodes.
+ * The part of a discovery probe that concerns edge nodes.
  *
  * @param edgeEpoch odd once the cluster has admitted edge nodes. The highest one wins; 0.3.0 can advance it to an even number.
  * @param linkAddress {@code host:port} of the sender's link port

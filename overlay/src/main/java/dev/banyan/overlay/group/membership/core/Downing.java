@@ -11,41 +11,37 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Decides which members a cluster gives up.
+ * The split-brain resolver: decides which members to down.
  *
  * <ul>
- *   <li>A member that nobody has heard for {@code down-after} without a break is downed, whatever others do meanwhile.
- *   <li>Only the larger part of a cluster does that. Members of the smaller one step out, each by itself, so that a node with a broken
- *       network costs nobody but itself its membership. Of two equal parts the one with the lowest address stays. Of two single members both
- *       stay: it is mostly a crash, and should it be the network, they find each other again.
- *   <li>A member that somebody does not reach but others do is alive. It stays as long as the cluster does not have to agree on anything.
- *       Then one end of the broken path is downed, not both.
+ *   <li>A member that has been unreachable and silent for {@code down-after} is downed, whatever happens to others
+ *       meanwhile.
+ *   <li>Only the larger partition downs members. Those of the smaller one down themselves, so a node with a broken network
+ *       loses only its own membership. The lowest address breaks a tie. Two single members both stay, because the cause is
+ *       usually a crash, and otherwise they find each other again.
+ *   <li>A member that only some others cannot reach is alive. It stays until the cluster must converge to remove another
+ *       member. Then one end of the broken path is downed, not both.
  * </ul>
  *
- * <p>Single-threaded. Time enters with the pictures and never decreases.
+ * <p>Not thread-safe. Time never decreases.
  */
 final class Downing {
-    /** Longer than a cluster needs to let a member go that takes its leave or was downed. */
-    static final Duration HELD_UP = Duration.ofSeconds(10);
+    /** Longer than a healthy cluster needs to remove a member that is leaving or was downed. */
+    static final Duration REMOVAL_TIMEOUT = Duration.ofSeconds(10);
 
     private final long downAfterNanos;
-    /** Since when a member is unreachable without a break. */
+    /** By member: since when it has been continuously unreachable. */
     private final Map<String, Long> lostSince = new TreeMap<>();
-    /** When a member last had the newest gossip. */
+    /** By member: when it was last known to have seen the latest gossip. */
     private final Map<String, Long> heardAt = new TreeMap<>();
 
-    private long troubledSince = Long.MAX_VALUE;
-    private long heldUpSince = Long.MAX_VALUE;
+    private long unreachableSince = Long.MAX_VALUE;
+    private long blockedSince = Long.MAX_VALUE;
 
-    /**
-     * What to do about the members that are not reached.
-     *
-     * @param down members to down
-     * @param downSelf whether this node is cut off from the larger part and leaves it
-     */
+    /** The members to down, and whether this node downs itself because it is in the smaller partition. */
     record Verdict(Set<String> down, boolean downSelf) {
         private static final Verdict NOTHING = new Verdict(Collections.emptySortedSet(), false);
-        private static final Verdict STEP_OUT = new Verdict(Collections.emptySortedSet(), true);
+        private static final Verdict DOWN_SELF = new Verdict(Collections.emptySortedSet(), true);
     }
 
     /** @param downAfter how long a member may be unreachable; positive */
@@ -53,20 +49,20 @@ final class Downing {
         this.downAfterNanos = downAfter.toNanos();
     }
 
-    /** Everybody reaches everybody. */
-    void calm() {
+    /** All members reach each other again. */
+    void allReachable() {
         lostSince.clear();
         heardAt.clear();
-        troubledSince = Long.MAX_VALUE;
-        heldUpSince = Long.MAX_VALUE;
+        unreachableSince = Long.MAX_VALUE;
+        blockedSince = Long.MAX_VALUE;
     }
 
-    /** Looks at the cluster; at least once a second while anybody is unreachable. */
+    /** Must be called at least once a second while any member is unreachable. */
     Verdict judge(long nowNanos, ClusterPicture picture) {
         List<Observation> broken = picture.unreachable().stream()
                 .filter(o -> isMember(picture, o.observer()) && isMember(picture, o.subject()))
                 .toList();
-        follow(nowNanos, picture, broken);
+        track(nowNanos, picture, broken);
         Set<String> gone = new TreeSet<>();
         Set<String> doubtful = new TreeSet<>();
         lostSince.forEach((member, since) -> {
@@ -78,10 +74,10 @@ final class Downing {
         });
         if (!gone.isEmpty()) {
             doubtful.remove(picture.self());
-            return split(nowNanos, picture, gone, doubtful);
+            return resolvePartition(nowNanos, picture, gone, doubtful);
         }
-        boolean heldUp = heldUpSince != Long.MAX_VALUE && nowNanos - heldUpSince >= HELD_UP.toNanos();
-        return heldUp && doubtful.isEmpty() && picture.leads() ? part(broken) : Verdict.NOTHING;
+        boolean blocked = blockedSince != Long.MAX_VALUE && nowNanos - blockedSince >= REMOVAL_TIMEOUT.toNanos();
+        return blocked && doubtful.isEmpty() && picture.leads() ? downOneEnd(broken) : Verdict.NOTHING;
     }
 
     private static boolean isMember(ClusterPicture picture, String address) {
@@ -89,7 +85,7 @@ final class Downing {
         return standing != null && standing != Standing.DOWN;
     }
 
-    private void follow(long nowNanos, ClusterPicture picture, List<Observation> broken) {
+    private void track(long nowNanos, ClusterPicture picture, List<Observation> broken) {
         Set<String> subjects = new TreeSet<>();
         broken.forEach(o -> subjects.add(o.subject()));
         lostSince.keySet().retainAll(subjects);
@@ -98,37 +94,37 @@ final class Downing {
         heardAt.keySet().retainAll(picture.members().keySet());
         picture.seenBy().forEach(member -> heardAt.put(member, nowNanos));
         heardAt.remove(picture.self());
-        troubledSince = Math.min(troubledSince, nowNanos);
+        unreachableSince = Math.min(unreachableSince, nowNanos);
 
         boolean waiting = picture.members().values().stream()
                 .anyMatch(standing -> standing == Standing.LEAVING || standing == Standing.DOWN);
-        heldUpSince = waiting ? Math.min(heldUpSince, nowNanos) : Long.MAX_VALUE;
+        blockedSince = waiting ? Math.min(blockedSince, nowNanos) : Long.MAX_VALUE;
     }
 
-    /** The newest gossip changes whenever somebody is lost: who is dead has it never again, who is alive has it soon. */
+    /** Each loss of a member changes the gossip. A live member soon sees the new version, and a dead one never does. */
     private boolean isHeard(long nowNanos, String member) {
         Long heard = heardAt.get(member);
         return heard != null && nowNanos - heard < downAfterNanos / 2;
     }
 
-    /** @param doubtful unreachable, but not for long: perhaps more of those who are gone, perhaps members on a flaky line */
-    private Verdict split(long nowNanos, ClusterPicture picture, Set<String> gone, Set<String> doubtful) {
-        Set<String> here = active(picture);
-        int all = here.size();
-        if (all > 2 && hearsNobody(nowNanos)) {
-            return Verdict.STEP_OUT;
+    /** @param doubtful unreachable for less than {@code down-after}: in the other partition, or on an unreliable network */
+    private Verdict resolvePartition(long nowNanos, ClusterPicture picture, Set<String> gone, Set<String> doubtful) {
+        Set<String> ownSide = active(picture);
+        int all = ownSide.size();
+        if (all > 2 && isIsolated(nowNanos)) {
+            return Verdict.DOWN_SELF;
         }
-        Set<String> there = active(picture);
-        there.retainAll(gone);
-        here.removeAll(gone);
-        Set<String> sure = new TreeSet<>(here);
+        Set<String> otherSide = active(picture);
+        otherSide.retainAll(gone);
+        ownSide.removeAll(gone);
+        Set<String> sure = new TreeSet<>(ownSide);
         sure.removeAll(doubtful);
-        boolean waits = sure.size() < here.size() && 2 * sure.size() <= all;
+        boolean waits = sure.size() < ownSide.size() && 2 * sure.size() <= all;
         if (waits && nowNanos - firstLoss(gone) < 2 * downAfterNanos) {
             return Verdict.NOTHING;
         }
-        if (!stays(here, there)) {
-            return Verdict.STEP_OUT;
+        if (!stays(ownSide, otherSide)) {
+            return Verdict.DOWN_SELF;
         }
         return picture.leads() ? new Verdict(gone, false) : Verdict.NOTHING;
     }
@@ -143,9 +139,9 @@ final class Downing {
         return active;
     }
 
-    /** A node with a dead network takes a while to notice that it reaches nobody, since it watches a few members at a time. */
-    private boolean hearsNobody(long nowNanos) {
-        long heard = heardAt.values().stream().mapToLong(Long::longValue).max().orElse(troubledSince);
+    /** Detects an isolated node early. Each node monitors only a few members, so it is slow to mark all as unreachable. */
+    private boolean isIsolated(long nowNanos) {
+        long heard = heardAt.values().stream().mapToLong(Long::longValue).max().orElse(unreachableSince);
         return nowNanos - heard >= downAfterNanos;
     }
 
@@ -153,15 +149,15 @@ final class Downing {
         return gone.stream().mapToLong(lostSince::get).min().orElse(Long.MAX_VALUE);
     }
 
-    private static boolean stays(Set<String> here, Set<String> there) {
-        if (here.size() != there.size() || here.size() <= 1) {
-            return here.size() >= there.size();
+    private static boolean stays(Set<String> ownSide, Set<String> otherSide) {
+        if (ownSide.size() != otherSide.size() || ownSide.size() <= 1) {
+            return ownSide.size() >= otherSide.size();
         }
-        return here.iterator().next().compareTo(there.iterator().next()) < 0;
+        return ownSide.iterator().next().compareTo(otherSide.iterator().next()) < 0;
     }
 
-    /** Downs the member that most broken paths end at, of several the one with the highest address: all see the same gossip. */
-    private static Verdict part(List<Observation> broken) {
+    /** Downs the member with the most broken paths. The highest address breaks a tie, so that all nodes agree. */
+    private static Verdict downOneEnd(List<Observation> broken) {
         Map<String, Integer> ends = new TreeMap<>();
         for (Observation path : broken) {
             ends.merge(path.observer(), 1, Integer::sum);

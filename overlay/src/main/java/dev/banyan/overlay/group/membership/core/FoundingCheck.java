@@ -24,8 +24,11 @@ final class FoundingCheck {
         HOLD
     }
 
-    /** In units of {@code found-after}. Bounded, because the listener may be a frozen process or another program. */
-    private static final int OPEN_PATIENCE = 10;
+    /**
+     * How long an open port postpones founding, in units of {@code found-after}. The listener may be frozen, or another
+     * program.
+     */
+    private static final int OPEN_TIMEOUT_FACTOR = 10;
 
     private static final long RESULT_VALID_NANOS = Duration.ofSeconds(3).toNanos();
 
@@ -56,7 +59,7 @@ final class FoundingCheck {
     Verdict judge(long nowNanos, List<String> silent) {
         long since = sinceNanos == null ? nowNanos : sinceNanos;
         sinceNanos = since;
-        if (silent.isEmpty() || (nowNanos - since) / OPEN_PATIENCE >= foundAfterNanos) {
+        if (silent.isEmpty() || (nowNanos - since) / OPEN_TIMEOUT_FACTOR >= foundAfterNanos) {
             return Verdict.CLEAR;
         }
         boolean current = states.keySet().containsAll(silent) && nowNanos - checkedNanos < RESULT_VALID_NANOS;

@@ -29,7 +29,6 @@ public final class MemberSearch {
     private int questionCount;
     private int nextIndex;
 
-    /** Starts the first round. */
     public MemberSearch(NodeId self) {
         this.self = self;
     }

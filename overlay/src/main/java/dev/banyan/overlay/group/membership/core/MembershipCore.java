@@ -17,28 +17,28 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides where a node joins its cluster and what happens when it falls out of it. Whoever is cut off from the larger part of the cluster
- * ({@link Downing}) or downed gets a new ActorSystem and comes back here.
+ * Decides where a node joins its cluster, and how it returns. A node that is cut off from the majority ({@link Downing}) or
+ * downed gets a new ActorSystem, and searches again.
  *
  * <ul>
- *   <li>A node that starts probes its seeds and the members that its former life knew; one that was downed also every member it knew ({@link ProbeSchedule}). It joins
- *       at the first that answers that it is in a cluster. Nodes that speak no common version never get so far.
- *   <li>If none of them is in a cluster when nodes start, seeds and former members found one, each when its turn comes: the first of them
- *       that is there takes in the others. A seed that is silent but may be running postpones this ({@link FoundingCheck}).
- *   <li>If none of them is in a cluster after a downing, the root of the island founds one, so that the island can take in new nodes: a tree
- *       has exactly one root. A node in no group has no root to wait for and founds one itself, not at the same moment as others.
- *   <li>A member probes, a few at a time, the addresses it knows that are not in its cluster. Of two clusters that meet, the members
- *       of the smaller one move to the larger one. Where each has taken the other for dead, they hear nothing of each other but that; then
- *       one member goes over, and the others meet through it.
- *   <li>A node that is short of CPU time takes longer to give up on others ({@link #elapsed}).
+ *   <li>A searching node probes its seeds and the members that it has known ({@link ProbeSchedule}), and joins the first
+ *       compatible node that is in a cluster.
+ *   <li>If none is at startup, the seeds and former members found one in turn. A silent seed that may be running postpones
+ *       this ({@link FoundingCheck}).
+ *   <li>If none is after a downing, the root of the tree founds one, because each partition has exactly one root. A node in
+ *       no group founds one itself, after a staggered delay.
+ *   <li>A member probes the known addresses outside its cluster, a few at a time. When two clusters meet, the members of
+ *       the smaller one move to the larger one. If the clusters have downed each other, one member moves first
+ *       ({@link #portChecked}).
+ *   <li>A node that is short of CPU time waits longer before it downs others ({@link #elapsed}).
  * </ul>
  *
- * <p>Single-threaded; outlives the ActorSystem. Time enters with the inputs and never decreases.
+ * <p>Not thread-safe. Outlives the ActorSystem. Time never decreases.
  */
 public final class MembershipCore {
     private static final int PROBED_AT_ONCE = ProbeSchedule.PROBED_AT_ONCE;
 
-    /** Other members are asked so often, once a second, which groups they are in. */
+    /** The most rounds in which other members are asked for their groups. */
     private static final int GROUP_QUESTIONS_MAX = 5;
 
     /** How many times longer a starved node waits. Bounded, so that it still removes dead members. */
@@ -48,25 +48,24 @@ public final class MembershipCore {
 
     private final NodeId self;
     private final MembershipSettings settings;
-    private final JoinPlaces places;
+    private final JoinAddresses joinAddresses;
     private final ClusterSearch search;
     private final Downing downing;
     /** The root that this node follows in each group; the first group's root is the one that founds. */
     private final TreeMap<String, NodeId> roots = new TreeMap<>();
 
-    /** Addresses of members that were downed in the life of this ActorSystem, and have not been heard of since. */
-    private final Set<String> givenUp = new LinkedHashSet<>();
-    /** Since when somebody listens there who does not answer. */
-    private final TreeMap<String, Long> muteSince = new TreeMap<>();
+    /** The members that were downed while this ActorSystem has run, and have not been heard from since. */
+    private final Set<String> downedPeers = new LinkedHashSet<>();
+    /** By address of a downed member: since when its port has been open although it does not respond. */
+    private final TreeMap<String, Long> silentSince = new TreeMap<>();
 
-    /** Groups that other members are in, as far as some were asked. */
     private final TreeSet<String> othersGroups = new TreeSet<>();
 
     private final Effects<MembershipEffect> effects = new Effects<>();
-    private List<String> kept = List.of();
+    private List<String> saved = List.of();
     private List<ClusterPeer> peers = List.of();
     private Set<String> addresses = new TreeSet<>();
-    private @Nullable String movesBecause;
+    private @Nullable String moveReason;
     private boolean started;
     private boolean member;
     private boolean rebuilding;
@@ -78,38 +77,38 @@ public final class MembershipCore {
     private int groupQuestions;
     private long lostNanos;
     private long probedNanos;
-    private long movesNanos;
+    private long moveNanos;
     private long conflictNanos = Long.MAX_VALUE;
     private long accountedNanos;
     /** The time that has not counted towards downing, because this node was starved. */
     private long discountedNanos;
 
     /**
-     * @param self this node
-     * @param seeds where to join first, {@code host:port} each
-     * @param former members that the node's former life knew; without any and without seeds the node founds a cluster
-     * @param firstTurn how long the first seed waits for an answer before it founds the cluster
+     * Creates the core. A node without seeds and former members founds a cluster.
+     *
+     * @param former the control addresses of the members that the node's previous incarnation knew
+     * @param firstTurn how long the first seed waits for a response before it founds the cluster
      */
     public MembershipCore(
             NodeId self, List<String> seeds, List<String> former, MembershipSettings settings, Duration firstTurn) {
         this.self = self;
         this.settings = settings;
-        this.places = new JoinPlaces(self, seeds, former, settings.rememberedMembers());
-        this.search = new ClusterSearch(self, settings, firstTurn, places, roots, effects);
+        this.joinAddresses = new JoinAddresses(self, seeds, former, settings.rememberedMembers());
+        this.search = new ClusterSearch(self, settings, firstTurn, joinAddresses, roots, effects);
         this.downing = new Downing(settings.downAfter());
     }
 
-    /** An ActorSystem runs, the first one or one that replaces another; the node is no member of any cluster. */
+    /** A new ActorSystem has started, which is in no cluster. */
     public List<MembershipEffect> started(long nowNanos) {
         member = false;
         rebuilding = false;
         downedSelf = false;
-        movesBecause = null;
-        downing.calm();
-        peersAre(List.of());
-        givenUp.clear();
+        moveReason = null;
+        downing.allReachable();
+        setPeers(List.of());
+        downedPeers.clear();
         groupQuestions = 0;
-        muteSince.clear();
+        silentSince.clear();
         conflictNanos = Long.MAX_VALUE;
         started = true;
         accountedNanos = nowNanos;
@@ -125,8 +124,8 @@ public final class MembershipCore {
      */
     public List<MembershipEffect> changed(long nowNanos, boolean isMember, List<ClusterPeer> others) {
         refuseOutdated(others);
-        peersAre(others);
-        peers.forEach(places::remember);
+        setPeers(others);
+        peers.forEach(joinAddresses::remember);
         if (isMember && !member) {
             member = true;
             probedNanos = nowNanos;
@@ -139,8 +138,8 @@ public final class MembershipCore {
     }
 
     /**
-     * Such members can only have been admitted by others. Downing them would not help, since they would return. A starting node therefore
-     * stops, and one that is already serving only warns.
+     * Outdated members were admitted by other nodes, and would return if they were downed. A starting node therefore stops,
+     * and one that is already serving only warns.
      */
     private void refuseOutdated(List<ClusterPeer> others) {
         List<String> known = outdated(peers);
@@ -164,20 +163,20 @@ public final class MembershipCore {
                 .toList();
     }
 
-    private void peersAre(List<ClusterPeer> others) {
+    private void setPeers(List<ClusterPeer> others) {
         for (ClusterPeer former : peers) {
-            if (former.down() && givenUp.size() < settings.rememberedMembers()) {
-                givenUp.add(former.address());
+            if (former.down() && downedPeers.size() < settings.rememberedMembers()) {
+                downedPeers.add(former.address());
             }
         }
         peers = List.copyOf(others);
         addresses = new TreeSet<>();
         peers.forEach(peer -> addresses.add(peer.address()));
-        givenUp.removeAll(addresses);
+        downedPeers.removeAll(addresses);
     }
 
     /**
-     * Accounts for the time since the last call; precedes {@link #troubled} and {@link #tick}, with the same time.
+     * Accounts for the time since the last call; precedes {@link #someUnreachable} and {@link #tick}, with the same time.
      *
      * <p>A starved node processes heartbeats and responses late, so their absence says little about the others. If it left its cluster or founded
      * another one, the new ActorSystems would add to the load that caused the delay, and nodes on one machine would never settle.
@@ -193,13 +192,13 @@ public final class MembershipCore {
         accountedNanos = nowNanos;
     }
 
-    /** Everybody in the cluster reaches everybody. */
-    public void calm() {
-        downing.calm();
+    /** All members reach each other. */
+    public void allReachable() {
+        downing.allReachable();
     }
 
-    /** Somebody in the cluster does not reach somebody; to be told at least once a second as long as that is so. */
-    public List<MembershipEffect> troubled(long nowNanos, ClusterPicture picture) {
+    /** Some member is unreachable. Must be called at least once a second while that lasts. */
+    public List<MembershipEffect> someUnreachable(long nowNanos, ClusterPicture picture) {
         if (isSettled()) {
             Downing.Verdict verdict = downing.judge(nowNanos - discountedNanos, picture);
             if (!verdict.down().isEmpty()) {
@@ -207,9 +206,9 @@ public final class MembershipCore {
             }
             if (verdict.downSelf()) {
                 search.cutOff();
-                movesBecause = "it could not reach the majority of its cluster for "
+                moveReason = "it could not reach the majority of its cluster for "
                         + settings.downAfter().toSeconds() + " s";
-                movesNanos = nowNanos;
+                moveNanos = nowNanos;
             }
         }
         return effects.take();
@@ -218,7 +217,7 @@ public final class MembershipCore {
     /** This node is no longer in the cluster. */
     public List<MembershipEffect> removed(long nowNanos) {
         if (!leaving) {
-            String own = movesBecause;
+            String own = moveReason;
             rebuild(nowNanos, own != null ? own : "the cluster considered this node dead and downed it");
         }
         return effects.take();
@@ -234,12 +233,12 @@ public final class MembershipCore {
         }
     }
 
-    /** The node is being stopped: whatever the cluster does now is meant. */
+    /** The node is being stopped, so its removal from the cluster is expected. */
     public void leaving() {
         leaving = true;
     }
 
-    /** Something happened to this node's place in a group's tree. */
+    /** This node's position in a group's tree has changed. */
     public void treeChanged(String group, TreeEvent event) {
         if (event instanceof TreeEvent.RootChanged changed) {
             roots.put(group, changed.root());
@@ -254,40 +253,31 @@ public final class MembershipCore {
     }
 
     /** Another member is in these groups; follows {@link MembershipEffect.AskGroups}. */
-    public void groupsTold(Collection<String> groups) {
+    public void groupsReceived(Collection<String> groups) {
         othersGroups.addAll(groups);
     }
 
-    /**
-     * What was found at a place that does not take this node in; follows {@link MembershipEffect.Look}.
-     *
-     * @param obstacle why it never will, in words; empty if that is not certain
-     */
-    public List<MembershipEffect> looked(String address, Optional<String> obstacle) {
+    /** Completes {@link MembershipEffect.Diagnose}, with the reason why that node cannot admit this one, if it is certain. */
+    public List<MembershipEffect> diagnosed(String address, Optional<String> obstacle) {
         if (!member || obstacle.isEmpty()) {
-            search.looked(address, obstacle);
+            search.diagnosed(address, obstacle);
         }
         return effects.take();
     }
 
     /**
-     * The node at this address was probed and answers, or it probes, and speaks no version of the protocol that this one speaks: neither joins
-     * the other.
+     * A probe or response has shown that a node has no protocol version in common with this one, so neither joins the
+     * other.
      *
-     * @param obstacle which of both must be upgraded, in words
+     * @param obstacle says which of the two must be upgraded
      */
-    public List<MembershipEffect> unfit(String address, String obstacle) {
-        givenUp.remove(address);
-        search.unfit(address, obstacle);
+    public List<MembershipEffect> incompatible(String address, String obstacle) {
+        downedPeers.remove(address);
+        search.incompatible(address, obstacle);
         return effects.take();
     }
 
-    /**
-     * Another node has responded to a probe.
-     *
-     * @param address where it is
-     * @param other its cluster, perhaps another one than that of this node; nobody if it is in none
-     */
+    /** Another node has responded to a probe. {@code other} is its cluster, with no members if it is in none. */
     public List<MembershipEffect> met(long nowNanos, String address, ClusterSize other) {
         return heardFrom(nowNanos, address, other, true);
     }
@@ -298,39 +288,38 @@ public final class MembershipCore {
     }
 
     private List<MembershipEffect> heardFrom(long nowNanos, String address, ClusterSize other, boolean isResponse) {
-        givenUp.remove(address);
+        downedPeers.remove(address);
         search.met(nowNanos, address, other.members() > 0, isSearching(), isResponse);
         boolean stranger = !addresses.contains(address) && !address.equals(self.address());
         if (isSettled() && stranger && other.isLargerThan(size())) {
-            search.aimAt(address);
-            movesBecause = "another partition of the cluster is larger: " + other.members() + " members at " + address
+            search.setTarget(address);
+            moveReason = "another partition of the cluster is larger: " + other.members() + " members at " + address
                     + ", " + size().members() + " in this one";
-            // So that a large splinter does not fall silent at one moment.
-            movesNanos = nowNanos + ClusterSearch.staggered(self, settings.hailEvery());
+            // Staggered, so that the members of a large partition do not all leave it at once.
+            moveNanos = nowNanos + ClusterSearch.staggered(self, settings.probeInterval());
         }
         return effects.take();
     }
 
     /**
-     * Whether somebody listens at an address whose node this part of the cluster gave up; follows {@link MembershipEffect.CheckPorts}. Where both have
-     * given up each other, each drops all that the other says until it has another ActorSystem. So the two clusters never meet unless somebody
-     * goes over.
+     * Completes {@link MembershipEffect.CheckPorts}. Two clusters that have downed each other ignore all messages from each
+     * other, so they never meet by probes. If a downed member's port stays open, this node therefore moves there with a new
+     * ActorSystem.
      */
     public List<MembershipEffect> portChecked(long nowNanos, String address, PortState state) {
         if (isSearching()) {
             search.portChecked(nowNanos, address, state);
-        } else if (state != PortState.OPEN || !givenUp.contains(address)) {
-            muteSince.remove(address);
+        } else if (state != PortState.OPEN || !downedPeers.contains(address)) {
+            silentSince.remove(address);
         } else if (isSettled()) {
-            long since = muteSince.computeIfAbsent(address, a -> nowNanos);
-            // One that starts there joins this cluster meanwhile. Were both to go at one moment, neither would find the
-            // other.
-            int patience = self.address().compareTo(address) > 0 ? 2 : 6;
-            if (nowNanos - since >= patience * settings.hailEvery().toNanos()) {
-                search.aimAt(address);
-                movesBecause =
-                        address + " is reachable again after both partitions of the cluster had downed each other";
-                movesNanos = nowNanos;
+            long since = silentSince.computeIfAbsent(address, a -> nowNanos);
+            // A restarted node would join this cluster meanwhile. The two sides wait for different times, because they
+            // would miss each other if both moved at once.
+            int intervals = self.address().compareTo(address) > 0 ? 2 : 6;
+            if (nowNanos - since >= intervals * settings.probeInterval().toNanos()) {
+                search.setTarget(address);
+                moveReason = address + " is reachable again after both partitions of the cluster had downed each other";
+                moveNanos = nowNanos;
             }
         }
         return effects.take();
@@ -338,7 +327,7 @@ public final class MembershipCore {
 
     /**
      * Pekko has quarantined the node at this address, or that node this one. They exchange no message until one of them has a new ActorSystem.
-     * Between members, downing sees to that; a node that is still searching replaces its own.
+     * Between members, downing causes that; a node that is still searching replaces its own.
      */
     public void quarantined(long nowNanos, String address) {
         if (isSearching() && peers.isEmpty()) {
@@ -346,18 +335,18 @@ public final class MembershipCore {
         }
     }
 
-    private boolean isLastOfItsPart() {
+    private boolean hasHighestAddress() {
         return peers.stream()
                 .filter(ClusterPeer::reachable)
                 .allMatch(peer -> peer.address().compareTo(self.address()) < 0);
     }
 
     /**
-     * The cluster that this node is in, as far as it is alive: nobody should move to the dead. Nobody at all before it is in one, and when it is
-     * about to go itself.
+     * The size of this node's cluster, counting only reachable members so that no node moves to a dead one. It has no
+     * members while this node is outside a cluster, or about to leave it.
      */
     public ClusterSize size() {
-        if (leaving || rebuilding || movesBecause != null || (!member && !search.hasFounded())) {
+        if (leaving || rebuilding || moveReason != null || (!member && !search.hasFounded())) {
             return new ClusterSize(0, self.address());
         }
         int members = 1;
@@ -373,27 +362,26 @@ public final class MembershipCore {
 
     /** Whether this node is in a cluster and stays there. */
     private boolean isSettled() {
-        return member && !leaving && movesBecause == null;
+        return member && !leaving && moveReason == null;
     }
 
-    /** Whether this node looks for a cluster. */
     private boolean isSearching() {
         return started && !member && !rebuilding && !leaving;
     }
 
-    /** Time has passed; at least once a second. */
+    /** Must be called at least once a second. */
     public List<MembershipEffect> tick(long nowNanos) {
         if (!started || rebuilding || leaving) {
             return List.of();
         }
-        if (movesBecause != null && !downedSelf && search.isAimedAtOneOf(addresses)) {
-            // The other one has come here.
-            movesBecause = null;
-            search.aimAt(null);
-        } else if (movesBecause != null) {
-            move(nowNanos, movesBecause);
+        if (moveReason != null && !downedSelf && search.hasTargetIn(addresses)) {
+            // The target has joined this cluster instead.
+            moveReason = null;
+            search.setTarget(null);
+        } else if (moveReason != null) {
+            move(nowNanos, moveReason);
         } else if (member) {
-            keep();
+            saveAddresses();
             askGroups();
             checkName(nowNanos);
             probe(nowNanos);
@@ -407,17 +395,18 @@ public final class MembershipCore {
         return effects.take();
     }
 
-    /** Steps out, so that those who stay behind do not wait for it; goes all the same if the cluster does not let it go. */
-    private void move(long nowNanos, String because) {
-        if (!downedSelf && nowNanos >= movesNanos) {
+    /** Downs this node so that its peers do not wait for it, and rebuilds even if the cluster does not remove it in time. */
+    private void move(long nowNanos, String reason) {
+        if (!downedSelf && nowNanos >= moveNanos) {
             downedSelf = true;
             effects.add(new MembershipEffect.DownSelf());
-        } else if (downedSelf && nowNanos - movesNanos >= settings.hailEvery().toNanos()) {
-            rebuild(nowNanos, because);
+        } else if (downedSelf
+                && nowNanos - moveNanos >= settings.probeInterval().toNanos()) {
+            rebuild(nowNanos, reason);
         }
     }
 
-    /** So that a node that is the only one in its group can say which groups there are. */
+    /** Learns the groups of other members, so that a node that is alone in its group can list the groups that exist. */
     private void askGroups() {
         boolean root = roots.values().stream().anyMatch(r -> r.name().equals(self.name()));
         if (root && othersGroups.isEmpty() && groupQuestions < GROUP_QUESTIONS_MAX) {
@@ -433,23 +422,24 @@ public final class MembershipCore {
         }
     }
 
-    private void keep() {
-        if (!kept.equals(places.remembered())) {
-            kept = places.remembered();
-            effects.add(new MembershipEffect.Remember(kept));
+    private void saveAddresses() {
+        if (!saved.equals(joinAddresses.remembered())) {
+            saved = joinAddresses.remembered();
+            effects.add(new MembershipEffect.Remember(saved));
         }
     }
 
     private void probe(long nowNanos) {
-        if (nowNanos - probedNanos < settings.hailEvery().toNanos()) {
+        if (nowNanos - probedNanos < settings.probeInterval().toNanos()) {
             return;
         }
         probedNanos = nowNanos;
-        List<String> strangers = places.toComeBackTo(roots.values()).stream()
-                .filter(place -> !addresses.contains(place))
+        List<String> strangers = joinAddresses.forRejoin(roots.values()).stream()
+                .filter(address -> !addresses.contains(address))
                 .toList();
         Set<String> probed = new LinkedHashSet<>();
-        List<String> seeds = places.seeds().stream().filter(strangers::contains).toList();
+        List<String> seeds =
+                joinAddresses.seeds().stream().filter(strangers::contains).toList();
         if (!seeds.isEmpty() && strangers.size() > 2 * PROBED_AT_ONCE) {
             // A seed that has lost its state founds a cluster of its own, and must not wait its turn among thousands.
             probed.add(seeds.get(Math.floorMod(seedTurn++, seeds.size())));
@@ -460,10 +450,10 @@ public final class MembershipCore {
         if (!probed.isEmpty()) {
             effects.add(new MembershipEffect.Probe(List.copyOf(probed)));
         }
-        if (!givenUp.isEmpty() && isLastOfItsPart()) {
-            // The same ones until they are closed or answer, then others.
-            List<String> portChecked = Stream.concat(muteSince.keySet().stream(), probed.stream())
-                    .filter(givenUp::contains)
+        if (!downedPeers.isEmpty() && hasHighestAddress()) {
+            // Addresses that were open are checked again first, until they close or respond.
+            List<String> portChecked = Stream.concat(silentSince.keySet().stream(), probed.stream())
+                    .filter(downedPeers::contains)
                     .distinct()
                     .limit(PROBED_AT_ONCE)
                     .toList();
@@ -473,27 +463,27 @@ public final class MembershipCore {
         }
     }
 
-    /** What the node waits for, in words; empty if it is a member. */
+    /** Describes the search for the operator; empty if the node is a member. */
     public String waitsFor(long nowNanos) {
         return member || !started ? "" : search.waitsFor(nowNanos);
     }
 
-    /** Why no place that was looked at can take this node in, in words; empty if that is not certain. */
+    /** Describes why the known addresses cannot admit this node; empty if that is not certain. */
     public Optional<String> obstacle() {
         return member ? Optional.empty() : search.obstacle();
     }
 
-    /** Groups that other members of the cluster are in, as far as some of them were asked. */
+    /** The groups of the few other members that were asked. */
     public Set<String> othersGroups() {
         return new TreeSet<>(othersGroups);
     }
 
     private void checkName(long nowNanos) {
-        ClusterPeer twin = peers.stream()
+        ClusterPeer namesake = peers.stream()
                 .filter(p -> p.name().equals(self.name()) && p.older() && p.active() && p.reachable())
                 .findFirst()
                 .orElse(null);
-        if (twin == null) {
+        if (namesake == null) {
             conflictNanos = Long.MAX_VALUE;
         } else if (conflictNanos == Long.MAX_VALUE) {
             conflictNanos = nowNanos;
@@ -501,18 +491,17 @@ public final class MembershipCore {
             conflictNanos = Long.MAX_VALUE;
             effects.add(
                     new MembershipEffect.GiveUp(
-                            "another node named " + self.name() + " is running at " + twin.address()
+                            "another node named " + self.name() + " is running at " + namesake.address()
                                     + "; names must be unique in a cluster: rename this node (banyan.name) or stop the other"
                                     + " one; if this machine is a clone of an enrolled one, run 'banyan node reset' here, and join again"));
         }
     }
 
-    /** Whether the node is a member of a cluster now. */
     public boolean isMember() {
         return member;
     }
 
-    /** The other members, as last told. */
+    /** The other members, as of the last {@link #changed}. */
     public List<ClusterPeer> peers() {
         return peers;
     }

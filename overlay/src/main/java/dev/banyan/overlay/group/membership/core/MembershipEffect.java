@@ -2,9 +2,8 @@ package dev.banyan.overlay.group.membership.core;
 
 import java.util.List;
 
-/** What the host of a {@link MembershipCore} must do. */
+/** An action that a {@link MembershipCore} requires of its host. */
 public sealed interface MembershipEffect {
-    /** One method per effect. */
     interface Visitor {
         void join(Join effect);
 
@@ -16,7 +15,7 @@ public sealed interface MembershipEffect {
 
         void forNode(ForNode effect);
 
-        void look(Look effect);
+        void diagnose(Diagnose effect);
 
         void askGroups(AskGroups effect);
 
@@ -27,10 +26,9 @@ public sealed interface MembershipEffect {
         void checkPorts(CheckPorts effect);
     }
 
-    /** Calls the visitor's method for this effect. */
     void accept(Visitor visitor);
 
-    /** Joins the cluster of the node at this address, {@code host:port}; replaces an attempt that goes on elsewhere. */
+    /** Joins the cluster of the node at this {@code host:port}, and cancels any other attempt. */
     record Join(String address) implements MembershipEffect {
         @Override
         public void accept(Visitor visitor) {
@@ -38,7 +36,7 @@ public sealed interface MembershipEffect {
         }
     }
 
-    /** Founds a cluster: joins itself. */
+    /** Founds a cluster, by joining this node itself. */
     record Found() implements MembershipEffect {
         @Override
         public void accept(Visitor visitor) {
@@ -46,7 +44,7 @@ public sealed interface MembershipEffect {
         }
     }
 
-    /** Downs these members, which nobody in this part of the cluster reaches any more, or which cannot reach all others. */
+    /** Downs members that are in another partition, or at one end of a broken path. */
     record Down(List<String> addresses) implements MembershipEffect {
         public Down {
             addresses = List.copyOf(addresses);
@@ -58,7 +56,7 @@ public sealed interface MembershipEffect {
         }
     }
 
-    /** Downs itself, so that those who stay behind do not wait for this node; {@link MembershipCore#removed} follows. */
+    /** Downs this node, so that the other members do not wait for it; {@link MembershipCore#removed} follows. */
     record DownSelf() implements MembershipEffect {
         @Override
         public void accept(Visitor visitor) {
@@ -77,23 +75,20 @@ public sealed interface MembershipEffect {
     /** Replaces the ActorSystem while links and transfers go on, then calls {@link MembershipCore#started}. */
     record Rebuild(String cause) implements ForNode {}
 
-    /** The node cannot stay: stops it and tells its owner why. */
+    /** Stops the node, and reports the reason to its owner. */
     record GiveUp(String reason) implements ForNode {}
 
     /** The node is a member again after a {@link Rebuild}. */
     record Restored(int members, long absenceNanos) implements ForNode {}
 
-    /** Keeps the members known now for the next life of the node. */
+    /** Saves the addresses of the known members for the node's next incarnation. */
     record Remember(List<String> addresses) implements ForNode {
         public Remember {
             addresses = List.copyOf(addresses);
         }
     }
 
-    /**
-     * Asks these, which are not in this node's cluster, whether they are in another one; {@link MembershipCore#met} or
-     * {@link MembershipCore#unfit} follows for those that answer.
-     */
+    /** Sends discovery probes. Each response leads to {@link MembershipCore#met} or {@link MembershipCore#incompatible}. */
     record Probe(List<String> addresses) implements MembershipEffect {
         public Probe {
             addresses = List.copyOf(addresses);
@@ -105,7 +100,7 @@ public sealed interface MembershipEffect {
         }
     }
 
-    /** Finds out whether anybody listens at these addresses; {@link MembershipCore#portChecked} follows for each. */
+    /** Tests whether the ports are open; {@link MembershipCore#portChecked} follows for each. */
     record CheckPorts(List<String> addresses) implements MembershipEffect {
         public CheckPorts {
             addresses = List.copyOf(addresses);
@@ -117,19 +112,19 @@ public sealed interface MembershipEffect {
         }
     }
 
-    /** Finds out why these do not take this node in; {@link MembershipCore#looked} follows for each. */
-    record Look(List<String> addresses) implements MembershipEffect {
-        public Look {
+    /** Checks these nodes for a TLS mismatch or rejected certificate; {@link MembershipCore#diagnosed} follows for each. */
+    record Diagnose(List<String> addresses) implements MembershipEffect {
+        public Diagnose {
             addresses = List.copyOf(addresses);
         }
 
         @Override
         public void accept(Visitor visitor) {
-            visitor.look(this);
+            visitor.diagnose(this);
         }
     }
 
-    /** Asks these members which groups they are in; {@link MembershipCore#groupsTold} follows. */
+    /** Asks these members which groups they are in; {@link MembershipCore#groupsReceived} follows. */
     record AskGroups(List<String> addresses) implements MembershipEffect {
         public AskGroups {
             addresses = List.copyOf(addresses);
@@ -141,7 +136,7 @@ public sealed interface MembershipEffect {
         }
     }
 
-    /** Somebody should know. */
+    /** Logs a warning for the operator. */
     record Warn(String message) implements MembershipEffect {
         @Override
         public void accept(Visitor visitor) {

@@ -4,25 +4,25 @@ import dev.banyan.tree.config.Section;
 import java.time.Duration;
 
 /**
- * Settings of {@code banyan.membership}.
+ * The settings in {@code banyan.membership}.
  *
- * @param downAfter an unreachable node is downed after this
- * @param foundAfter a root that was downed and finds no cluster founds one after this
- * @param hailEvery how often a member looks for other parts of its cluster
- * @param nameConflictAfter a node that sees an older one of its name for this long gives up
- * @param complainEvery how often a node that cannot join says so
- * @param rememberedMembers members remembered as places to join at
+ * @param downAfter how long a member may be unreachable
+ * @param foundAfter how long a downed root searches for a cluster before it founds one
+ * @param probeInterval how often a member sends discovery probes to find other partitions ({@code hail-every})
+ * @param nameConflictAfter how long a node tolerates an older member with its name before it stops
+ * @param warningInterval the first interval between the warnings of a node that cannot join
+ * @param rememberedMembers the most members whose addresses are kept for rejoining
  */
 public record MembershipSettings(
         Duration downAfter,
         Duration foundAfter,
-        Duration hailEvery,
+        Duration probeInterval,
         Duration nameConflictAfter,
-        Duration complainEvery,
+        Duration warningInterval,
         int rememberedMembers) {
-    private static final Duration COMPLAIN_EVERY = Duration.ofSeconds(30);
+    private static final Duration WARNING_INTERVAL = Duration.ofSeconds(30);
 
-    /** Some 200 bytes each. */
+    /** Each takes about 200 bytes. */
     private static final int REMEMBERED_MEMBERS = 2000;
 
     /** Reads {@code banyan.membership}. */
@@ -33,7 +33,7 @@ public record MembershipSettings(
                 section.positiveDuration("hail-every", Duration.ofSeconds(10)),
                 // Longer than a dead node counts as reachable.
                 section.positiveDuration("name-conflict-after", Duration.ofSeconds(10)),
-                COMPLAIN_EVERY,
+                WARNING_INTERVAL,
                 REMEMBERED_MEMBERS);
     }
 }

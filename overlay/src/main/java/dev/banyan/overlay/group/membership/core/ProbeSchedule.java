@@ -21,7 +21,7 @@ final class ProbeSchedule {
     /** Addresses that are always probed, and open ones that are probed in addition. */
     static final int PROBED_AT_ONCE = 4;
 
-    /** Also the most connection attempts that are in flight. */
+    /** The rate of connection attempts, and the most that are in flight. */
     private static final int CHECKS_PER_SECOND = 8;
 
     private static final long CHECK_NANOS = Duration.ofSeconds(1).toNanos() / CHECKS_PER_SECOND;
@@ -48,7 +48,6 @@ final class ProbeSchedule {
         this.effects = effects;
     }
 
-    /** Starts a search. */
     void begin(long nowNanos) {
         checking.clear();
         open.clear();

@@ -1,8 +1,9 @@
 /**
- * A node's place in the cluster as a pure state machine: where to join, when to found, when the control plane has to be rebuilt.
+ * Cluster membership as a pure state machine: where to join, when to found a cluster, and when to rebuild the control
+ * plane.
  *
- * <p>Flows in: what the cluster and the trees of the node's groups say, time. Flows out: {@link
- * dev.banyan.overlay.group.membership.core.MembershipEffect}s. Must not be here: Pekko, clocks, randomness.
+ * <p>In: cluster events, discovery probes, the roots of the node's groups, time. Out:
+ * {@link dev.banyan.overlay.group.membership.core.MembershipEffect}s. Must not be here: Pekko, clocks, unseeded randomness.
  */
 @NullMarked
 package dev.banyan.overlay.group.membership.core;

@@ -82,7 +82,7 @@ public final class RecordCore {
     private final Actions actions;
     private final TreeMap<Integer, Peer> peers = new TreeMap<>();
 
-    /** By author: until when its past updates use up its rate. */
+    /** A rate limiter per author (GCRA): the time until which its past updates use up its rate. */
     private final TreeMap<String, Long> busyUntilNanos = new TreeMap<>();
 
     private long retryNanos = TreeProtocol.NEVER;
@@ -97,7 +97,6 @@ public final class RecordCore {
         stored.stream().filter(record -> table.admits(record.stamp())).forEach(table::put);
     }
 
-    /** The records, for queries. */
     public RecordTable table() {
         return table;
     }

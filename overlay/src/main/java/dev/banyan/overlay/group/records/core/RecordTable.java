@@ -86,7 +86,7 @@ public final class RecordTable {
     }
 
     /** The keys that count towards the same quota as a node's slot, in ascending order. */
-    private List<String> rivals(RecordId id) {
+    private List<String> keysInQuota(RecordId id) {
         return byAuthor.getOrDefault(id.author(), new TreeMap<>()).keySet().stream()
                 .filter(key -> isImage(key) == isImage(id.key()))
                 .toList();
@@ -95,11 +95,11 @@ public final class RecordTable {
     private int countOf(RecordId id) {
         return id.isOfAuthority()
                 ? byAuthor.getOrDefault(id.author(), new TreeMap<>()).size()
-                : rivals(id).size();
+                : keysInQuota(id).size();
     }
 
-    private String lastRival(RecordId id) {
-        List<String> keys = rivals(id);
+    private String lastKeyInQuota(RecordId id) {
+        List<String> keys = keysInQuota(id);
         return keys.get(keys.size() - 1);
     }
 
@@ -113,7 +113,7 @@ public final class RecordTable {
         DurableRecord known = records.get(id.key());
         return known != null
                 ? stamp.supersedes(known.stamp())
-                : countOf(id) < quota(id) || (!id.isOfAuthority() && id.key().compareTo(lastRival(id)) < 0);
+                : countOf(id) < quota(id) || (!id.isOfAuthority() && id.key().compareTo(lastKeyInQuota(id)) < 0);
     }
 
     /** Stores a record that the table {@link #admits}, and returns the one that it evicts. */
@@ -123,7 +123,7 @@ public final class RecordTable {
                 byAuthor.computeIfAbsent(record.id().author(), author -> new TreeMap<>());
         records.put(record.id().key(), record);
         return countOf(record.id()) > quota(record.id())
-                ? Optional.of(Objects.requireNonNull(records.remove(lastRival(record.id())))
+                ? Optional.of(Objects.requireNonNull(records.remove(lastKeyInQuota(record.id())))
                         .id())
                 : Optional.empty();
     }

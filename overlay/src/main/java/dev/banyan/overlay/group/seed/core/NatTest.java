@@ -17,7 +17,7 @@ final class NatTest {
     /** Covers a TLS handshake over the longest paths on earth. A later connection still corrects the result. */
     static final long WAIT_NANOS = Duration.ofMillis(1500).toNanos();
 
-    /** While no seed has responded, as when a branch starts without its uplink. */
+    /** The back-off while no seed has responded, as when a branch starts without its uplink. */
     private static final Backoff RETRY = Backoff.of(Duration.ofSeconds(4), Duration.ofSeconds(30));
 
     /** The early repeats correct a test that failed because of load, or because the node's DNS name was new. */

@@ -10,8 +10,8 @@ import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 
 /**
- * What a seed has recently heard of each group: the roots of its trees, and the latest newcomers. Its size does not depend on the number of
- * members, and nothing is persisted, because every root repeats its announcement.
+ * A seed's recent knowledge of each group: the roots of its trees, and the latest newcomers. Its size does not depend on
+ * the number of members, and nothing is persisted, because every root repeats its announcement.
  */
 final class NoticeBoard {
     private static final int GROUPS_MAX = 1024;
@@ -50,7 +50,7 @@ final class NoticeBoard {
         return OptionalLong.of(deferredUntilNanos - nowNanos);
     }
 
-    /** Records a root's announcement. Of too many roots the oldest are kept, because the others will join them. */
+    /** Records a root's announcement. Beyond the limit the youngest root is dropped, because it will join an older one. */
     void root(long nowNanos, String group, NodeId root, List<NodeId> members) {
         Map<String, Notice> roots = of(nowNanos, group).roots();
         List<NodeId> some = members.stream()

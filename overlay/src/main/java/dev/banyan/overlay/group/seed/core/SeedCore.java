@@ -51,7 +51,7 @@ public final class SeedCore {
     }
 
     /**
-     * What a node knows when it starts.
+     * The node's configuration and saved state.
      *
      * @param linkAddress its own, which it never asks
      * @param seeds the configured link addresses; empty for a core node
@@ -97,9 +97,8 @@ public final class SeedCore {
     /** The latest check that the {@link NatTest} has asked for. */
     private long natSequence = -1;
 
-    private String toldPublicAddress;
+    private String reportedPublicAddress;
 
-    /** Creates the core of a node that is in no group. */
     public SeedCore(Start start, RandomGenerator random, Actions actions) {
         this.linkAddress = start.linkAddress();
         this.seeds = start.seeds().stream()
@@ -114,7 +113,7 @@ public final class SeedCore {
         this.nat = new NatTest(
                 cluster.isEmpty() && !seeds.isEmpty() && !linkAddress.equals(NodeId.OUTBOUND), start.metered(), random);
         nat.presume(start.remembered().publicAddress());
-        this.toldPublicAddress = nat.publicAddress();
+        this.reportedPublicAddress = nat.publicAddress();
     }
 
     /** An edge node has started. Whenever it is in no group, it checks its seeds, and counts as waiting unless one would admit it. */
@@ -247,14 +246,14 @@ public final class SeedCore {
                     SeedAddress.configured(seeds.get(random.nextInt(seeds.size()))),
                     new SeedMessage.Check(natSequence));
         }
-        if (!publicAddress().equals(toldPublicAddress)) {
-            toldPublicAddress = publicAddress();
+        if (!publicAddress().equals(reportedPublicAddress)) {
+            reportedPublicAddress = publicAddress();
             actions.inform(
-                    toldPublicAddress.isEmpty()
+                    reportedPublicAddress.isEmpty()
                             ? "is reachable from its seeds"
-                            : "is behind NAT, with the public address " + toldPublicAddress
+                            : "is behind NAT, with the public address " + reportedPublicAddress
                                     + "; it relays only on its local network");
-            actions.natTested(toldPublicAddress);
+            actions.natTested(reportedPublicAddress);
             save(remembered.addresses());
         }
         if (!nat.isDeciding()) {
@@ -299,7 +298,7 @@ public final class SeedCore {
         return searches.isEmpty() ? Math.min(next, watch.nextWakeNanos()) : next;
     }
 
-    /** Does what is due. */
+    /** Runs the timers that are due. */
     public void tick(long nowNanos) {
         advanceNatTest(nowNanos);
         searches.forEach((group, search) -> {

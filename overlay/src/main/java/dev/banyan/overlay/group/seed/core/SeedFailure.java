@@ -1,6 +1,6 @@
 package dev.banyan.overlay.group.seed.core;
 
-/** How a request to a seed has failed. */
+/** The ways in which a request to a seed can fail. */
 public enum SeedFailure {
     /** The seed is busy, or has not responded in time. */
     SLOW,

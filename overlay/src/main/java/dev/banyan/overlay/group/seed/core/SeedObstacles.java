@@ -10,7 +10,7 @@ import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
-/** Why an edge node's seeds have not introduced it, and when to tell its operator. */
+/** Records why an edge node's seeds have not introduced it, and logs that at growing intervals. */
 final class SeedObstacles {
     /** When a wait is first logged. It is a warning only if a seed has rejected the node. */
     private static final long NOTICE_NANOS = TimeUnit.SECONDS.toNanos(3);

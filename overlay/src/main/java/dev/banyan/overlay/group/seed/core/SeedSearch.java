@@ -25,10 +25,10 @@ final class SeedSearch {
     private static final Backoff BACKOFF = new Backoff(TimeUnit.MILLISECONDS.toNanos(500), WAIT_MAX_NANOS);
 
     /** How long a member searches among its contacts before it asks for others. */
-    private static final long CONTACTS_PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(8);
+    private static final long CONTACTS_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(8);
 
     /** How long a node that was told of no members waits for the other seeds before it founds the tree. */
-    private static final long FOUNDING_PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long FOUNDING_DELAY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private static final int ASKED_AT_ONCE = 3;
 
@@ -120,7 +120,7 @@ final class SeedSearch {
                 && changed.root().equals(self)) {
             move(Position.ROOT, nowNanos);
         } else if (event instanceof TreeEvent.Orphaned && position == Position.ATTACHED) {
-            move(Position.SEARCHING, nowNanos + Backoff.jittered(CONTACTS_PATIENCE_NANOS, random));
+            move(Position.SEARCHING, nowNanos + Backoff.jittered(CONTACTS_TIMEOUT_NANOS, random));
         }
     }
 
@@ -227,7 +227,7 @@ final class SeedSearch {
         }
         if (named.isEmpty() && isWaiting() && self.isDialable()) {
             // A seed that has just restarted knows nobody, while the others may.
-            foundNanos = Math.min(foundNanos, nowNanos + FOUNDING_PATIENCE_NANOS);
+            foundNanos = Math.min(foundNanos, nowNanos + FOUNDING_DELAY_NANOS);
             foundIfAllAnswered(nowNanos);
         }
         if (named.size() == before) {
@@ -256,7 +256,7 @@ final class SeedSearch {
         introduced = true;
         foundNanos = TreeProtocol.NEVER;
         if (position == Position.SEARCHING) {
-            askNanos = Math.max(askNanos, nowNanos + Backoff.jittered(CONTACTS_PATIENCE_NANOS, random));
+            askNanos = Math.max(askNanos, nowNanos + Backoff.jittered(CONTACTS_TIMEOUT_NANOS, random));
         }
     }
 }

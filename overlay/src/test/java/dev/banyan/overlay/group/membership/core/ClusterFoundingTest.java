@@ -80,12 +80,12 @@ class ClusterFoundingTest {
     void seedsOfAnotherAuthorityDelayAColdStartOnlyAsAMajority() {
         MembershipCore right = starting("a:1", THREE);
         right.met(0, "b:1", new ClusterSize(0, "b:1"));
-        right.looked("c:1", Optional.of("another CA"));
+        right.diagnosed("c:1", Optional.of("another CA"));
         assertThat(foundsAfter(right, second -> PortState.OPEN)).isEqualTo(3);
 
         MembershipCore wrong = starting("c:1", THREE);
-        wrong.looked("a:1", Optional.of("another CA"));
-        wrong.looked("b:1", Optional.of("another CA"));
+        wrong.diagnosed("a:1", Optional.of("another CA"));
+        wrong.diagnosed("b:1", Optional.of("another CA"));
         assertThat(foundsAfter(wrong, second -> PortState.OPEN)).isGreaterThan(150);
     }
 
@@ -117,14 +117,14 @@ class ClusterFoundingTest {
         second.met(TimeUnit.SECONDS.toNanos(2), "a:1", new ClusterSize(1, "a:1"));
         assertThat(foundsAfter(second))
                 .as("a has gone meanwhile")
-                .isEqualTo(2 + 2 * (int) SETTINGS.hailEvery().toSeconds() + 1);
+                .isEqualTo(2 + 2 * (int) SETTINGS.probeInterval().toSeconds() + 1);
     }
 
     @Test
     void theFirstSeedDoesNotWaitForOthersThatHaveNoClusterForIt() {
         MembershipCore first = starting("a:1", List.of("a:1", "b:1", "c:1"));
         first.met(0, "b:1", new ClusterSize(0, "b:1"));
-        first.unfit("c:1", "c is too old: upgrade it");
+        first.incompatible("c:1", "c is too old: upgrade it");
         assertThat(foundsAfter(first)).isEqualTo(1);
     }
 

@@ -228,7 +228,7 @@ class DowningTest {
         broken.add(new Observation("c", "b"));
         pass(2 * DOWN_AFTER);
         members.put("d", Standing.LEAVING);
-        assertThat(pass((int) Downing.HELD_UP.toSeconds())).isEmpty();
+        assertThat(pass((int) Downing.REMOVAL_TIMEOUT.toSeconds())).isEmpty();
         assertThat(pass(1)).isEqualTo("downs c");
         members.put("c", Standing.DOWN);
         assertThat(pass(DOWN_AFTER)).as("that was enough").isEmpty();
@@ -274,7 +274,7 @@ class DowningTest {
         members("abc");
         lose("c");
         pass(DOWN_AFTER - 1);
-        downing.calm();
+        downing.allReachable();
         assertThat(pass(DOWN_AFTER)).isEmpty();
         assertThat(pass(1)).isEqualTo("downs c");
     }

@@ -49,7 +49,7 @@ class MembershipCoreTest {
         }
         effects.removeIf(e -> e instanceof MembershipEffect.Remember
                 || e instanceof MembershipEffect.Probe
-                || e instanceof MembershipEffect.Look);
+                || e instanceof MembershipEffect.Diagnose);
         return effects;
     }
 
@@ -307,14 +307,14 @@ class MembershipCoreTest {
     @Test
     void namesOnceWhichNodeToUpgradeAndJoinsItWhenThatIsDone() {
         core.started(0);
-        assertThat(core.unfit("s1:1", "s1:1 is too old: upgrade it"))
+        assertThat(core.incompatible("s1:1", "s1:1 is too old: upgrade it"))
                 .singleElement()
                 .satisfies(said -> assertThat(((MembershipEffect.Warn) said).message())
                         .isEqualTo("node self ignores an incompatible node: s1:1 is too old: upgrade it"));
-        assertThat(core.unfit("s1:1", "s1:1 is too old: upgrade it")).isEmpty();
+        assertThat(core.incompatible("s1:1", "s1:1 is too old: upgrade it")).isEmpty();
         assertThat(core.waitsFor(0)).contains("s1:1 is too old: upgrade it");
         assertThat(core.obstacle()).as("the other seed may take it in").isEmpty();
-        core.unfit("s2:1", "s2:1 is too old: upgrade it");
+        core.incompatible("s2:1", "s2:1 is too old: upgrade it");
         assertThat(core.obstacle()).contains("s1:1 is too old: upgrade it; s2:1 is too old: upgrade it");
 
         assertThat(core.met(0, "s1:1", new ClusterSize(1, "s1:1"))).containsExactly(new MembershipEffect.Join("s1:1"));
@@ -337,8 +337,8 @@ class MembershipCoreTest {
         core.started(0);
         changed(node("a", 1), node("b", 2));
         ClusterPicture picture = without("host1:1", "host2:1");
-        assertThat(core.troubled(0, picture)).isEmpty();
-        assertThat(core.troubled(TimeUnit.SECONDS.toNanos(60), picture))
+        assertThat(core.someUnreachable(0, picture)).isEmpty();
+        assertThat(core.someUnreachable(TimeUnit.SECONDS.toNanos(60), picture))
                 .containsExactly(new MembershipEffect.Down(List.of("host1:1")));
     }
 
@@ -350,9 +350,9 @@ class MembershipCoreTest {
         ClusterPicture picture = without("host1:1", "host2:1");
         ClusterPicture alone = new ClusterPicture(
                 picture.self(), true, picture.members(), picture.unreachable(), Set.of(SELF.address()));
-        core.troubled(0, alone);
+        core.someUnreachable(0, alone);
         nowNanos = TimeUnit.SECONDS.toNanos(60);
-        core.troubled(nowNanos, alone);
+        core.someUnreachable(nowNanos, alone);
         assertThat(pass(1)).containsExactly(new MembershipEffect.DownSelf());
         assertThat(core.removed(nowNanos))
                 .singleElement()
@@ -369,13 +369,13 @@ class MembershipCoreTest {
         ClusterPicture picture = without("host1:1", "host2:1");
         ClusterPicture alone = new ClusterPicture(
                 picture.self(), true, picture.members(), picture.unreachable(), Set.of(SELF.address()));
-        core.troubled(0, alone);
+        core.someUnreachable(0, alone);
 
         for (int second = 1; second <= 480; second++) {
             assertThat(core.size().members()).as("at %d s", second).isPositive();
             nowNanos = TimeUnit.SECONDS.toNanos(second);
             core.elapsed(nowNanos, true);
-            core.troubled(nowNanos, alone);
+            core.someUnreachable(nowNanos, alone);
         }
 
         assertThat(pass(1)).containsExactly(new MembershipEffect.DownSelf());
@@ -386,11 +386,11 @@ class MembershipCoreTest {
         core.started(0);
         changed(node("a", 1), node("b", 2));
         ClusterPicture picture = without("host1:1", "host2:1");
-        core.troubled(0, picture);
+        core.someUnreachable(0, picture);
         core.elapsed(TimeUnit.SECONDS.toNanos(80), true);
 
-        assertThat(core.troubled(TimeUnit.SECONDS.toNanos(129), picture)).isEmpty();
-        assertThat(core.troubled(TimeUnit.SECONDS.toNanos(130), picture))
+        assertThat(core.someUnreachable(TimeUnit.SECONDS.toNanos(129), picture)).isEmpty();
+        assertThat(core.someUnreachable(TimeUnit.SECONDS.toNanos(130), picture))
                 .containsExactly(new MembershipEffect.Down(List.of("host1:1")));
     }
 

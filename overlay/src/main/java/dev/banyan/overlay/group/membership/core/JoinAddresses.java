@@ -11,18 +11,18 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** The addresses, {@code host:port} each, at which a node may find its cluster: seeds and members it knew. */
-final class JoinPlaces {
+/** The control addresses at which a node may find its cluster: its seeds, and the members that it has known. */
+final class JoinAddresses {
     private final NodeId self;
     private final List<String> seeds;
     private final List<String> former;
     private final int rememberedMax;
     private final OptionalInt turn;
-    /** Members known before that did not take their leave, by name, the one heard of last at the end. */
+    /** By name, the addresses of known members that have not left gracefully; the most recently seen last. */
     private final Map<String, String> remembered = new LinkedHashMap<>();
 
-    /** @param former members that the node's former life knew */
-    JoinPlaces(NodeId self, List<String> seeds, List<String> former, int rememberedMax) {
+    /** @param former the members that the node's previous incarnation knew */
+    JoinAddresses(NodeId self, List<String> seeds, List<String> former, int rememberedMax) {
         this.self = self;
         this.seeds = List.copyOf(seeds);
         this.former = likeliestFirst(former);
@@ -34,7 +34,7 @@ final class JoinPlaces {
      * Alternates between the lowest addresses, whose nodes found the cluster after a restart of all, and the members seen last, which are
      * the live ones where addresses change often.
      *
-     * @param members the one seen last at the end
+     * @param members the most recently seen last
      */
     private static List<String> likeliestFirst(List<String> members) {
         List<String> sorted = members.stream().sorted().toList();
@@ -46,7 +46,7 @@ final class JoinPlaces {
         return List.copyOf(order);
     }
 
-    /** Who takes its leave is forgotten; who is downed may come back, as this node may. */
+    /** Forgets a member that leaves gracefully. A downed one is kept, because it may return. */
     void remember(ClusterPeer peer) {
         remembered.remove(peer.name());
         if (!peer.leaves()) {
@@ -65,14 +65,14 @@ final class JoinPlaces {
         return List.copyOf(remembered.values());
     }
 
-    /** A node without seeds founded the cluster once; in a later life it does so only if nobody it knew is there. */
-    List<String> first() {
-        Set<String> places = new LinkedHashSet<>(seeds.isEmpty() ? List.of(self.address()) : seeds);
-        places.addAll(former);
-        return List.copyOf(places);
+    /** The addresses for a starting node: its seeds, or its own if it has none, and then the former members. */
+    List<String> forStart() {
+        Set<String> addresses = new LinkedHashSet<>(seeds.isEmpty() ? List.of(self.address()) : seeds);
+        addresses.addAll(former);
+        return List.copyOf(addresses);
     }
 
-    /** Whether this node is the one that founds the cluster if none of the {@link #first} is in one. */
+    /** Whether this node has the first turn to found the cluster. */
     boolean isFirst() {
         return seeds.isEmpty() || seeds.get(0).equals(self.address());
     }
@@ -88,19 +88,19 @@ final class JoinPlaces {
         return !isFirst() || !former.isEmpty();
     }
 
-    /** Without this node itself: it may only found when nobody answers. */
-    List<String> toComeBackTo(Collection<NodeId> roots) {
-        Set<String> places = new LinkedHashSet<>(seeds);
-        roots.stream().filter(root -> !root.isEdge()).forEach(root -> places.add(root.address()));
-        places.addAll(likeliestFirst(remembered()));
-        places.addAll(former);
-        places.remove(self.address());
-        return List.copyOf(places);
+    /** The other nodes to probe once this node has been a member, the most likely first. */
+    List<String> forRejoin(Collection<NodeId> roots) {
+        Set<String> addresses = new LinkedHashSet<>(seeds);
+        roots.stream().filter(root -> !root.isEdge()).forEach(root -> addresses.add(root.address()));
+        addresses.addAll(likeliestFirst(remembered()));
+        addresses.addAll(former);
+        addresses.remove(self.address());
+        return List.copyOf(addresses);
     }
 
     /**
-     * How many others come before this node if the cluster has to be founded anew: first the seeds in their order, then former members by
-     * address, so that all count alike. Empty for a newcomer, whose cluster others found.
+     * This node's position in the order of founding: first the seeds as configured, then the former members by address, so
+     * that all nodes agree. Empty for a new node that is not a seed, which never founds the cluster.
      */
     OptionalInt turn() {
         return turn;
