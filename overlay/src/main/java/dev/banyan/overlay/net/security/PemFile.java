@@ -200,7 +200,7 @@ public record PemFile(Path file, List<Block> blocks) {
     /**
      * Splits the file before each private key. While a renewal replaces the key, the file has the old and the new one.
      *
-     * @return first the part with the key of one of the certificates, or else the first part; then all later parts
+     * @return the parts, starting with the first whose key matches a certificate; all parts if none matches
      */
     public List<PemFile> keysFrom(List<X509Certificate> certificates) throws IOException {
         List<PemFile> parts = IntStream.range(0, blocks.size())
