@@ -38,7 +38,7 @@ public final class AuditLog {
     private static final int FORMAT = 1;
     private static final long MINUTE_MILLIS = 60_000;
 
-    /** A group of files. */
+    /** A class of entries that has its own files. */
     public enum Part {
         /** Changes of grants. Written by commands, under {@link AccessDirectory#locked}; only the node writes the others. */
         GRANTS,
@@ -124,7 +124,7 @@ public final class AuditLog {
         }
     }
 
-    /** After a power failure or on a full disk. */
+    /** A power failure or a full disk can leave a partial line. */
     private static boolean endsWithinLine(FileChannel channel) throws IOException {
         ByteBuffer last = ByteBuffer.allocate(1);
         return channel.size() > 0 && channel.read(last, channel.size() - 1) == 1 && last.get(0) != '\n';

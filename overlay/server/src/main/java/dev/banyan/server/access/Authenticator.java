@@ -42,7 +42,7 @@ public final class Authenticator {
      * @throws UnauthenticatedException if it is invalid or has expired
      */
     public Caller authenticate(String presented) {
-        if (SessionTokens.isOne(presented)) {
+        if (SessionTokens.isSession(presented)) {
             SessionTokens.Content session = sessions.verify(presented);
             return unexpired(new Caller(
                     grant(session.grant(), session.grantId()),

@@ -37,7 +37,7 @@ public final class IssuerKeys {
     /** A key that the issuer has withdrawn is accepted for this long at most. */
     static final Duration FRESH_TIME = Duration.ofMinutes(5);
 
-    /** The same while the issuer is unreachable. */
+    /** Replaces {@link #FRESH_TIME} while the issuer is unreachable. */
     static final Duration STALE_TIME = Duration.ofHours(1);
 
     /** Anyone can cause a download, by presenting a token with an unknown key. */

@@ -25,7 +25,7 @@ final class SessionTokens {
         this.key = key.clone();
     }
 
-    static boolean isOne(String token) {
+    static boolean isSession(String token) {
         return token.startsWith(PREFIX);
     }
 

@@ -26,7 +26,7 @@ public interface ImageBackend {
             String limit,
             Consumer<String> permit);
 
-    /** By repository, the newest first. */
+    /** Returns the images by repository, the newest first. */
     List<ImageLine> list();
 
     /** Asks the members about the push with this ID. With {@code byDigest}, a tag that has moved is no failure. */

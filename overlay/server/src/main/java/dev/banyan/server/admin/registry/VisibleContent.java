@@ -32,7 +32,7 @@ record VisibleContent(ImageCommands commands, StagingArea staging, Caller caller
         return caller.grant().permissions().selector();
     }
 
-    /** Those of the repository, the newest first. */
+    /** Returns the visible images of the repository, the newest first. */
     List<PushedImage> images() {
         return commands.catalog().withAuxiliary(repository).stream()
                 .filter(this::isVisible)
@@ -84,7 +84,7 @@ record VisibleContent(ImageCommands commands, StagingArea staging, Caller caller
                         .map(file -> new Blob(file, () -> staging.remove(owner(), digest))));
     }
 
-    /** Finds a blob that has its digest, also in the other repositories that share theirs. A waiting one was verified when it arrived; a stored one is read, and repaired if it is damaged. */
+    /** Finds an undamaged blob, also in repositories that share their blobs. A waiting one was verified when it arrived; a stored one is read, and repaired if it is damaged. */
     Optional<Path> intactBlob(String digest) {
         Optional<Path> staged = staging.find(owner(), digest)
                 .or(() -> staging.findShared(caller.grant().name(), this::sharesBlobsWith, digest));

@@ -1,5 +1,5 @@
 /**
- * The JSON request bodies of the admin API, one record each. The CLI creates and writes them; the routes read them and
+ * The JSON request bodies of the admin API, one record each, grouped by feature. The CLI writes them; the routes read them and
  * convert them to library options. Conversions throw {@link BadRequestException} for invalid values. {@link
  * RequestBody} defines the mapping to JSON. Contains no HTTP code.
  */

@@ -43,7 +43,7 @@ final class DeploymentRoutes {
 
     private DeploymentRoutes() {}
 
-    /** Returns the deployments of the environment in the query, or the node's unrestricted view if it names none. */
+    /** Returns the deployments of the environment in the query, or a view that is not bound to an environment. */
     static Deployments view(ApiRequest request) {
         return request.query()
                 .text(ENVIRONMENT)

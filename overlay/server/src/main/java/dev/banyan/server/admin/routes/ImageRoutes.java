@@ -11,7 +11,7 @@ import dev.banyan.server.admin.json.ImageLine;
 import dev.banyan.server.admin.json.ImageRequest;
 import dev.banyan.server.admin.json.PushReport;
 import dev.banyan.server.admin.request.BadRequestException;
-import dev.banyan.server.admin.request.RemoveImageRequest;
+import dev.banyan.server.admin.request.ImageBodies.RemoveImageRequest;
 import dev.banyan.server.admin.request.RequestValues;
 import java.io.InputStream;
 import java.time.Duration;

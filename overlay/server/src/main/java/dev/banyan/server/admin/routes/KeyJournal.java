@@ -52,7 +52,7 @@ final class KeyJournal {
     }
 
     /**
-     * One line. The last line of a key counts.
+     * One line. The last line of a key supersedes the earlier ones.
      *
      * @param key a hash of the key and its token's name
      * @param receipt the body of a response with status 200
@@ -92,7 +92,7 @@ final class KeyJournal {
         this.rotatedNanos = restoredSinceNanos;
     }
 
-    /** Returns what an earlier run of the node has recorded about a key. */
+    /** Returns the entry that an earlier run of the node has written for a key. */
     CompletionStage<Optional<Entry>> earlier(String key) {
         return CompletableFuture.supplyAsync(
                 () -> {

@@ -10,7 +10,7 @@ import dev.banyan.server.admin.json.ImageLine;
 import dev.banyan.server.admin.json.ImageRequest;
 import dev.banyan.server.admin.json.PushReport;
 import dev.banyan.server.admin.request.BadRequestException;
-import dev.banyan.server.admin.request.RemoveImageRequest;
+import dev.banyan.server.admin.request.ImageBodies.RemoveImageRequest;
 import dev.banyan.server.mirror.pushed.PushedName;
 import java.io.InputStream;
 import java.util.List;

@@ -17,7 +17,7 @@ import dev.banyan.server.admin.json.SendReport;
 import dev.banyan.server.admin.json.TransferReport;
 import dev.banyan.server.admin.json.UploadReport;
 import dev.banyan.server.admin.request.BadRequestException;
-import dev.banyan.server.admin.request.ReleaseRollbackRequest;
+import dev.banyan.server.admin.request.TransferBodies.ReleaseRollbackRequest;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;

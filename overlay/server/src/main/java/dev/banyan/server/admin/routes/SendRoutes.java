@@ -8,7 +8,7 @@ import dev.banyan.server.admin.json.UploadReport;
 import dev.banyan.server.admin.request.AllowField;
 import dev.banyan.server.admin.request.BadRequestException;
 import dev.banyan.server.admin.request.RequestValues;
-import dev.banyan.server.admin.request.SendRequest;
+import dev.banyan.server.admin.request.TransferBodies.SendRequest;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;

@@ -2,10 +2,10 @@ package dev.banyan.server.admin.routes;
 
 import dev.banyan.overlay.Selector;
 import dev.banyan.overlay.base.storage.StorageKind;
-import dev.banyan.server.admin.request.BackupRequest;
-import dev.banyan.server.admin.request.PinRequest;
-import dev.banyan.server.admin.request.PruneRequest;
-import dev.banyan.server.admin.request.UnpinRequest;
+import dev.banyan.server.admin.request.StorageBodies.PinRequest;
+import dev.banyan.server.admin.request.StorageBodies.PruneRequest;
+import dev.banyan.server.admin.request.StorageBodies.UnpinRequest;
+import dev.banyan.server.admin.request.TopicBodies.BackupRequest;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.Set;

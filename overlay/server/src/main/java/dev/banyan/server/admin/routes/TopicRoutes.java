@@ -5,7 +5,7 @@ import static dev.banyan.server.admin.routes.Responses.respond;
 
 import dev.banyan.server.admin.json.PurgeReport;
 import dev.banyan.server.admin.request.BadRequestException;
-import dev.banyan.server.admin.request.PurgeRequest;
+import dev.banyan.server.admin.request.TopicBodies.PurgeRequest;
 import java.util.Map;
 import org.apache.pekko.http.javadsl.model.StatusCodes;
 import org.apache.pekko.http.javadsl.server.Route;

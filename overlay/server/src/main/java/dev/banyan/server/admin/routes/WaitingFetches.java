@@ -1,7 +1,7 @@
 package dev.banyan.server.admin.routes;
 
 import dev.banyan.overlay.FetchedContent;
-import dev.banyan.server.admin.request.FetchRequest;
+import dev.banyan.server.admin.request.DownloadBodies.FetchRequest;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;

@@ -1,8 +1,8 @@
 package dev.banyan.server.cli.client;
 
 import dev.banyan.server.admin.json.AnswersReport;
-import dev.banyan.server.admin.request.AnswerRequest;
-import dev.banyan.server.admin.request.QueryRequest;
+import dev.banyan.server.admin.request.QueryBodies.AnswerRequest;
+import dev.banyan.server.admin.request.QueryBodies.QueryRequest;
 import dev.banyan.server.admin.request.RecipientFields;
 import dev.banyan.server.cli.CommandFailedException;
 import dev.banyan.tree.config.Durations;

@@ -1,7 +1,7 @@
 package dev.banyan.server.cli.client;
 
 import dev.banyan.server.admin.json.PublishReport;
-import dev.banyan.server.admin.request.AckRequest;
+import dev.banyan.server.admin.request.TopicBodies.AckRequest;
 import dev.banyan.server.cli.Json;
 import dev.banyan.server.cli.client.MessageSocket.Messages;
 import java.io.IOException;

@@ -9,7 +9,7 @@ import dev.banyan.overlay.files.fetch.origin.core.SharingRules;
 import dev.banyan.overlay.net.url.HttpUrl;
 import dev.banyan.server.admin.json.StorageReport;
 import dev.banyan.server.admin.request.BadRequestException;
-import dev.banyan.server.admin.request.PruneRequest;
+import dev.banyan.server.admin.request.StorageBodies.PruneRequest;
 import dev.banyan.server.cli.CommandFailedException;
 import dev.banyan.server.cli.Console;
 import dev.banyan.server.cli.ExitCode;

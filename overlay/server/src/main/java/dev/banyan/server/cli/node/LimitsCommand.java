@@ -1,7 +1,7 @@
 package dev.banyan.server.cli.node;
 
 import dev.banyan.server.admin.json.LimitsReport;
-import dev.banyan.server.admin.request.LimitsRequest;
+import dev.banyan.server.admin.request.NodeBodies.LimitsRequest;
 import dev.banyan.server.cli.Console;
 import dev.banyan.server.cli.client.AdminClient;
 import dev.banyan.server.cli.inspect.LimitsText;

@@ -23,7 +23,7 @@ import dev.banyan.server.admin.image.TestArchive;
 import dev.banyan.server.admin.json.SendReport;
 import dev.banyan.server.admin.json.UploadState;
 import dev.banyan.server.admin.request.DeployUploadRequest;
-import dev.banyan.server.admin.request.SendUploadRequest;
+import dev.banyan.server.admin.request.TransferBodies.SendUploadRequest;
 import dev.banyan.server.admin.request.UploadRequest;
 import dev.banyan.server.admin.upload.UploadDescription.Purpose;
 import dev.banyan.server.cli.Json;

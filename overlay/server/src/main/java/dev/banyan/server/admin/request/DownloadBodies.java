@@ -1,0 +1,89 @@
+package dev.banyan.server.admin.request;
+
+import static dev.banyan.server.admin.request.RequestReader.invalid;
+import static dev.banyan.server.admin.request.RequestValues.onlyIf;
+
+import dev.banyan.overlay.FetchOptions;
+import dev.banyan.overlay.SendOptions;
+import java.net.URI;
+import java.util.List;
+import java.util.Optional;
+
+/** The request bodies about content from origins. */
+public final class DownloadBodies {
+    private DownloadBodies() {}
+
+    /** The body of {@code POST /v1/fetch}. */
+    @RequestBody(
+            usage = "send {\"url\": \"https://host/file\"}; optional fields: \"digest\": \"sha256:...\","
+                    + " \"headers\": {\"Authorization\": \"...\"}, \"limit\": \"40mbit\", \"onlyFromGroup\": true,"
+                    + " \"position\": 0")
+    public record FetchRequest(DownloadFields download, Optional<Boolean> onlyFromGroup, Optional<Long> position) {
+        /** Requests the content from a byte offset. */
+        public static FetchRequest of(URI uri, FetchOptions options, long position) {
+            return new FetchRequest(
+                    DownloadFields.of(uri, options), onlyIf(options.onlyFromGroup(), true), Optional.of(position));
+        }
+
+        /** Returns the validated URL. */
+        public URI uri() {
+            return download.uri(getClass());
+        }
+
+        /** Returns the validated options. */
+        public FetchOptions options() {
+            return download.options(getClass(), onlyFromGroup.orElse(false));
+        }
+
+        /** Returns the validated offset of the first byte. */
+        public long offset() {
+            long offset = position.orElse(0L);
+            if (offset < 0) {
+                throw invalid(getClass(), "the field 'position' must be a non-negative integer, was " + offset);
+            }
+            return offset;
+        }
+    }
+
+    /** The body of {@code POST /v1/preload}. */
+    @RequestBody(
+            usage = "send {\"url\": \"https://host/file\"}; optional fields: \"digest\": \"sha256:...\","
+                    + " \"headers\": {\"Authorization\": \"...\"}, \"limit\": \"40mbit\","
+                    + " \"to\": [\"node-2\", \"node-3\"] or \"to\": 5 for five random members")
+    public record PreloadRequest(DownloadFields download, RecipientFields recipients) {
+        /** Addresses {@code count} random members if that is positive, and otherwise those in {@code to}. */
+        public static PreloadRequest of(URI uri, FetchOptions options, List<String> to, int count) {
+            return new PreloadRequest(
+                    DownloadFields.of(uri, options),
+                    count > 0 ? new RecipientFields(Optional.of(count), Optional.empty()) : RecipientFields.of(to));
+        }
+
+        /** Returns the validated URL. */
+        public URI uri() {
+            return download.uri(getClass());
+        }
+
+        /** Returns the validated options. */
+        public FetchOptions options() {
+            return download.options(getClass(), false);
+        }
+
+        /** Returns the validated recipients and limit of the transfer. */
+        public SendOptions sendOptions() {
+            RecipientFields named =
+                    memberCount() > 0 ? new RecipientFields(Optional.empty(), recipients.where()) : recipients;
+            return named.options(getClass()).withLimit(options().limitBitsPerSecond());
+        }
+
+        /** Returns the number of recipients to choose at random; 0 for all that are selected. */
+        public int memberCount() {
+            if (!(recipients.to().orElse(null) instanceof Number count)) {
+                return 0;
+            }
+            if (!(count instanceof Integer) || count.intValue() < 1) {
+                throw invalid(getClass(), "'to' must be a list of names or a positive integer, was " + count);
+            }
+            return count.intValue();
+        }
+    }
+}

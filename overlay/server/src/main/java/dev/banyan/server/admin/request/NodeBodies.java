@@ -1,0 +1,47 @@
+package dev.banyan.server.admin.request;
+
+import static dev.banyan.server.admin.request.RequestReader.invalid;
+
+import dev.banyan.overlay.NodeLimits;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+
+/** The request bodies about the node's limits and revocations. */
+public final class NodeBodies {
+    private NodeBodies() {}
+
+    /** The body of {@code POST /v1/limits}. */
+    @RequestBody(
+            usage =
+                    "send one or more of \"up\", \"down\", \"source\" and \"crossSite\", such as {\"up\": \"40mbit\"}; \"0\" means no limit")
+    public record LimitsRequest(
+            Optional<String> up, Optional<String> down, Optional<String> source, Optional<String> crossSite) {
+        /** Whether the request changes no limit. */
+        public boolean isEmpty() {
+            return up.isEmpty() && down.isEmpty() && source.isEmpty() && crossSite.isEmpty();
+        }
+
+        /** Returns the validated change of the node's limits. Omitted limits stay unchanged. */
+        public UnaryOperator<NodeLimits> nodeChange() {
+            if (isEmpty()) {
+                throw invalid(getClass(), "the body changes no limit");
+            }
+            Optional<Long> upRate = up.map(text -> RequestValues.rate("up", text));
+            Optional<Long> downRate = down.map(text -> RequestValues.rate("down", text));
+            Optional<Long> sourceRate = source.map(text -> RequestValues.rate("source", text));
+            return limits -> new NodeLimits(
+                    upRate.orElse(limits.upBitsPerSecond()),
+                    downRate.orElse(limits.downBitsPerSecond()),
+                    sourceRate.orElse(limits.sourceBitsPerSecond()));
+        }
+
+        /** Returns the validated limit between sites; empty if it stays unchanged. */
+        public Optional<Long> crossSiteBitsPerSecond() {
+            return crossSite.map(text -> RequestValues.rate("crossSite", text));
+        }
+    }
+
+    /** The body of {@code POST /v1/revocations}. */
+    @RequestBody(usage = "send {\"record\": \"...\"} with the content of the file from 'banyan revoke --export'")
+    public record RevokeRequest(String record) {}
+}
