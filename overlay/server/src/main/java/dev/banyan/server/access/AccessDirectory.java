@@ -1,9 +1,9 @@
 package dev.banyan.server.access;
 
+import static dev.banyan.overlay.base.json.Mappers.JSON;
+
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import dev.banyan.overlay.base.platform.AtomicFile;
 import dev.banyan.overlay.base.platform.FileLocks;
 import dev.banyan.overlay.base.platform.RootAccess;
@@ -31,8 +31,6 @@ import java.util.stream.Stream;
  * process takes effect at once. Thread-safe; all methods block on the local disk.
  */
 public record AccessDirectory(Path path) {
-    static final ObjectMapper JSON = JsonMapper.builder().build();
-
     /** Format 2 adds the retention. A grant without one is written in format 1, which 0.3.0 reads. */
     private static final int FORMAT = 2;
 

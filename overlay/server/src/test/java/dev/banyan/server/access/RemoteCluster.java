@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.banyan.overlay.FreePorts;
+import dev.banyan.overlay.base.json.Mappers;
 import dev.banyan.server.cli.identity.TokenCluster;
 import dev.banyan.server.cli.identity.TokenCluster.Run;
 import java.io.IOException;
@@ -75,7 +76,7 @@ final class RemoteCluster implements AutoCloseable {
 
     static JsonNode parse(String json) {
         try {
-            return AccessDirectory.JSON.readTree(json);
+            return Mappers.JSON.readTree(json);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -1,12 +1,11 @@
 package dev.banyan.server.admin.routes;
 
+import static dev.banyan.overlay.base.json.Mappers.JSON;
 import static org.apache.pekko.http.javadsl.server.Directives.complete;
 import static org.apache.pekko.http.javadsl.server.Directives.completeWithFuture;
 import static org.apache.pekko.http.javadsl.server.Directives.extractExecutionContext;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
@@ -30,7 +29,6 @@ import org.apache.pekko.util.ByteString;
 
 /** Builds the responses of the admin API. All of them forbid caching. */
 final class Responses {
-    private static final ObjectMapper MAPPER = JsonMapper.builder().build();
     static final ByteString LINE_END = ByteString.fromString("\n");
     static final ContentType LINES =
             MediaTypes.customBinary("application", "x-ndjson", true).toContentType();
@@ -92,7 +90,7 @@ final class Responses {
     /** Serializes a report as one line of JSON, without a line terminator. */
     static byte[] bytes(Object report) {
         try {
-            return MAPPER.writeValueAsBytes(report);
+            return JSON.writeValueAsBytes(report);
         } catch (JsonProcessingException e) {
             throw new IllegalArgumentException("cannot serialize " + report.getClass(), e);
         }
@@ -106,7 +104,7 @@ final class Responses {
     /** Returns the message of an {@link #error}. */
     static String errorIn(ByteString body) {
         try {
-            return MAPPER.readTree(body.toArray()).path("error").asText();
+            return JSON.readTree(body.toArray()).path("error").asText();
         } catch (IOException e) {
             return body.utf8String();
         }
