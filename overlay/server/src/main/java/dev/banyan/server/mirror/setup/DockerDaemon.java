@@ -1,9 +1,9 @@
 package dev.banyan.server.mirror.setup;
 
+import static dev.banyan.overlay.base.json.Mappers.JSON;
+
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.banyan.server.mirror.common.Loopback;
@@ -14,7 +14,6 @@ import java.util.stream.Collectors;
 
 /** Docker's {@code daemon.json}. Its mirrors apply to Docker Hub only, and Docker does not name the registry to them. */
 public record DockerDaemon(Path file, ObjectNode settings) {
-    private static final ObjectMapper JSON = JsonMapper.builder().build();
     private static final String MIRRORS = "registry-mirrors";
 
     /** Reads the file below a machine's {@code /etc}. It need not exist. */
