@@ -230,7 +230,7 @@ public final class OverlayNode implements Overlay {
      * not being set back by more than the downtime. Calls must not overlap.
      */
     private long nextIncarnation() {
-        long next = Math.max(System.currentTimeMillis(), lastIncarnation + 1);
+        long next = StateDirectory.incarnationAfter(lastIncarnation, System.currentTimeMillis());
         lastIncarnation = state.map(s -> s.nextIncarnation(next)).orElse(next);
         return lastIncarnation;
     }

@@ -29,6 +29,10 @@ import org.slf4j.LoggerFactory;
 public final class StateDirectory implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(StateDirectory.class);
     private static final int TEXT_MAX = 64;
+
+    /** Not a power of ten, by which a damaged digit changes the stored number. */
+    private static final long INCARNATION_STEP_MILLIS = 5_000;
+
     private static final long FULL_BELOW_BYTES = 1 << 20;
     private static final long MEMBERS_BYTES_MAX = 32 << 20;
 
@@ -168,16 +172,16 @@ public final class StateDirectory implements AutoCloseable {
     }
 
     /**
-     * The incarnation of the life that begins now: larger than that of any life before, also when the clock was set back.
+     * Chooses and stores the incarnation of a node that starts or rejoins now; see {@link #incarnationAfter}.
      *
-     * @param nowMillis by the clock
+     * @param nowMillis the wall clock
      */
     public long nextIncarnation(long nowMillis) {
         Path file = directory.resolve("incarnation");
         IncarnationFile last = new IncarnationFile(file);
         long next = nowMillis;
         try {
-            next = Math.max(next, last.read() + 1);
+            next = incarnationAfter(last.read(), nowMillis);
             last.write(next);
         } catch (IOException e) {
             if (FreeSpace.of(directory.toFile()).orElse(Long.MAX_VALUE) >= FULL_BELOW_BYTES) {
@@ -187,6 +191,16 @@ public final class StateDirectory implements AutoCloseable {
                     "cannot write {}, because the disk is full; do not set the clock back before the next start", file);
         }
         return next;
+    }
+
+    /**
+     * Returns an incarnation that is greater than the last one: the wall clock, unless that was set back.
+     *
+     * <p>Other members confuse two runs of one incarnation, and drop the messages and values of the second. Adding only 1 could
+     * repeat an incarnation whose last digit is damaged on disk, or the version to which the last run raised its state values.
+     */
+    public static long incarnationAfter(long last, long nowMillis) {
+        return nowMillis >= last ? Math.max(nowMillis, last + 1) : last + INCARNATION_STEP_MILLIS;
     }
 
     /** Addresses of the members known last; whatever cannot be read is no address. */

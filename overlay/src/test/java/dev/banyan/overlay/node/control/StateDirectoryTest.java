@@ -31,7 +31,7 @@ class StateDirectoryTest {
             assertThat(state.nextIncarnation(5_000)).isEqualTo(5_000);
         }
         try (StateDirectory state = StateDirectory.take(directory, "n")) {
-            assertThat(state.nextIncarnation(3_000)).isEqualTo(5_001);
+            assertThat(state.nextIncarnation(3_000)).isEqualTo(10_000);
         }
     }
 
@@ -158,6 +158,19 @@ class StateDirectoryTest {
     }
 
     @Test
+    void noIncarnationIsRepeatedIfBothFilesAreDamagedAndTheClockIsBehind() throws Exception {
+        long last = 1_711_111_111_111L;
+        try (StateDirectory state = StateDirectory.take(directory, "n")) {
+            for (long place = 1; place < last; place *= 10) {
+                Files.writeString(directory.resolve("incarnation"), Long.toString(last - place));
+                Files.writeString(directory.resolve("incarnation.copy"), "damaged");
+
+                assertThat(state.nextIncarnation(1_000)).isNotIn(last, last + 1);
+            }
+        }
+    }
+
+    @Test
     void aDamagedIncarnationWithoutACopyIsTakenFromTheClock() throws Exception {
         Files.write(directory.resolve("incarnation"), new byte[13]);
         try (StateDirectory state = StateDirectory.take(directory, "n")) {
@@ -172,7 +185,7 @@ class StateDirectoryTest {
             assertThat(directory.resolve("incarnation")).hasContent("1700000012345");
             Files.writeString(directory.resolve("incarnation"), "1700000567890");
 
-            assertThat(state.nextIncarnation(1)).isEqualTo(1_700_000_567_891L);
+            assertThat(state.nextIncarnation(1)).isEqualTo(1_700_000_572_890L);
         }
     }
 }
