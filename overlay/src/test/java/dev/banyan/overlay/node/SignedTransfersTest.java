@@ -128,7 +128,8 @@ class SignedTransfersTest {
     }
 
     private static TransferMessage.Announce announcing(TransferHeader header, Optional<InlineContent> content) {
-        return new TransferMessage.Announce(header, false, true, TransferLimit.NONE, content);
+        return new TransferMessage.Announce(
+                header, false, true, TransferLimit.NONE, content, Optional.empty(), Optional.empty());
     }
 
     private static Transfer release(String name, String text, SendOptions options) throws IOException {

@@ -85,9 +85,8 @@ final class BulkLinkPort implements LinkListener {
     }
 
     /**
-     * Returns the transfer's event loop if its chunks are small, which avoids hand-offs between threads. Links that
-     * carry large chunks are spread over all loops if the node has enough, so that several processors encrypt and copy
-     * them.
+     * Returns the transfer's event loop if its chunks are small, which avoids hand-offs between threads. Links that carry
+     * large chunks are spread over all loops if the node has enough, so that several processors encrypt and copy them.
      */
     @Override
     public Optional<EventLoop> loop() {

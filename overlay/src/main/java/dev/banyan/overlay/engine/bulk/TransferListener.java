@@ -19,9 +19,7 @@ public interface TransferListener {
     /** Reports this member's progress or result. A final result is reported immediately. */
     void stateChanged(MemberState state);
 
-    /**
-     * Reports this node's download and upload rates over the last measurement window, which lasts at least a second.
-     */
+    /** Reports this node's download and upload rates over the last measurement window, which lasts at least a second. */
     void measured(AccessRate rate);
 
     /** Requests a slot under the cross-site limit. The response is {@link TransferRunner#slotGranted}. */

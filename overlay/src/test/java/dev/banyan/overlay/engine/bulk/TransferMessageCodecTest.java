@@ -59,6 +59,8 @@ class TransferMessageCodecTest extends MessageCodecContract<TransferMessage> {
                         true,
                         false,
                         new TransferLimit(3, 7_000),
+                        Optional.empty(),
+                        Optional.empty(),
                         Optional.empty()),
                 new TransferMessage.Announce(
                         new TransferHeader(
@@ -74,7 +76,9 @@ class TransferMessageCodecTest extends MessageCodecContract<TransferMessage> {
                         false,
                         true,
                         TransferLimit.NONE,
-                        Optional.of(new InlineContent(new byte[] {0, -1, 77}))),
+                        Optional.of(new InlineContent(new byte[] {0, -1, 77})),
+                        Optional.empty(),
+                        Optional.empty()),
                 new TransferMessage.Announce(
                         new TransferHeader(
                                 ID,
@@ -90,6 +94,8 @@ class TransferMessageCodecTest extends MessageCodecContract<TransferMessage> {
                         true,
                         false,
                         TransferLimit.NONE,
+                        Optional.empty(),
+                        Optional.empty(),
                         Optional.empty()),
                 new TransferMessage.Announce(
                                 new TransferHeader(
@@ -105,6 +111,8 @@ class TransferMessageCodecTest extends MessageCodecContract<TransferMessage> {
                                 true,
                                 false,
                                 TransferLimit.NONE,
+                                Optional.empty(),
+                                Optional.empty(),
                                 Optional.empty())
                         .tracedAs(Optional.of("00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01")),
                 new TransferMessage.Plan(
@@ -113,7 +121,8 @@ class TransferMessageCodecTest extends MessageCodecContract<TransferMessage> {
                         SOURCE,
                         1,
                         2,
-                        List.of(new StripePlan.Seat(SOURCE, "127.0.0.1:7001", List.of(StripePlan.NO_PARENT, 0)))),
+                        List.of(new StripePlan.Seat(
+                                SOURCE, "127.0.0.1:7001", List.of(StripePlan.NO_PARENT, 0), Optional.empty()))),
                 new TransferMessage.Limit(ID, new TransferLimit(2, 40_000_000)),
                 new TransferMessage.AccessTold(SOURCE, new AccessRate(90_000_000, 40_000_000, true)),
                 new TransferMessage.Ended(ID, "complete", true),
@@ -195,6 +204,8 @@ class TransferMessageCodecTest extends MessageCodecContract<TransferMessage> {
                 true,
                 false,
                 TransferLimit.NONE,
+                Optional.empty(),
+                Optional.empty(),
                 Optional.empty()));
         String text = new String(bytes, StandardCharsets.ISO_8859_1).replace("XXetc", "../et");
         assertThatThrownBy(() -> codec.decode(text.getBytes(StandardCharsets.ISO_8859_1)))
@@ -207,7 +218,13 @@ class TransferMessageCodecTest extends MessageCodecContract<TransferMessage> {
         TransferHeader header = new TransferHeader(
                 ID, SOURCE, "motd", 1, FileMetadata.UNKNOWN, 1 << 14, 1, RecipientSet.ALL, TransferKind.File.UNORDERED);
         byte[] bytes = codec.encode(new TransferMessage.Announce(
-                header, false, true, TransferLimit.NONE, Optional.of(new InlineContent(new byte[] {77}))));
+                header,
+                false,
+                true,
+                TransferLimit.NONE,
+                Optional.of(new InlineContent(new byte[] {77})),
+                Optional.empty(),
+                Optional.empty()));
         String text = new String(bytes, StandardCharsets.ISO_8859_1);
         // In CBOR 0x41 ('A') starts a string of one byte, and 0x40 ('@') is the empty string.
         assertThat(text).containsOnlyOnce("AM");

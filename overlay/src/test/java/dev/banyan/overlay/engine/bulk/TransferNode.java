@@ -157,7 +157,7 @@ final class TransferNode implements TransferListener {
             TransferHeader header, Path into, NodeId learntFrom, Optional<InlineContent> content, FileOpener opener) {
         runner = TransferRunner.receive(
                 wiring(opener),
-                TransferCore.recovering(header, coreSettings(), Optional.of(learntFrom)),
+                TransferCore.recovering(header, coreSettings(), Optional.of(learntFrom), 1),
                 into,
                 content,
                 CompletableFuture.completedFuture(null));

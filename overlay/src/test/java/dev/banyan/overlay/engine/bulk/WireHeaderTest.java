@@ -122,7 +122,8 @@ class WireHeaderTest {
     }
 
     private static TransferMessage announcement(TransferHeader header) {
-        return new TransferMessage.Announce(header, true, false, new TransferLimit(1, 8), Optional.empty());
+        return new TransferMessage.Announce(
+                header, true, false, new TransferLimit(1, 8), Optional.empty(), Optional.empty(), Optional.empty());
     }
 
     private static String json(String name, String fields) {

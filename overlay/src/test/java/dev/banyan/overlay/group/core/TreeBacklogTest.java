@@ -41,7 +41,8 @@ class TreeBacklogTest {
             .mapToObj(i -> new StripePlan.Seat(
                     Fixtures.node("m" + i),
                     "10.0.0.1:" + (10_000 + i),
-                    Collections.nCopies(4, i == 0 ? StripePlan.NO_PARENT : (i - 1) / 4)))
+                    Collections.nCopies(4, i == 0 ? StripePlan.NO_PARENT : (i - 1) / 4),
+                    Optional.empty()))
             .toList();
 
     private final SlowLink link = new SlowLink();
@@ -95,7 +96,8 @@ class TreeBacklogTest {
                 4,
                 RecipientSet.ALL,
                 TransferKind.File.UNORDERED);
-        return new TransferMessage.Announce(header, false, true, TransferLimit.NONE, Optional.empty());
+        return new TransferMessage.Announce(
+                header, false, true, TransferLimit.NONE, Optional.empty(), Optional.empty(), Optional.empty());
     }
 
     private static TransferMessage.Plan part(int number, long epoch, int index) {

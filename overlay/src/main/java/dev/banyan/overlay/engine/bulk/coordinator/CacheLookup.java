@@ -29,8 +29,8 @@ import org.jspecify.annotations.Nullable;
 final class CacheLookup {
     /**
      * The time after which a lookup returns a result without a holder, if the caller of {@link #begin} expects no
-     * holder. It is long enough for the members of one site to respond. Bundles and the claims of authorized clients
-     * use {@link #BUNDLE_TIMEOUT} instead.
+     * holder. It is long enough for the members of one site to respond. Bundles and the claims of authorized clients use
+     * {@link #BUNDLE_TIMEOUT} instead.
      */
     private static final Duration NEW_CONTENT_TIMEOUT = Duration.ofMillis(100);
     /**

@@ -13,8 +13,8 @@ import java.util.TreeMap;
  *
  * <p>A slow origin and a slow source look the same to the group, so the recipient <em>probes</em> the origin for one
  * second, and accepts only if it is {@link #SPEEDUP} times faster. A failed probe leaves the transfer undisturbed. A
- * member that has accepted a lease passes it on only if the handover has at least doubled the rate. Otherwise all
- * members are presumably slow, and each further handover would cost the origin another copy.
+ * member that has accepted a lease passes it on only if the handover has at least doubled the rate. Otherwise all members
+ * are presumably slow, and each further handover would cost the origin another copy.
  *
  * <p>Rates are in bytes per second. Not thread-safe; times are monotonic.
  */
@@ -24,9 +24,7 @@ final class Handovers {
     /** Above this rate, 150 Mbit/s, a disk or a CPU is as likely to be the limit, and a probe tests neither. */
     private static final long SLOW_RATE = 18_750_000;
 
-    /**
-     * Replaces {@link #SLOW_RATE} while this node is short of CPU time: 10 Mbit/s, which even a busy machine exceeds.
-     */
+    /** Replaces {@link #SLOW_RATE} while this node is short of CPU time: 10 Mbit/s, which even a busy machine exceeds. */
     private static final long BUSY_SLOW_RATE = 1_250_000;
 
     private static final long SECOND_NANOS = 1_000_000_000;
@@ -34,17 +32,13 @@ final class Handovers {
     /** The shortest period over which a rate is averaged, and between two offers of this node. */
     private static final long PERIOD_NANOS = 3 * SECOND_NANOS;
 
-    /**
-     * Each probe requires this much remaining time, so probes cost a slow origin at most a twentieth of the content.
-     */
+    /** Each probe requires this much remaining time, so probes cost a slow origin at most a twentieth of the content. */
     private static final long SECONDS_PER_PROBE = 20;
 
     private static final int PROBES_MAX = 8;
     private static final long ASK_AGAIN_NANOS = 30 * SECOND_NANOS;
 
-    /**
-     * The successor must catch up with an unfinished download within this time, for which the source's clients wait.
-     */
+    /** The successor must catch up with an unfinished download within this time, for which the source's clients wait. */
     private static final long CATCH_UP_SECONDS = 20;
 
     /** The start of a period: the node's sent bytes, and the verified bytes of the most advanced recipient. */

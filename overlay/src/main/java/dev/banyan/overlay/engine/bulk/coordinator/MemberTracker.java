@@ -37,7 +37,7 @@ final class MemberTracker {
     private final CoordinatorSettings settings;
     private final KnownTransfers transfers;
     private final DisconnectedMembers lost;
-    private final JoiningMembers arrivals;
+    final JoiningMembers arrivals;
     private final FailedDials failedDials = new FailedDials();
     private final IncrementalWork work = new IncrementalWork();
     private long nowNanos;
@@ -183,14 +183,6 @@ final class MemberTracker {
         return members == null ? 0 : view.missingCount() + lost.countAmong(members.keySet());
     }
 
-    void exited(NodeId member) {
-        arrivals.exited(member);
-    }
-
-    void connected(NodeId member) {
-        arrivals.connected(member);
-    }
-
     /**
      * Returns the latest time at which this root's tree was under repair. That is the current time while any member is
      * disconnected, and otherwise the time at which a member last reattached. It is {@link Long#MIN_VALUE} if no member
@@ -294,7 +286,7 @@ final class MemberTracker {
                 detached.stream().map(TreeEvent.MemberDetached::member).collect(Collectors.toCollection(TreeSet::new)));
         work.forEach(detached, member -> {
             if (member.departure() != TreeEvent.Departure.LOST) {
-                exited(member.member());
+                arrivals.exited(member.member());
             }
             switch (member.departure()) {
                 case LOST -> lost.lost(member.member(), nowNanos);

@@ -98,7 +98,7 @@ public final class TransferCoordinator {
     public List<CoordinatorEffect> neighbourUp(long nowNanos, NodeId peer, LinkRole role) {
         lose(peer);
         neighbourhood.add(peer, role);
-        roster.connected(peer);
+        roster.arrivals.connected(peer);
         for (TransferRecord transfer : transfers.all()) {
             transfer.announce(peer);
             planning.sendPlan(transfer, peer);
@@ -119,7 +119,7 @@ public final class TransferCoordinator {
 
     /** Records that a neighbour is leaving the group or that its process has exited. */
     public void neighbourExited(NodeId peer) {
-        roster.exited(peer);
+        roster.arrivals.exited(peer);
     }
 
     private void lose(NodeId peer) {

@@ -10,8 +10,8 @@ import java.util.Optional;
 
 /**
  * Guards a partial copy against other programs, because reading it back would double the disk's work. Its change time
- * shows a modification between two of this node's writes, and its size a truncation. Neither shows a modification
- * during a write, so the file is also made read-only once this node has opened it. Blocking and thread-safe.
+ * shows a modification between two of this node's writes, and its size a truncation. Neither shows a modification during
+ * a write, so the file is also made read-only once this node has opened it. Blocking and thread-safe.
  */
 public final class ChangeWatch {
     private final Path path;

@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
@@ -162,7 +163,7 @@ public final class PartialCopyCleaner {
 
     private void remove(Path part, Path state) {
         try {
-            Instant newest = newest(lastWrite(part), lastWrite(state));
+            Instant newest = Collections.max(List.of(lastWrite(part), lastWrite(state)));
             boolean hasPart = Files.isRegularFile(part, LinkOption.NOFOLLOW_LINKS);
             if (newest.plus(keep).isAfter(clock.instant())) {
                 if (hasPart) {
@@ -224,9 +225,5 @@ public final class PartialCopyCleaner {
         return Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)
                 ? Files.getLastModifiedTime(file, LinkOption.NOFOLLOW_LINKS).toInstant()
                 : Instant.MIN;
-    }
-
-    private static Instant newest(Instant one, Instant other) {
-        return one.isAfter(other) ? one : other;
     }
 }

@@ -59,8 +59,8 @@ public interface SourceContent extends ChunkFile, Closeable {
     }
 
     /**
-     * Whether a change time has moved since the content was opened. A writer can restore a file's modification time,
-     * but not its change time.
+     * Whether a change time has moved since the content was opened. A writer can restore a file's modification time, but
+     * not its change time.
      */
     default boolean isTouched() {
         return false;

@@ -298,7 +298,7 @@ public final class SourceFile implements SourceContent {
     @Override
     public boolean flush() {
         try {
-            if (!FileStatus.timesStores(path)) {
+            if (!FileStatus.tracksMappedWrites(path)) {
                 return false;
             }
             channel.force(false);

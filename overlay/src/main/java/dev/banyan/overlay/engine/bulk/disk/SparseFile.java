@@ -103,9 +103,7 @@ public final class SparseFile implements CopyContent {
         return block.equals(ZEROS.slice(0, block.remaining()));
     }
 
-    /**
-     * Whether a range within one block already reads as zeros. Older content would remain if the write were skipped.
-     */
+    /** Whether a range within one block already reads as zeros. Older content would remain if the write were skipped. */
     private boolean readsAsZeros(long position, int length) throws IOException {
         if (position >= previousBytes) {
             return true;
@@ -137,9 +135,7 @@ public final class SparseFile implements CopyContent {
         }
     }
 
-    /**
-     * As {@link #write}. Returns the length that the file now has at least, unless another process has truncated it.
-     */
+    /** As {@link #write}. Returns the length that the file now has at least, unless another process has truncated it. */
     public long writeAndMeasure(long position, ByteBuf bytes) throws IOException {
         write(position, bytes);
         return writtenBytes.get();

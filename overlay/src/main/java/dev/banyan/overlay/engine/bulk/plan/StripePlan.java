@@ -117,10 +117,6 @@ public final class StripePlan {
             this(node, dataAddress, parents, site, Optional.empty());
         }
 
-        public Seat(NodeId node, String dataAddress, List<Integer> parents) {
-            this(node, dataAddress, parents, Optional.empty());
-        }
-
         public Seat {
             parents = List.copyOf(parents);
             if (dataAddress.length() > ADDRESS_CHARS_MAX) {

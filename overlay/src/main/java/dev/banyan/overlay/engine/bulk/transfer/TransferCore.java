@@ -77,15 +77,6 @@ public final class TransferCore {
      * open, but no have-map is sent and no data is accepted before {@link #recovered} or {@link #storeFailed}.
      *
      * @param learntFrom the neighbour that announced the transfer
-     */
-    public static TransferCore recovering(
-            TransferHeader header, TransferSettings settings, Optional<NodeId> learntFrom) {
-        return recovering(header, settings, learntFrom, 1);
-    }
-
-    /**
-     * As {@link #recovering(TransferHeader, TransferSettings, Optional)}, for one of many recipients.
-     *
      * @param recipients the estimated number of recipients. The more there are, the longer a stripe must stall before
      *     this node takes it directly from the source although the plan names another parent
      */

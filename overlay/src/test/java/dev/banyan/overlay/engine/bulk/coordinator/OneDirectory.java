@@ -199,7 +199,14 @@ public abstract class OneDirectory {
     }
 
     static TransferMessage.Announce announce(TransferHeader header, boolean sourceBelow, boolean complete) {
-        return new TransferMessage.Announce(header, sourceBelow, complete, TransferLimit.NONE, Optional.empty());
+        return new TransferMessage.Announce(
+                header,
+                sourceBelow,
+                complete,
+                TransferLimit.NONE,
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty());
     }
 
     static TransferMessage.Results results(TransferId id, boolean covered, ResultEntry... entries) {

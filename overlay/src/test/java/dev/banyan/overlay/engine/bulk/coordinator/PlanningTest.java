@@ -37,13 +37,31 @@ class PlanningTest extends OneDirectory {
     private OneDirectory announced() {
         neighbourUp(PARENT, LinkRole.PARENT);
         neighbourUp(CHILD, LinkRole.CHILD);
-        from(CHILD, new TransferMessage.Announce(STRIPED, false, false, TransferLimit.NONE, Optional.empty()));
-        return from(PARENT, new TransferMessage.Announce(STRIPED, false, false, TransferLimit.NONE, Optional.empty()));
+        from(
+                CHILD,
+                new TransferMessage.Announce(
+                        STRIPED,
+                        false,
+                        false,
+                        TransferLimit.NONE,
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.empty()));
+        return from(
+                PARENT,
+                new TransferMessage.Announce(
+                        STRIPED,
+                        false,
+                        false,
+                        TransferLimit.NONE,
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.empty()));
     }
 
     private static StripePlan.Seat seat(NodeId node, int... parents) {
         return new StripePlan.Seat(
-                node, node.name() + ":7001", IntStream.of(parents).boxed().toList());
+                node, node.name() + ":7001", IntStream.of(parents).boxed().toList(), Optional.empty());
     }
 
     private static TransferMessage.Plan plan(long epoch, int first, int count, StripePlan.Seat... seats) {
@@ -215,7 +233,16 @@ class PlanningTest extends OneDirectory {
     void tellsAtOnceThatItMaySendLessOrMoreWhileThereAreTransfers() {
         assertThat(upLimited(10).last).isEmpty();
         neighbourUp(PARENT, LinkRole.PARENT);
-        from(PARENT, new TransferMessage.Announce(STRIPED, false, false, TransferLimit.NONE, Optional.empty()));
+        from(
+                PARENT,
+                new TransferMessage.Announce(
+                        STRIPED,
+                        false,
+                        false,
+                        TransferLimit.NONE,
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.empty()));
         assertThat(toldTo(PARENT)).containsExactly(new TransferMessage.AccessTold(SELF, new AccessRate(0, 10, true)));
         assertThat(upLimited(30).toldTo(PARENT))
                 .containsExactly(new TransferMessage.AccessTold(SELF, new AccessRate(0, 30, true)));

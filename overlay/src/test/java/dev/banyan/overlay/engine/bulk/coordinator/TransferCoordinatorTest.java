@@ -24,12 +24,19 @@ class TransferCoordinatorTest extends OneDirectory {
     }
 
     private static TransferMessage.Announce announceWhole(TransferHeader header) {
-        return new TransferMessage.Announce(header, false, false, TransferLimit.NONE, content(header));
+        return new TransferMessage.Announce(
+                header, false, false, TransferLimit.NONE, content(header), Optional.empty(), Optional.empty());
     }
 
     private static TransferMessage limited(TransferHeader header, boolean sourceBelow, long version, long limit) {
         return new TransferMessage.Announce(
-                header, sourceBelow, header.equals(OWN), new TransferLimit(version, limit), Optional.empty());
+                header,
+                sourceBelow,
+                header.equals(OWN),
+                new TransferLimit(version, limit),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty());
     }
 
     @Test
@@ -85,9 +92,11 @@ class TransferCoordinatorTest extends OneDirectory {
     void theSourceSendsTheContentUpAndDownAndDialsNobody() {
         neighbours().send(OWN, 0, content(OWN));
         assertThat(sentTo(PARENT))
-                .containsExactly(new TransferMessage.Announce(OWN, true, true, TransferLimit.NONE, content(OWN)));
+                .containsExactly(new TransferMessage.Announce(
+                        OWN, true, true, TransferLimit.NONE, content(OWN), Optional.empty(), Optional.empty()));
         assertThat(sentTo(CHILD))
-                .containsExactly(new TransferMessage.Announce(OWN, true, true, TransferLimit.NONE, content(OWN)));
+                .containsExactly(new TransferMessage.Announce(
+                        OWN, true, true, TransferLimit.NONE, content(OWN), Optional.empty(), Optional.empty()));
         from(PARENT, announce(OWN, false));
         assertThat(effects(CoordinatorEffect.OpenBulkLink.class)).isEmpty();
     }
@@ -139,7 +148,17 @@ class TransferCoordinatorTest extends OneDirectory {
     @Test
     void contentOfAnotherLengthIsRefused() {
         Optional<InlineContent> lacking = Optional.of(new InlineContent(new byte[(int) FOREIGN.fileBytes() - 1]));
-        neighbours().from(PARENT, new TransferMessage.Announce(FOREIGN, false, false, TransferLimit.NONE, lacking));
+        neighbours()
+                .from(
+                        PARENT,
+                        new TransferMessage.Announce(
+                                FOREIGN,
+                                false,
+                                false,
+                                TransferLimit.NONE,
+                                lacking,
+                                Optional.empty(),
+                                Optional.empty()));
         assertThat(effects(CoordinatorEffect.Start.class)).isEmpty();
         assertThat(effects(CoordinatorEffect.Refused.class))
                 .singleElement()

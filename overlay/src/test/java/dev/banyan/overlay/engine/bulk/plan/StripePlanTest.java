@@ -26,7 +26,7 @@ class StripePlanTest {
     private static StripePlan plan(List<List<Integer>> parents) {
         List<StripePlan.Seat> seats = new ArrayList<>();
         for (int i = 0; i < parents.size(); i++) {
-            seats.add(new StripePlan.Seat(node(i), "host:" + i, parents.get(i)));
+            seats.add(new StripePlan.Seat(node(i), "host:" + i, parents.get(i), Optional.empty()));
         }
         return new StripePlan(new StripePlan.Version(1, node(0)), seats);
     }

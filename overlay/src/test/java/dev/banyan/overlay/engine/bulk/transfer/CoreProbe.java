@@ -68,7 +68,7 @@ final class CoreProbe {
     }
 
     private static CoreProbe recovering(TransferHeader header, TransferSettings settings) {
-        return new CoreProbe(TransferCore.recovering(header, settings, Optional.of(Fixtures.node("p"))));
+        return new CoreProbe(TransferCore.recovering(header, settings, Optional.of(Fixtures.node("p")), 1));
     }
 
     static TransferSettings window(long bytes) {

@@ -19,7 +19,7 @@ class CreditTest {
         TransferHeader header =
                 Fixtures.header(Fixtures.node("s"), 300L * chunkBytes, 2).withChunkBytes(chunkBytes);
         TransferSettings settings = TransferSettings.from(Section.at(ConfigFactory.load(), "banyan.bulk"), memoryBytes);
-        return new CoreProbe(TransferCore.recovering(header, settings, Optional.of(Fixtures.node("p"))))
+        return new CoreProbe(TransferCore.recovering(header, settings, Optional.of(Fixtures.node("p")), 1))
                 .recovered(Bitmap.none(300), Bitmap.none(CoreProbe.PAGES));
     }
 

@@ -75,7 +75,7 @@ class PullTest {
     @Test
     void aDownloadPullsWhatItsReaderNeedsBeforeRarerChunks() {
         TransferHeader header = CoreProbe.HEADER.as("layer", new TransferKind.Fetched(new OriginFetch("key", 1)));
-        node = new CoreProbe(TransferCore.recovering(header, Fixtures.settings(), Optional.empty()))
+        node = new CoreProbe(TransferCore.recovering(header, Fixtures.settings(), Optional.empty(), 1))
                 .recovered(map(), map())
                 .planned("p", "q");
         node.linkOpened(UP, Fixtures.node("p"), LinkRole.PARENT)
