@@ -468,12 +468,12 @@ final class SimTree implements GroupActions, TransferActions, StateActions, SimL
     }
 
     @Override
-    public void publishersUnheard() {
+    public void publishersTimedOut() {
         shell.after(0, () -> node.live().failPublishers());
     }
 
     @Override
-    public void resultsUnheard(List<TransferId> transfers) {
+    public void resultsTimedOut(List<TransferId> transfers) {
         // Ignored; tests inspect the results on the nodes that sent the files.
     }
 

@@ -382,8 +382,8 @@ final class LargeGroup implements GroupActions, TransferActions, StateActions {
     public void closePublishers() {}
 
     @Override
-    public void publishersUnheard() {}
+    public void publishersTimedOut() {}
 
     @Override
-    public void resultsUnheard(List<TransferId> transfers) {}
+    public void resultsTimedOut(List<TransferId> transfers) {}
 }

@@ -450,7 +450,7 @@ final class GroupLoop<F extends GroupFeatures> implements GroupContext, GroupAct
     }
 
     @Override
-    public void publishersUnheard() {
+    public void publishersTimedOut() {
         LOG.warn(
                 "{} leaves group {} although not all members acknowledged its messages within {}"
                         + " (banyan.live.leave-timeout)",
@@ -461,7 +461,7 @@ final class GroupLoop<F extends GroupFeatures> implements GroupContext, GroupAct
     }
 
     @Override
-    public void resultsUnheard(List<TransferId> unanswered) {
+    public void resultsTimedOut(List<TransferId> unanswered) {
         LOG.warn(
                 "{} leaves group {} although the sources of {} have not acknowledged its results"
                         + " (banyan.bulk.leave-timeout)",

@@ -65,7 +65,7 @@ final class Departure {
         if (nowNanos < deadlineNanos) {
             return;
         }
-        actions.publishersUnheard();
+        actions.publishersTimedOut();
         publishersClosed();
         if (step == Step.STREAMS) {
             leaveTransfers();
@@ -81,13 +81,11 @@ final class Departure {
     /** @param unanswered the transfers whose sources have not acknowledged this node's results */
     void transfersLeft(List<TransferId> unanswered) {
         if (!unanswered.isEmpty()) {
-            actions.resultsUnheard(unanswered);
+            actions.resultsTimedOut(unanswered);
         }
         step = Step.TREE;
         group.deregister();
-        Input leave = new Input.LeaveRequested();
-        actions.tellBuilder(leave);
-        group.tellTree(leave);
+        group.tellBuilderAndTree(new Input.LeaveRequested());
     }
 
     boolean awaitsStreams() {

@@ -56,8 +56,8 @@ public interface GroupActions {
     void closePublishers();
 
     /** The leave timeout has expired before all members acknowledged the published messages. Publishers that are still waiting fail. */
-    void publishersUnheard();
+    void publishersTimedOut();
 
     /** The leave timeout has expired before the sources of these transfers acknowledged this node's results. */
-    void resultsUnheard(List<TransferId> transfers);
+    void resultsTimedOut(List<TransferId> transfers);
 }

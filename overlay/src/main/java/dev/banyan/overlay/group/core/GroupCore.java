@@ -85,12 +85,10 @@ public final class GroupCore {
      * @param streams called once, when the first topic is used
      */
     public record Host(
-            GroupActions group, Supplier<TransferActions> transfers, StateActions state, Supplier<StreamHost> streams) {
-        /** A host whose transfers have already started. */
-        public Host(GroupActions group, TransferActions transfers, StateActions state, Supplier<StreamHost> streams) {
-            this(group, () -> transfers, state, streams);
-        }
-    }
+            GroupActions group,
+            Supplier<TransferActions> transfers,
+            StateActions state,
+            Supplier<StreamHost> streams) {}
 
     private final NodeId self;
 
@@ -316,9 +314,7 @@ public final class GroupCore {
     /** A seed has tested whether it can connect to this node; see {@link Input.NatTested}. */
     public void natTested(long now, String publicAddress) {
         begin(now);
-        Input tested = new Input.NatTested(publicAddress);
-        actions.tellBuilder(tested);
-        tellTree(tested);
+        tellBuilderAndTree(new Input.NatTested(publicAddress));
         selfChanged();
         finish();
     }
@@ -331,10 +327,7 @@ public final class GroupCore {
     private void updateContacts() {
         Optional<List<NodeId>> changed = contacts.update(nowNanos);
         execute(coordinator.group(nowNanos, contacts.expected()));
-        changed.map(Input.ContactsChanged::new).ifPresent(input -> {
-            actions.tellBuilder(input);
-            tellTree(input);
-        });
+        changed.map(Input.ContactsChanged::new).ifPresent(this::tellBuilderAndTree);
     }
 
     /**
@@ -397,9 +390,7 @@ public final class GroupCore {
         }
         begin(now);
         linkRemoved(link, processGone);
-        Input closed = new Input.LinkClosed(link.peer, cause, processGone);
-        actions.tellBuilder(closed);
-        tellTree(closed);
+        tellBuilderAndTree(new Input.LinkClosed(link.peer, cause, processGone));
         finish();
     }
 
@@ -433,9 +424,7 @@ public final class GroupCore {
             return;
         }
         begin(now);
-        Input measured = new Input.RttMeasured(link.peer, rttNanos);
-        actions.tellBuilder(measured);
-        tellTree(measured);
+        tellBuilderAndTree(new Input.RttMeasured(link.peer, rttNanos));
         finish();
     }
 
@@ -665,6 +654,11 @@ public final class GroupCore {
         } finally {
             handling = false;
         }
+    }
+
+    void tellBuilderAndTree(Input input) {
+        actions.tellBuilder(input);
+        tellTree(input);
     }
 
     void tellTree(Input input) {

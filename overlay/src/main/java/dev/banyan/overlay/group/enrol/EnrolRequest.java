@@ -90,11 +90,6 @@ public record EnrolRequest(
                 purpose, issuerKeyId, name, node.certificate().getPublicKey(), "", "", node.chain(), declaration);
     }
 
-    /** Signs and encodes the request. */
-    public byte[] encode(PrivateKey signer) {
-        return encode(signer, Optional.empty());
-    }
-
     /** Signs and encodes the request of a node that may be replacing its key. Earlier releases ignore the fields of the next key. */
     public byte[] encode(PrivateKey signer, Optional<KeyPair> next) {
         FieldWriter fields = declaration.write(new FieldWriter()

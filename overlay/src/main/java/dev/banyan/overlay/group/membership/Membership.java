@@ -434,8 +434,8 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
         return this;
     }
 
-    private Behavior<Command> onGroupsTold(GroupsTold told) {
-        wiring.core().groupsReceived(told.groups());
+    private Behavior<Command> onGroupsTold(GroupsTold response) {
+        wiring.core().groupsReceived(response.groups());
         return this;
     }
 

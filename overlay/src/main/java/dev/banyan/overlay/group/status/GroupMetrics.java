@@ -97,36 +97,33 @@ final class GroupMetrics {
     }
 
     private void addDeployments(List<NodeStatus.Deployment> deployments) {
-        addByDeployment(
+        all.gauges(
                 "banyan_deployment_generation",
                 "Generation of a deployment that the node follows.",
-                deployments,
-                NodeStatus.Deployment::generation);
-        addByDeployment(
+                "deployment",
+                byName(deployments, NodeStatus.Deployment::generation));
+        all.gauges(
                 "banyan_deployment_behind",
                 "1 if the node neither runs the desired version of a deployment nor waits for its wave, or has drifted, else 0.",
-                deployments,
-                one -> one.behind() ? 1 : 0);
-        addByDeployment(
+                "deployment",
+                byName(deployments, one -> one.behind() ? 1 : 0));
+        all.gauges(
                 "banyan_deployment_unhealthy",
                 "1 if the node runs the desired version of a deployment, but its health check fails, else 0.",
-                deployments,
-                one -> one.unhealthy() ? 1 : 0);
-        addByDeployment(
+                "deployment",
+                byName(deployments, one -> one.unhealthy() ? 1 : 0));
+        all.gauges(
                 "banyan_deployment_rollout_unfinished",
                 "1 while the rollout of a deployment is running or paused, else 0.",
-                deployments,
-                one -> one.unfinished() ? 1 : 0);
+                "deployment",
+                byName(deployments, one -> one.unfinished() ? 1 : 0));
     }
 
-    private void addByDeployment(
-            String name,
-            String help,
-            List<NodeStatus.Deployment> deployments,
-            Function<NodeStatus.Deployment, Number> value) {
+    private static Map<String, Number> byName(
+            List<NodeStatus.Deployment> deployments, Function<NodeStatus.Deployment, Number> value) {
         Map<String, Number> values = new LinkedHashMap<>();
         deployments.forEach(one -> values.put(one.name(), value.apply(one)));
-        all.gauges(name, help, "deployment", values);
+        return values;
     }
 
     private static Map<String, String> ended(String role, String outcome) {

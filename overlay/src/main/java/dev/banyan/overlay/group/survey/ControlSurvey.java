@@ -26,7 +26,8 @@ public record ControlSurvey(ControlSystem system, String group, Duration timeout
     /** The number of members in the tree, including the root; 0 if the member is not a root. */
     public CompletionStage<Integer> memberCount(NodeId root) {
         return this.<SurveyMail.Description>ask(root, SurveyMail.Describe::new)
-                .thenApply(told -> told.parent().isEmpty() && told.attached() ? told.members() : 0);
+                .thenApply(description ->
+                        description.parent().isEmpty() && description.attached() ? description.members() : 0);
     }
 
     /** The last change of the member's position; empty if it never had one. */

@@ -5,13 +5,13 @@ import java.util.Optional;
 
 /** The event that explains why this node has its position in the tree, or has none. Thread-safe. */
 public final class LastPlacement {
-    private Optional<OverlayEvent> place = Optional.empty();
+    private Optional<OverlayEvent> placement = Optional.empty();
     private Optional<OverlayEvent> loss = Optional.empty();
 
     public synchronized void happened(OverlayEvent event) {
         if (event instanceof OverlayEvent.ParentChanged changed) {
             // An event without a reason means that the lost parent has recovered, so the earlier reason still holds.
-            place = changed.reason().isPresent() ? Optional.of(event) : place;
+            placement = changed.reason().isPresent() ? Optional.of(event) : placement;
             loss = Optional.empty();
         } else if (event instanceof OverlayEvent.Orphaned) {
             loss = Optional.of(event);
@@ -20,6 +20,6 @@ public final class LastPlacement {
 
     /** Empty until the node has had a position. */
     public synchronized Optional<OverlayEvent> event() {
-        return loss.or(() -> place);
+        return loss.or(() -> placement);
     }
 }

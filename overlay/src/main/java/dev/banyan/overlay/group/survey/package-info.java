@@ -1,5 +1,5 @@
 /**
- * What a member reports in a survey of the tree: its position and the reason for it. Contains the encoding for queries along the tree, and the
+ * A member's response to a survey of the tree: its position and the reason for it. Contains the encoding for queries along the tree, and the
  * exchange over the control channel for core nodes that such a query does not reach.
  */
 @NullMarked

@@ -33,6 +33,7 @@ import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.function.Function;
 import org.junit.jupiter.api.Tag;
@@ -103,12 +104,12 @@ class IdentityDecodersFuzzTest {
                 new Sample(
                         "join",
                         EnrolRequest.join(token, "a", signer.certificate().getPublicKey(), declaration)
-                                .encode(signer.key()),
+                                .encode(signer.key(), Optional.empty()),
                         request),
                 new Sample(
                         "renew",
                         EnrolRequest.of(EnrolRequest.Purpose.RENEW, issuer.keyId(), "a", signer, declaration)
-                                .encode(signer.key()),
+                                .encode(signer.key(), Optional.empty()),
                         request),
                 new Sample(
                         "grant",

@@ -287,7 +287,7 @@ class JoinCommandTest {
                         "guesser",
                         keys.getPublic(),
                         new Declaration("", List.of()))
-                .encode(keys.getPrivate());
+                .encode(keys.getPrivate(), Optional.empty());
 
         await().pollInterval(Duration.ofMillis(1))
                 .untilAsserted(() -> assertThatThrownBy(() -> new IssuerClient(real.issuer()).request(guess))

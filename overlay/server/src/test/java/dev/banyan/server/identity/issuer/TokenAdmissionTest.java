@@ -94,7 +94,7 @@ class TokenAdmissionTest {
                 IdentityDirectory.in(Files.createTempDirectory(root, name)).keys();
         JoinToken presented = JoinToken.parse(token.withProof(proof).text());
         byte[] request = EnrolRequest.join(presented, name, keys.getPublic(), new Declaration("", List.of()))
-                .encode(keys.getPrivate());
+                .encode(keys.getPrivate(), Optional.empty());
         return issuer.handle("here", request) instanceof EnrolResponse.Refused refused ? refused.text() : GRANTED;
     }
 
