@@ -5,21 +5,18 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a planned {@linkplain dev.banyan.tree.forest.Forest forest} is like; depends on what {@link ForestScenario} is given alone.
+ * The quality of a planned {@linkplain dev.banyan.tree.forest.Forest forest}.
  *
- * @param members all, the source included
- * @param source the place of the source
- * @param stripes trees
- * @param limit most children of a member over all stripes
- * @param maxChildren most children any member has over all stripes
- * @param maxInteriorStripes most stripes in which any member besides the source has children
+ * @param members including the source
+ * @param source the location of the source
+ * @param limit the allowed number of children per member, over all stripes
+ * @param maxChildren the most children that any member has, over all stripes
+ * @param maxInteriorStripes the most stripes in which any member but the source has children
  * @param maxDelayMillis the longest delay from the source in any stripe
- * @param meanDelayToCompactTree mean delay over all stripes and members, divided by that of the Compact Tree whose fan-out is the
- *     limit; null if there is no delay
- * @param maxDelayToCompactTree likewise, of the longest delay
- * @param backups edges with a backup parent, in parts of all edges that do not leave the source
- * @param perStripe each stripe by itself
- * @param afterLeaves what came of it when members left; null if none did
+ * @param meanDelayToCompactTree the mean delay over all stripes and members, divided by that of the Compact Tree whose
+ *     fan-out is the limit; null if all delays are zero
+ * @param backups the fraction of the edges below the first level that have a backup parent
+ * @param afterLeaves null if no member left
  */
 public record ForestMetrics(
         int members,
@@ -47,15 +44,13 @@ public record ForestMetrics(
     public record StripeFigures(int interior, int depth, BigDecimal meanDelayMillis, BigDecimal maxDelayMillis) {}
 
     /**
-     * The forest that was planned anew after members had left.
+     * The forest that was replanned after members had left.
      *
-     * @param left members that left
-     * @param edges of the survivors, in all stripes
-     * @param lostEdges those of them whose parent left
-     * @param changedEdges those of them that lead to another parent now
-     * @param changedShare the same as a part of {@code edges}
-     * @param meanDelayToCompactTree as in the forest before, with the Compact Tree of the survivors
-     * @param maxDelayToCompactTree likewise
+     * @param edges the survivors' edges to their parents, in all stripes
+     * @param lostEdges the edges whose parent left
+     * @param changedEdges the edges that now lead to another parent
+     * @param changedShare {@code changedEdges} divided by {@code edges}
+     * @param meanDelayToCompactTree relative to the Compact Tree of the survivors
      */
     public record LeaveFigures(
             int left,

@@ -2,34 +2,33 @@ package dev.banyan.bench.plan;
 
 import dev.banyan.bench.plan.ForestMetrics.LeaveFigures;
 import dev.banyan.bench.plan.ForestMetrics.StripeFigures;
+import dev.banyan.bench.simulate.Rounded;
 import dev.banyan.tree.forest.CompactTree;
 import dev.banyan.tree.forest.Forest;
 import dev.banyan.tree.forest.ForestRoster;
 import dev.banyan.tree.forest.ForestSettings;
 import dev.banyan.tree.latency.Topology;
 import java.math.BigDecimal;
-import java.math.RoundingMode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.function.IntUnaryOperator;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A forest is planned for all members of a topology; then some leave and it is planned anew.
+ * Plans a forest for all members of a topology, and replans it after some have left.
  *
- * @param source a member of the topology
- * @param limit most children of a member over all stripes; at least 1
- * @param leaveShare part of the members besides the source that leave, 0..1, exclusive
- * @param seed decides who leaves
+ * @param limit the maximum number of children per member, over all stripes; at least 1
+ * @param leaveShare the fraction of the members other than the source that leave; at least 0 and below 1
+ * @param seed selects the members that leave
  */
 public record ForestScenario(
         Topology topology, int source, int limit, double leaveShare, long seed, ForestSettings settings) {
-    /** Most members of a scenario: planning takes time as the square of their number. */
+    /** Planning takes quadratic time. */
     public static final int MEMBERS_MAX = 5_000;
 
     private static final double MILLI_NANOS = 1e6;
-    private static final int DECIMALS = 3;
 
     public ForestScenario {
         if (topology.size() > MEMBERS_MAX) {
@@ -51,15 +50,15 @@ public record ForestScenario(
     public ForestMetrics run() {
         ForestRoster roster = ForestRoster.uniform(topology.size(), source, limit);
         Forest forest = Forest.plan(topology::oneWayNanos, roster, settings);
-        Compared compared = compare(forest);
+        DelayRatios compared = compare(forest);
         return new ForestMetrics(
                 roster.size(),
                 topology.place(source),
                 settings.stripes(),
                 limit,
-                max(forest, this::children),
-                max(forest, this::interiorStripes),
-                millis((double) longest(forest)),
+                max(forest, member -> children(forest, member)),
+                max(forest, member -> interiorStripes(forest, member)),
+                millis((double) maxDelayNanos(forest)),
                 compared.ofMean(),
                 compared.ofMax(),
                 backups(forest),
@@ -82,13 +81,13 @@ public record ForestScenario(
         Forest after = forest.replan(topology::oneWayNanos, survivors, settings);
         int edges = settings.stripes() * (survivors.size() - 1);
         int changed = after.changedEdges(forest);
-        Compared compared = compare(after);
+        DelayRatios compared = compare(after);
         return new LeaveFigures(
                 leavers.size(),
                 edges,
                 lostEdges(forest, survivors),
                 changed,
-                rounded((double) changed / Math.max(1, edges)),
+                Rounded.of((double) changed / Math.max(1, edges)),
                 compared.ofMean(),
                 compared.ofMax());
     }
@@ -129,7 +128,7 @@ public record ForestScenario(
                 }
             }
         }
-        return rounded(edges == 0 ? 1 : (double) backed / edges);
+        return Rounded.of(edges == 0 ? 1 : (double) backed / edges);
     }
 
     private int children(Forest forest, int member) {
@@ -144,30 +143,25 @@ public record ForestScenario(
                 .count();
     }
 
-    /** A figure of a member. */
-    private interface OfMember {
-        int of(Forest forest, int member);
-    }
-
-    private static int max(Forest forest, OfMember figure) {
+    private static int max(Forest forest, IntUnaryOperator figure) {
         return forest.roster().members().stream()
-                .mapToInt(member -> figure.of(forest, member))
+                .mapToInt(figure::applyAsInt)
                 .max()
                 .orElse(0);
     }
 
-    private static long longest(Forest forest) {
+    private static long maxDelayNanos(Forest forest) {
         return IntStream.range(0, forest.stripeCount())
                 .mapToLong(forest::maxDelayNanos)
                 .max()
                 .orElse(0);
     }
 
-    /** Delays over those of the Compact Tree; null where there is none. */
-    private record Compared(
+    /** The mean and maximum delay divided by those of the Compact Tree; null if all delays are zero. */
+    private record DelayRatios(
             @Nullable BigDecimal ofMean, @Nullable BigDecimal ofMax) {}
 
-    private Compared compare(Forest forest) {
+    private DelayRatios compare(Forest forest) {
         List<Integer> members = forest.roster().members();
         CompactTree compact = CompactTree.of(
                 (from, to) -> topology.oneWayNanos(members.get(from), members.get(to)),
@@ -175,21 +169,18 @@ public record ForestScenario(
                 members.indexOf(source),
                 limit);
         if (compact.maxDelayNanos() == 0) {
-            return new Compared(null, null);
+            return new DelayRatios(null, null);
         }
         double mean = IntStream.range(0, forest.stripeCount())
                 .mapToDouble(forest::meanDelayNanos)
                 .average()
                 .orElse(0);
-        return new Compared(
-                rounded(mean / compact.meanDelayNanos()), rounded((double) longest(forest) / compact.maxDelayNanos()));
+        return new DelayRatios(
+                Rounded.of(mean / compact.meanDelayNanos()),
+                Rounded.of((double) maxDelayNanos(forest) / compact.maxDelayNanos()));
     }
 
     private static BigDecimal millis(double nanos) {
-        return rounded(nanos / MILLI_NANOS);
-    }
-
-    private static BigDecimal rounded(double value) {
-        return BigDecimal.valueOf(value).setScale(DECIMALS, RoundingMode.HALF_UP);
+        return Rounded.of(nanos / MILLI_NANOS);
     }
 }

@@ -1,9 +1,4 @@
-/**
- * Forests planned for members at known places, with what they cost and gain.
- *
- * <p>Flows in: delays between members, limits, a seed. Flows out: figures. Must not be here: the planner itself (that is
- * {@code tree.forest}), printing.
- */
+/** The scenario of {@code banyan plan}: runs the planner of {@code tree.forest} and measures its forests. */
 @NullMarked
 package dev.banyan.bench.plan;
 

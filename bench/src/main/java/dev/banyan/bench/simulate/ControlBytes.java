@@ -3,11 +3,11 @@ package dev.banyan.bench.simulate;
 import dev.banyan.tree.sim.Percentiles;
 import dev.banyan.tree.sim.SimMetrics;
 
-/** What each member has sent to keep the tree: messages, pings and handshakes. */
+/** The control traffic that members send to maintain the tree: messages, pings and handshakes. */
 final class ControlBytes {
     private ControlBytes() {}
 
-    /** Bytes per virtual second of each member, over the members. */
+    /** Returns the distribution over the members of the bytes sent per virtual second. */
     static Percentiles perSecond(SimMetrics metrics, int members, double seconds) {
         double[] rates = new double[members];
         for (int member = 0; member < members; member++) {

@@ -7,19 +7,13 @@ import org.jspecify.annotations.Nullable;
 
 /** The quality of the tree over time, from samples of its mean delay. */
 final class Convergence {
-    /** Part of the final quality that counts as converged; quality is the inverse of the mean delay. */
-    private static final double GOOD = 0.95;
+    /** The fraction of the final quality that counts as converged. Quality is the inverse of the mean delay. */
+    private static final double CONVERGED_QUALITY = 0.95;
 
     private static final int SAMPLES_MAX = 200;
     private static final long SECONDS_MIN = 2;
 
-    /**
-     * The tree at one time.
-     *
-     * @param second virtual
-     * @param joined members in it
-     * @param meanDelayNanos from the source to those
-     */
+    /** The number of members in the tree, and their mean delay from the source, at one virtual second. */
     record Sample(long second, int joined, double meanDelayNanos) {}
 
     private final SimulationPlan plan;
@@ -44,20 +38,20 @@ final class Convergence {
     }
 
     /**
-     * From the end of the joins until the mean delay stays within the final one (at the last sample) divided by 0.95, at the
-     * resolution of the samples; null if that cannot be said.
+     * Returns the time from the end of the joins until the tree stays converged, at the resolution of the samples; null
+     * if it does not converge before the last sample.
      */
     @Nullable
     BigDecimal secondsToFinalQuality() {
         if (samples.isEmpty()) {
             return null;
         }
-        double good = samples.get(samples.size() - 1).meanDelayNanos() / GOOD;
+        double delayMax = samples.get(samples.size() - 1).meanDelayNanos() / CONVERGED_QUALITY;
         double joinsEnd = plan.joinNanos() / 1e9;
         double since = joinsEnd;
         for (Sample sample : samples) {
-            boolean whole = sample.joined() == plan.members();
-            if (sample.second() >= joinsEnd && !(whole && sample.meanDelayNanos() <= good)) {
+            boolean allJoined = sample.joined() == plan.members();
+            if (sample.second() >= joinsEnd && !(allJoined && sample.meanDelayNanos() <= delayMax)) {
                 since = sample.second() + everySeconds;
             }
         }

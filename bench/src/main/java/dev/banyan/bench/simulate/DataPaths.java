@@ -2,16 +2,14 @@ package dev.banyan.bench.simulate;
 
 import java.util.List;
 
-/** The way that packets take from a source to all members, as the protocol's state has it now. */
+/** The paths on which a protocol, in its current state, forwards a packet from a source to all members. */
 interface DataPaths {
     /** A packet passed from one member to another; both are indices of members. */
     record Copy(int from, int to) {}
 
     /**
-     * All copies that are sent of one packet.
-     *
-     * @return in an order in which a member sends only after it was sent to, the source excepted; a member that is sent several
-     *     copies passes on the first alone
+     * Returns all transmissions of one packet, in causal order: every sender but the source has received a copy earlier
+     * in the list. A member forwards only its first copy.
      */
     List<Copy> copies(int source);
 }

@@ -11,21 +11,19 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Small packets from the source through the tree as it is while they pass, each forwarded once and never again: a member that has
- * one sends it at once to those who are its children then, unless a partition stands between; a child that runs when it arrives
- * has it. So the share that each packet reaches is that of a relay without replay.
+ * Measures delivery without replay. The source sends probe packets, and each running member forwards a packet once,
+ * immediately, to its current children, unless a partition separates them.
  */
 final class Deliveries {
-    /** Time after which a packet is wherever it will get to. */
-    static final Duration FLIGHT = Duration.ofSeconds(5);
+    /** The time after which a packet counts as delivered or lost. */
+    static final Duration FLIGHT_TIME = Duration.ofSeconds(5);
 
-    private static final Duration EVERY = Duration.ofMillis(500);
+    private static final Duration INTERVAL = Duration.ofMillis(500);
 
     /**
-     * A packet that has flown.
+     * The result of one packet.
      *
-     * @param sentNanos virtual time
-     * @param share of the members that ran from its sending to the end of its flight, the source included; 0 to 1
+     * @param share the fraction that received it, among the members that ran throughout its flight, with the source
      */
     record Delivery(long sentNanos, double share) {}
 
@@ -38,15 +36,15 @@ final class Deliveries {
         this.world = world;
     }
 
-    /** Sends packets between two virtual times, the last of them early enough to arrive. */
+    /** Schedules packets between two virtual times. The last one is early enough to finish its flight. */
     void schedule(long fromNanos, long toNanos) {
-        for (long at = fromNanos; at + FLIGHT.toNanos() < toNanos; at += EVERY.toNanos()) {
+        for (long at = fromNanos; at + FLIGHT_TIME.toNanos() < toNanos; at += INTERVAL.toNanos()) {
             long sentAt = at;
             group.simulation().at(at, "packet", () -> send(sentAt));
         }
     }
 
-    /** In the order of their sending. */
+    /** Returns the finished packets in the order in which they were sent. */
     List<Delivery> done() {
         return List.copyOf(done);
     }
@@ -55,7 +53,7 @@ final class Deliveries {
         BitSet expected = running();
         BitSet got = new BitSet();
         arrive(world.source(), got);
-        group.simulation().at(sentNanos + FLIGHT.toNanos(), "packet flown", () -> {
+        group.simulation().at(sentNanos + FLIGHT_TIME.toNanos(), "packet flown", () -> {
             expected.and(running());
             got.and(expected);
             done.add(new Delivery(sentNanos, (double) got.cardinality() / Math.max(1, expected.cardinality())));

@@ -3,21 +3,17 @@ package dev.banyan.bench.simulate;
 import java.math.BigDecimal;
 
 /**
- * What faults did to a group. Packets leave the source twice a second and are forwarded once, without replay; shares are of the
- * members that run from a packet's sending to the end of its flight, 0 to 1.
+ * The effects of the faults. The source sends two packets per second, which are forwarded once, without replay. The
+ * delivery of a packet is the fraction that received it, among the members that ran throughout its flight.
  *
- * @param ended members that died or fell silent
- * @param deliveryMeanInFaults mean share over packets sent in the times of faults: the 10 s of each round, the 10 s after a mass
- *     crash, the time of a partition
- * @param deliveryMin the smallest share of any packet
- * @param deliveryMinInCalm the smallest share of packets sent before the faults or 30 s and more after each time of faults
- * @param secondsToFullDelivery from the end of the last faults to the last packet that did not reach all
- * @param orphans members whose parent ended
- * @param orphansLeft of these, those that live and had no parent at the end
- * @param recoveryMillisP50 from a parent's end until the orphan's link to another parent was open
- * @param recoveryMillisP95 likewise
- * @param recoveryMillisP99 likewise
- * @param recoveryMillisMax likewise
+ * @param ended members that crashed or stopped responding
+ * @param deliveryMeanInFaults over the packets sent in a fault window: the 10 s of a churn round, the 10 s after a
+ *     mass crash, or the partition
+ * @param deliveryMinInCalm over the packets sent outside the fault windows and the 30 s after each
+ * @param secondsToFullDelivery from the end of the last window to the last packet that did not reach all members
+ * @param orphans members whose parent failed
+ * @param orphansLeft the living orphans that had no parent at the end
+ * @param recoveryMillisP50 from a parent's failure until the orphan's link to another parent was open
  */
 public record FaultMetrics(
         int ended,

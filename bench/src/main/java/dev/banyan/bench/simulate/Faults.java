@@ -6,31 +6,32 @@ import dev.banyan.tree.sim.Percentiles;
 import dev.banyan.tree.sim.SimPartition;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
 import java.util.stream.DoubleStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets a {@link Scenario} happen to a group, and watches packets and orphans meanwhile. A member that leaves without notice falls
- * silent: its links stay open and say nothing, until its peers have given them up.
+ * Injects the faults of a {@link Scenario}, and measures delivery and recovery. In churn, a member goes silent: its
+ * links stay open without traffic until its peers time them out.
  */
 final class Faults {
     private static final long SECOND_NANOS = 1_000_000_000L;
     private static final Duration ROUND_EVERY = Duration.ofSeconds(100);
     private static final Duration ROUND = Duration.ofSeconds(10);
-    private static final Duration PARTED = Duration.ofSeconds(60);
-    /** A packet sent this long after the faults should reach all; origin: NICE's paper as an aim. */
+    private static final Duration PARTITION_TIME = Duration.ofSeconds(60);
+    /** A packet sent this long after the faults should reach all members. The target is from NICE's paper. */
     private static final Duration CALM_AFTER = Duration.ofSeconds(30);
-    /** Packets are sent this long before the faults, to have something to compare with. */
-    private static final Duration BEFORE = Duration.ofSeconds(20);
-    /** Beyond the time after which a silent link is closed. */
+    /** Packets start this long before the faults, as a baseline. */
+    private static final Duration BASELINE_TIME = Duration.ofSeconds(20);
+    /** Added to the link timeout before a silent member is removed. */
     private static final Duration SILENCE_MARGIN = Duration.ofSeconds(1);
 
-    /** A time in which faults happen. */
     private record Window(long fromNanos, long toNanos) {
-        boolean holds(long nanos) {
+        boolean contains(long nanos) {
             return nanos >= fromNanos && nanos < toNanos;
         }
     }
@@ -46,7 +47,7 @@ final class Faults {
     private @Nullable SimPartition partition;
     private int endedCount;
 
-    /** @param linkDead silence after which a link is closed */
+    /** @param linkDead the silence after which a link is closed */
     Faults(SimGroup group, SimulationPlan plan, SimulationWorld world, Duration linkDead) {
         this.group = group;
         this.plan = plan;
@@ -54,7 +55,7 @@ final class Faults {
         this.silenceNanos = linkDead.plus(SILENCE_MARGIN).toNanos();
         this.deliveries = new Deliveries(group, world);
         this.recoveries = new Recoveries(group);
-        // Joins are drawn from the seed itself; faults must not follow from them.
+        // The joins use the seed itself, and the faults must be independent of them.
         this.random = new SplittableRandom(plan.seed() ^ 0x6661756cL);
     }
 
@@ -66,7 +67,7 @@ final class Faults {
         return deliveries.done();
     }
 
-    /** Plans all that will happen. */
+    /** Schedules all faults and probe packets. */
     void schedule() {
         long begin = plan.duration().toNanos();
         switch (plan.scenario()) {
@@ -80,21 +81,21 @@ final class Faults {
                 group.simulation().at(begin, "mass crash", this::massCrash);
             }
             case PARTITION -> {
-                windows.add(new Window(begin, begin + PARTED.toNanos()));
-                group.simulation().at(begin, "partition", this::part);
-                group.simulation().at(begin + PARTED.toNanos(), "heal", this::heal);
+                windows.add(new Window(begin, begin + PARTITION_TIME.toNanos()));
+                group.simulation().at(begin, "partition", this::startPartition);
+                group.simulation().at(begin + PARTITION_TIME.toNanos(), "heal", this::heal);
             }
             case NONE, JOIN_STORM -> {}
         }
         if (!windows.isEmpty()) {
-            deliveries.schedule(Math.max(0, begin - BEFORE.toNanos()), plan.endNanos());
+            deliveries.schedule(Math.max(0, begin - BASELINE_TIME.toNanos()), plan.endNanos());
         }
     }
 
     private void round(long begin) {
         windows.add(new Window(begin, begin + ROUND.toNanos()));
         group.simulation().at(begin, "round of leavers", () -> {
-            for (int member : drawn(Scenario.CHURN_LEAVERS)) {
+            for (int member : randomMembers(Scenario.CHURN_LEAVERS)) {
                 long at = begin + random.nextLong(ROUND.toNanos());
                 group.simulation().at(at, "silence of " + member, () -> silence(member));
             }
@@ -102,7 +103,7 @@ final class Faults {
     }
 
     private void silence(int member) {
-        recoveries.ends(member);
+        recoveries.beforeFailureOf(member);
         endedCount++;
         group.simulation().freeze(member);
         group.simulation()
@@ -111,19 +112,16 @@ final class Faults {
 
     private void massCrash() {
         List<Integer> members =
-                drawn((int) Math.round(plan.members() * plan.scenario().crashPart()));
-        // All die at the same moment, so nobody among them is an orphan of another.
-        members.forEach(recoveries::ends);
-        members.forEach(member -> {
-            endedCount++;
-            group.crash(member);
-        });
+                randomMembers((int) Math.round(plan.members() * plan.scenario().crashFraction()));
+        // They crash at the same moment, so none of them counts as an orphan of another.
+        members.forEach(recoveries::beforeFailureOf);
+        members.forEach(group::crash);
+        endedCount += members.size();
     }
 
-    private void part() {
-        List<Integer> apart = drawn(plan.members() / 2);
-        List<Integer> rest = new ArrayList<>();
-        group.alive().forEach(node -> rest.add(SimNames.index(node.id())));
+    private void startPartition() {
+        List<Integer> apart = randomMembers(plan.members() / 2);
+        List<Integer> rest = aliveMembers();
         rest.removeAll(apart);
         partition = group.simulation().partition(rest, apart);
     }
@@ -134,21 +132,23 @@ final class Faults {
         }
     }
 
-    /** So many members that run, by chance, the source not among them. */
-    private List<Integer> drawn(int count) {
-        List<Integer> members = new ArrayList<>();
-        group.alive().forEach(node -> members.add(SimNames.index(node.id())));
+    /** Draws running members other than the source, by a partial Fisher-Yates shuffle. */
+    private List<Integer> randomMembers(int count) {
+        List<Integer> members = aliveMembers();
         members.removeIf(m -> m == world.source() || group.simulation().isFrozen(m));
         for (int i = 0; i < count; i++) {
-            int swap = i + random.nextInt(members.size() - i);
-            int member = members.get(swap);
-            members.set(swap, members.get(i));
-            members.set(i, member);
+            Collections.swap(members, i, i + random.nextInt(members.size() - i));
         }
         return new ArrayList<>(members.subList(0, count));
     }
 
-    /** Null if there were no faults. */
+    private List<Integer> aliveMembers() {
+        return group.alive().stream()
+                .map(node -> SimNames.index(node.id()))
+                .collect(Collectors.toCollection(ArrayList::new));
+    }
+
+    /** Returns null if there were no faults. */
     @Nullable
     FaultMetrics figures() {
         List<Deliveries.Delivery> done = deliveries.done();
@@ -160,12 +160,12 @@ final class Faults {
         return new FaultMetrics(
                 endedCount,
                 Rounded.of(done.stream()
-                        .filter(d -> windows.stream().anyMatch(w -> w.holds(d.sentNanos())))
+                        .filter(d -> windows.stream().anyMatch(w -> w.contains(d.sentNanos())))
                         .mapToDouble(Deliveries.Delivery::share)
                         .average()
                         .orElse(1)),
-                Rounded.of(least(done.stream().mapToDouble(Deliveries.Delivery::share))),
-                Rounded.of(least(
+                Rounded.of(minShare(done.stream().mapToDouble(Deliveries.Delivery::share))),
+                Rounded.of(minShare(
                         done.stream().filter(d -> isCalm(d.sentNanos())).mapToDouble(Deliveries.Delivery::share))),
                 Rounded.of(secondsToFull(done, lastEnd)),
                 recoveries.millis().size() + recoveries.pendingCount(),
@@ -176,21 +176,21 @@ final class Faults {
                 Rounded.of(recovery.max()));
     }
 
-    private static double least(DoubleStream shares) {
+    private static double minShare(DoubleStream shares) {
         return shares.min().orElse(1);
     }
 
     private boolean isCalm(long nanos) {
         return windows.stream()
-                .noneMatch(w -> new Window(w.fromNanos(), w.toNanos() + CALM_AFTER.toNanos()).holds(nanos));
+                .noneMatch(w -> new Window(w.fromNanos(), w.toNanos() + CALM_AFTER.toNanos()).contains(nanos));
     }
 
     private static double secondsToFull(List<Deliveries.Delivery> done, long lastEnd) {
-        long lastShort = done.stream()
+        long lastIncomplete = done.stream()
                 .filter(d -> d.share() < 1)
                 .mapToLong(Deliveries.Delivery::sentNanos)
                 .max()
                 .orElse(0);
-        return Math.max(0, (double) (lastShort - lastEnd) / SECOND_NANOS);
+        return Math.max(0, (double) (lastIncomplete - lastEnd) / SECOND_NANOS);
     }
 }

@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 
-/** How long members took to join, and how often they took another parent after that. */
+/** Records the join time of each member, and counts the parent changes after the joins. */
 final class JoinWatch {
     private static final double MILLI_NANOS = 1e6;
 

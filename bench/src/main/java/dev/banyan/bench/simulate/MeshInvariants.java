@@ -9,25 +9,22 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * What must hold of Narada's mesh over all living members once nothing befalls them (Chu et al. 2000): it is in one part, neighbours
- * take each other for neighbours, nobody has more links than it may, and the dead have none. Links are exchanged all the time, so
- * only what is wrong for longer counts: see {@link #remember}.
+ * The invariants of Narada's mesh after the faults (Chu et al. 2000): it is connected, links are symmetric, no member
+ * exceeds the maximum degree, and none has a link to a dead member. Only {@link PersistentViolations} count.
  */
 final class MeshInvariants {
     private final NaradaSettings settings;
     private final TreeMap<NodeId, MeshView> views = new TreeMap<>();
     private final TreeSet<String> found = new TreeSet<>();
-    private final PersistentViolations lasting = new PersistentViolations();
+    private final PersistentViolations persistent = new PersistentViolations();
 
     MeshInvariants(NaradaSettings settings) {
         this.settings = settings;
     }
 
     /**
-     * Looks at all living members. A group that outgrew {@code banyan.tree.narada.member-limit} has members outside the mesh by
-     * design, so of it nothing is asked.
-     *
-     * @return what was wrong in every look so far; empty once each statement has held once
+     * Checks the living members, and returns the violations that every check so far has found. A group above {@code
+     * banyan.tree.narada.member-limit} is exempt, because it has members outside the mesh by design.
      */
     List<String> remember(List<MeshView> viewsOfLiving) {
         views.clear();
@@ -35,9 +32,9 @@ final class MeshInvariants {
         found.clear();
         if (views.size() <= settings.memberLimit()) {
             views.values().forEach(this::checkLinks);
-            checkParts();
+            checkConnected();
         }
-        return lasting.remember(found);
+        return persistent.remember(found);
     }
 
     private void checkLinks(MeshView view) {
@@ -54,17 +51,17 @@ final class MeshInvariants {
         }
     }
 
-    private void checkParts() {
+    private void checkConnected() {
         if (views.isEmpty()) {
             return;
         }
         TreeSet<NodeId> reached = new TreeSet<>(List.of(views.firstKey()));
-        ArrayDeque<MeshView> ahead = new ArrayDeque<>(List.of(views.firstEntry().getValue()));
-        while (!ahead.isEmpty()) {
-            for (NodeId neighbour : ahead.remove().neighbours()) {
+        ArrayDeque<MeshView> queue = new ArrayDeque<>(List.of(views.firstEntry().getValue()));
+        while (!queue.isEmpty()) {
+            for (NodeId neighbour : queue.remove().neighbours()) {
                 MeshView view = views.get(neighbour);
                 if (view != null && reached.add(neighbour)) {
-                    ahead.add(view);
+                    queue.add(view);
                 }
             }
         }

@@ -11,8 +11,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * The forwarding that Narada's paper describes, for comparison (Chu et al. 2000): along the mesh, for each source a tree of its
- * own. A member passes on what comes by its own way to the source, to the neighbours whose way leads through it.
+ * Narada's published forwarding, for comparison (Chu et al. 2000). It is reverse path forwarding: a member forwards a
+ * packet that comes from its next hop towards the source, to the neighbours whose next hop it is.
  */
 final class MeshPaths implements DataPaths {
     private record Arrival(MeshView from, MeshView at) {
@@ -23,7 +23,7 @@ final class MeshPaths implements DataPaths {
 
     private final TreeMap<Integer, MeshView> views = new TreeMap<>();
 
-    /** @param views the mesh as each living member sees it; the list is copied */
+    /** @param views each living member's view of the mesh */
     MeshPaths(List<MeshView> views) {
         views.forEach(view -> this.views.put(SimNames.index(view.self()), view));
     }
@@ -33,7 +33,7 @@ final class MeshPaths implements DataPaths {
         return List.copyOf(views.keySet());
     }
 
-    /** Mesh links of a member. */
+    /** Returns the number of a member's mesh links. */
     int degree(int member) {
         return view(member).map(view -> view.neighbours().size()).orElse(0);
     }
@@ -41,43 +41,43 @@ final class MeshPaths implements DataPaths {
     /**
      * {@inheritDoc}
      *
-     * <p>While news of ways are under way, a member may be sent copies that do not come by its own way. It passes none of them
-     * on; they are last, so that one delays it only if it gets no other.
+     * <p>While routes are stale, a member may receive copies that are not on its reverse path. It forwards none of
+     * them. They come last in the list, so that they determine its delay only if it receives no other copy.
      */
     @Override
     public List<Copy> copies(int source) {
         List<Copy> copies = new ArrayList<>();
-        List<Copy> astray = new ArrayList<>();
+        List<Copy> offRoute = new ArrayList<>();
         Optional<MeshView> from = view(source);
         if (from.isEmpty()) {
             return copies;
         }
         NodeId root = from.get().self();
-        BitSet passedOn = new BitSet();
-        passedOn.set(source);
+        BitSet forwarded = new BitSet();
+        forwarded.set(source);
         ArrayDeque<Arrival> arrivals = new ArrayDeque<>(sent(from.get(), root, Optional.empty()));
         while (!arrivals.isEmpty()) {
             Arrival arrival = arrivals.remove();
             Copy copy = arrival.copy();
             NodeId sender = arrival.from().self();
-            if (passedOn.get(copy.to()) || !comesByOwnWay(arrival.at(), root, sender)) {
-                astray.add(copy);
+            if (forwarded.get(copy.to()) || !isOnReversePath(arrival.at(), root, sender)) {
+                offRoute.add(copy);
             } else {
-                passedOn.set(copy.to());
+                forwarded.set(copy.to());
                 copies.add(copy);
                 arrivals.addAll(sent(arrival.at(), root, Optional.of(sender)));
             }
         }
-        copies.addAll(astray);
+        copies.addAll(offRoute);
         return copies;
     }
 
-    private static boolean comesByOwnWay(MeshView at, NodeId source, NodeId sender) {
+    private static boolean isOnReversePath(MeshView at, NodeId source, NodeId sender) {
         MeshView.Route back = at.routes().get(source);
         return back != null && back.nextHop().equals(sender);
     }
 
-    /** Copies to the dead are none: nobody pays for them but the sender, and they are forgotten in seconds. */
+    /** Omits copies to dead members, which cost only the sender and stop within seconds. */
     private List<Arrival> sent(MeshView member, NodeId source, Optional<NodeId> from) {
         return member.forwardTo(source, from).stream()
                 .flatMap(to -> view(SimNames.index(to)).stream())

@@ -7,7 +7,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.stream.DoubleStream;
 
-/** What becomes of one packet of every member on the ways of Narada's mesh. */
+/** Measures one packet from every member of Narada's mesh. */
 final class MeshQuality {
     private final List<Integer> degrees;
     private final List<double[]> relativeDelays = new ArrayList<>();
@@ -27,7 +27,7 @@ final class MeshQuality {
         return quality;
     }
 
-    /** Of all pairs of a source and a receiver it reaches, save those in no distance. */
+    /** Returns the relative delay penalties; see {@link MeshMetrics}. */
     double[] relativeDelays() {
         return relativeDelays.stream().flatMapToDouble(Arrays::stream).toArray();
     }

@@ -9,44 +9,41 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * What must hold of the clusters of all living members once nothing befalls them (Banerjee et al. 2002): every member is in a
- * cluster of layer 0, leads below its top, and agrees with its leaders on who is there; clusters hold k to 3k-1 members, the
- * topmost alone fewer; there is one topmost cluster. While members move to nearer clusters, a few are always between two states,
- * so only what is wrong for longer counts: see {@link #remember}.
+ * The invariants of NICE's clusters after the faults (Banerjee et al. 2002). Every member is in a cluster of layer 0,
+ * leads its clusters below its highest layer, and agrees with its leaders on the rosters. Clusters have k to 3k-1
+ * members, except that the single top cluster may have fewer. Only {@link PersistentViolations} count.
  */
 final class NiceInvariants {
     private final TreeMap<NodeId, List<ClusterRoster>> clusters = new TreeMap<>();
-    private final TreeMap<Integer, TreeMap<NodeId, ClusterRoster>> led = new TreeMap<>();
+    private final TreeMap<Integer, TreeMap<NodeId, ClusterRoster>> leadersByLayer = new TreeMap<>();
     private final TreeSet<String> found = new TreeSet<>();
-    private final PersistentViolations lasting = new PersistentViolations();
+    private final PersistentViolations persistent = new PersistentViolations();
 
-    /**
-     * Looks at all living members.
-     *
-     * @return what was wrong in every look so far; empty once each statement has held once
-     */
+    /** Checks the living members, and returns the violations that every check so far has found. */
     List<String> remember(SortedMap<NodeId, List<ClusterRoster>> clustersOfLiving) {
         clusters.clear();
         clusters.putAll(clustersOfLiving);
         found.clear();
         findLeaders();
         clusters.forEach((node, rosters) -> rosters.forEach(roster -> checkAgreement(node, roster)));
-        led.forEach((layer, leaders) -> leaders.forEach((leader, roster) -> checkCluster(leader, roster)));
-        if (!led.isEmpty() && led.lastEntry().getValue().size() > 1) {
+        leadersByLayer.forEach((layer, leaders) -> leaders.forEach((leader, roster) -> checkCluster(leader, roster)));
+        if (!leadersByLayer.isEmpty() && leadersByLayer.lastEntry().getValue().size() > 1) {
             found.add("the top layer has more than one cluster");
         }
-        return lasting.remember(found);
+        return persistent.remember(found);
     }
 
     private void findLeaders() {
-        led.clear();
+        leadersByLayer.clear();
         clusters.forEach((node, rosters) -> {
             if (rosters.isEmpty()) {
                 found.add(node + " is in no cluster");
             }
             for (ClusterRoster roster : rosters) {
                 if (roster.leader().equals(node)) {
-                    led.computeIfAbsent(roster.layer(), l -> new TreeMap<>()).put(node, roster);
+                    leadersByLayer
+                            .computeIfAbsent(roster.layer(), l -> new TreeMap<>())
+                            .put(node, roster);
                 } else if (roster.layer() != rosters.size() - 1) {
                     found.add(node + " does not lead its cluster of layer " + roster.layer() + " below its top");
                 }
@@ -55,7 +52,8 @@ final class NiceInvariants {
     }
 
     private void checkAgreement(NodeId node, ClusterRoster roster) {
-        ClusterRoster truth = led.getOrDefault(roster.layer(), new TreeMap<>()).get(roster.leader());
+        ClusterRoster truth =
+                leadersByLayer.getOrDefault(roster.layer(), new TreeMap<>()).get(roster.leader());
         if (truth == null) {
             found.add("the leader of " + node + " in layer " + roster.layer() + " leads no cluster there");
         } else if (!truth.members().equals(roster.members())) {
@@ -66,7 +64,7 @@ final class NiceInvariants {
     private void checkCluster(NodeId leader, ClusterRoster roster) {
         int layer = roster.layer();
         int size = roster.members().size();
-        int top = led.lastKey();
+        int top = leadersByLayer.lastKey();
         String cluster = "the cluster of " + leader + " in layer " + layer;
         if (size > 3 * NiceSettings.K - 1) {
             found.add(cluster + " has more than " + (3 * NiceSettings.K - 1) + " members");

@@ -11,13 +11,13 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The forwarding that NICE's paper describes, for comparison (Banerjee et al. 2002): a member passes a packet on to all others in
- * all its clusters, except the cluster of the member it came from. The fan-out has no bound there.
+ * NICE's published forwarding, for comparison (Banerjee et al. 2002). A member forwards a packet to its peers in all
+ * its clusters, except the cluster that the packet came from. The fan-out is unbounded.
  */
 final class NicePaths implements DataPaths {
     private final TreeMap<Integer, List<ClusterRoster>> clusters = new TreeMap<>();
 
-    /** @param clusters those of each member, layer 0 first; the list is copied */
+    /** @param clusters by member, layer 0 first */
     NicePaths(SortedMap<Integer, List<ClusterRoster>> clusters) {
         this.clusters.putAll(clusters);
     }
@@ -54,7 +54,7 @@ final class NicePaths implements DataPaths {
         return copies;
     }
 
-    /** The clusters as the members' builders have them now. */
+    /** Returns the paths over the builders' current clusters. */
     static NicePaths of(SortedMap<NodeId, WatchedBuilder> builders) {
         TreeMap<Integer, List<ClusterRoster>> clusters = new TreeMap<>();
         builders.forEach((node, builder) -> clusters.put(SimNames.index(node), builder.clusters()));

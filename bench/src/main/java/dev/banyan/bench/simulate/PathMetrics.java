@@ -4,19 +4,13 @@ import java.math.BigDecimal;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How good the paths from the source to all others are.
+ * The quality of the paths from the source to all other members.
  *
- * @param reached members that get the packet, the source included
- * @param stretchP50 delay along the paths over the direct delay, over all reached but the source and those in no distance from it
- * @param stretchP90 likewise
- * @param stretchMax likewise
- * @param stressMean copies of a packet that cross a physical link in one direction, over the links and directions that are used;
- *     without a map of routers the copies that a relaying member sends
- * @param stressMax the largest of them
- * @param outDegreeMean copies that a member sends, over members that send some
- * @param outDegreeMax the largest of them
- * @param pathHopsMean links between routers that a packet has crossed when it arrives, over all reached but the source; null
- *     without a map of routers
+ * @param reached members that receive the packet, including the source
+ * @param stretchP50 delay along the path divided by the direct delay, over the recipients whose direct delay is not zero
+ * @param stressMean copies of a packet per used physical link; without a router topology, the same as the out-degree
+ * @param outDegreeMean copies that a member sends, over the members that send any
+ * @param pathHopsMean physical links that a packet crosses to a recipient; null without a router topology
  */
 public record PathMetrics(
         int reached,

@@ -8,7 +8,7 @@ import java.util.Arrays;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** What becomes of one packet on its {@link DataPaths}: when it arrives where, and what it costs the network. */
+/** Measures one packet on its {@link DataPaths}: the delay to each member, and the copies on each link. */
 final class PathQuality {
     private static final long NEVER = -1;
 
@@ -73,7 +73,7 @@ final class PathQuality {
         return receivers().mapToLong(m -> delayNanos[m]).max().orElse(0);
     }
 
-    /** Delay along the paths over the direct one, of all reached but the source and those in no distance from it. */
+    /** Returns the stretch of each recipient; see {@link PathMetrics}. */
     double[] stretches() {
         return receivers()
                 .filter(m -> topology.oneWayNanos(source, m) > 0)

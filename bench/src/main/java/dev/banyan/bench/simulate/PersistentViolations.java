@@ -2,21 +2,23 @@ package dev.banyan.bench.simulate;
 
 import java.util.Collection;
 import java.util.List;
+import java.util.Set;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
-/** What was wrong in every look so far: while members change places, something always is, but not the same for long. */
+/**
+ * The violations that were found in every check. Members keep moving, so some violation always exists, but none should
+ * last.
+ */
 final class PersistentViolations {
-    private TreeSet<String> lasting = new TreeSet<>();
-    private boolean begun;
+    private @Nullable Set<String> persistent;
 
-    /** @param found what is wrong now   @return what was wrong in every look so far; empty once each statement has held once */
+    /** Adds the violations of one check, and returns those that every check so far has found. */
     List<String> remember(Collection<String> found) {
-        if (begun) {
-            lasting.retainAll(found);
-        } else {
-            lasting = new TreeSet<>(found);
-            begun = true;
+        if (persistent == null) {
+            persistent = new TreeSet<>(found);
         }
-        return List.copyOf(lasting);
+        persistent.retainAll(found);
+        return List.copyOf(persistent);
     }
 }

@@ -9,12 +9,10 @@ import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How packets would fare by the forwarding of the protocol's own paper, over what the builders know at one moment; empty for a
- * protocol that forwards nothing of its own.
+ * The results of a protocol's published forwarding over the builders' current state; empty if it has none.
  *
- * @param nice with NICE, from the source of the group; else null
- * @param mesh with Narada, from every member; else null
- * @param stretches delays along those paths over direct ones
+ * @param nice from the group's source; null with another protocol than NICE
+ * @param mesh from every member; null with another protocol than Narada
  */
 @SuppressWarnings("ArrayRecordComponent") // an internal carrier that is never compared; a copy would be wasted
 record PlainForwarding(@Nullable PathMetrics nice, @Nullable MeshMetrics mesh, double[] stretches) {

@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 
-/** How long members whose parent went are without one: from its end until the link to a parent that runs is open. */
+/** Measures the time from a parent's failure until each orphan's link to a running parent is open. */
 final class Recoveries {
     private static final double MILLI_NANOS = 1e6;
 
@@ -21,8 +21,8 @@ final class Recoveries {
         this.group = group;
     }
 
-    /** To be called before that member ends. */
-    void ends(int member) {
+    /** Records the member's running children as orphans. */
+    void beforeFailureOf(int member) {
         group.node(member).ifPresent(parent -> {
             orphanedNanos.remove(parent.id());
             for (NodeId child : parent.attachment().children()) {
@@ -46,12 +46,12 @@ final class Recoveries {
         }
     }
 
-    /** Times of those that have a parent again. */
+    /** Returns the recovery times of the orphans that have a parent again. */
     List<Double> millis() {
         return millis;
     }
 
-    /** Orphans that live and have no parent yet. */
+    /** Returns the number of living orphans that have no parent yet. */
     int pendingCount() {
         return (int) orphanedNanos.keySet().stream()
                 .filter(node -> group.node(node).isPresent())

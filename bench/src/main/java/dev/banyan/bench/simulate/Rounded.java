@@ -5,13 +5,13 @@ import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.util.List;
 
-/** Figures as they are printed: thousandths, and 0 where nothing was measured. */
-final class Rounded {
+/** Figures for reports: three decimal places, and 0 if nothing was measured. */
+public final class Rounded {
     private static final int DECIMALS = 3;
 
     private Rounded() {}
 
-    static BigDecimal of(double value) {
+    public static BigDecimal of(double value) {
         return BigDecimal.valueOf(value).setScale(DECIMALS, RoundingMode.HALF_UP);
     }
 

@@ -1,57 +1,53 @@
 package dev.banyan.bench.simulate;
 
 import java.time.Duration;
+import java.util.Locale;
 
-/** What befalls a simulated group once it has had its time to settle. The source is spared. */
+/** The faults that follow the formation of a simulated group. The source never fails. */
 public enum Scenario {
-    /** Nothing. */
-    NONE("none", 0, Duration.ZERO),
-    /** Five rounds, 100 s apart; in each, 16 members fall silent for ever within 10 s (the schedule of NICE's paper). */
-    CHURN("churn", 0, Duration.ofSeconds(500)),
+    NONE(0, Duration.ZERO),
+    /** Five rounds, 100 s apart; in each, 16 members go silent within 10 s (the schedule of NICE's paper). */
+    CHURN(0, Duration.ofSeconds(500)),
     /** A tenth of the members die at once. */
-    CRASH_10("crash-10", 0.1, Duration.ofMinutes(2)),
+    CRASH_10(0.1, Duration.ofMinutes(2)),
     /** Three tenths of the members die at once. */
-    CRASH_30("crash-30", 0.3, Duration.ofMinutes(2)),
+    CRASH_30(0.3, Duration.ofMinutes(2)),
     /** Half of the members die at once. */
-    CRASH_50("crash-50", 0.5, Duration.ofMinutes(2)),
-    /** All join within 10 s; nothing else. */
-    JOIN_STORM("join-storm", 0, Duration.ZERO),
+    CRASH_50(0.5, Duration.ofMinutes(2)),
+    /** All members join within 10 s, and there are no faults. */
+    JOIN_STORM(0, Duration.ZERO),
     /** Half of the members cannot reach the other half for 60 s. */
-    PARTITION("partition", 0, Duration.ofMinutes(3));
+    PARTITION(0, Duration.ofMinutes(3));
 
-    /** Rounds of {@link #CHURN}. */
     static final int CHURN_ROUNDS = 5;
     /** Members that fall silent in a round of {@link #CHURN}. */
     static final int CHURN_LEAVERS = 16;
 
-    private final String word;
-    private final double crashPart;
-    private final Duration lasts;
+    private final double crashFraction;
+    private final Duration faultTime;
 
-    Scenario(String word, double crashPart, Duration lasts) {
-        this.word = word;
-        this.crashPart = crashPart;
-        this.lasts = lasts;
+    Scenario(double crashFraction, Duration faultTime) {
+        this.crashFraction = crashFraction;
+        this.faultTime = faultTime;
     }
 
-    /** Part of the members that die at once; 0 to 1. */
-    double crashPart() {
-        return crashPart;
+    /** Returns the fraction of the members that crash at once. */
+    double crashFraction() {
+        return crashFraction;
     }
 
-    /** Virtual time that the faults and what follows them take. */
-    public Duration lasts() {
-        return lasts;
+    /** Returns the virtual time of the faults and the recovery. */
+    public Duration faultTime() {
+        return faultTime;
     }
 
-    /** Fewest members it makes sense with. */
     int membersMin() {
-        return this == CHURN ? CHURN_ROUNDS * CHURN_LEAVERS + 2 : lasts.isZero() ? 1 : 4;
+        return this == CHURN ? CHURN_ROUNDS * CHURN_LEAVERS + 2 : faultTime.isZero() ? 1 : 4;
     }
 
-    /** The word on the command line. */
+    /** Returns the name on the command line. */
     @Override
     public String toString() {
-        return word;
+        return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 }

@@ -5,17 +5,13 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * What to simulate, besides where the members are. The source joins first and is the root; the others join at times drawn
- * uniformly from the first fifth of the duration, 200 s at most, or from the first 10 s of a join storm.
+ * The parameters of a run, except for the members' locations. The source joins first and is the root. The others join
+ * at uniformly random times in the first fifth of the duration, at most 200 s, or in the first 10 s of a join storm.
  *
- * @param protocol who finds out which members are near
- * @param members how many; 1..{@value #MEMBERS_MAX}
- * @param seed determines all that is left to chance
- * @param fanOut most children of a member; 2..1024
- * @param duration virtual time until faults begin, or to the end if there are none; 10 s..24 h
- * @param heartbeat mean time between two heart-beats of a member in NICE, between two refreshes in Narada, 100 ms..60 s; the
- *     setting's default without it
- * @param scenario what befalls the group then
+ * @param members 1..{@value #MEMBERS_MAX}
+ * @param fanOut the maximum number of children per member; 2..1024
+ * @param duration the virtual time until the faults begin, or until the end if there are none; 10 s..24 h
+ * @param heartbeat the mean interval of NICE's heartbeats or Narada's refreshes, 100 ms..60 s; empty for the default
  */
 public record SimulationPlan(
         BuilderProtocol protocol,
@@ -25,13 +21,13 @@ public record SimulationPlan(
         Duration duration,
         Optional<Duration> heartbeat,
         Scenario scenario) {
-    /** Most members that fit into memory with their rosters. */
+    /** More members do not fit into memory with their rosters. */
     public static final int MEMBERS_MAX = 100_000;
 
-    /** Most members that are compared with a Compact Tree, which takes time as the square of their number or more. */
+    /** Larger groups are not compared with a Compact Tree, whose construction takes at least quadratic time. */
     public static final int COMPACT_TREE_MEMBERS_MAX = 5_000;
 
-    /** Most members that are simulated as edge nodes with a member table, whose cost grows with the square of their number. */
+    /** Larger groups are simulated without edge nodes, because the cost of the member table is quadratic. */
     static final int MEMBER_TABLE_MEMBERS_MAX = 2_000;
 
     private static final int FAN_OUT_MAX = 1024;
@@ -66,20 +62,20 @@ public record SimulationPlan(
         return value.compareTo(least) >= 0 && value.compareTo(most) <= 0;
     }
 
-    /** The time in which members join, in nanoseconds. */
+    /** Returns the length of the period in which members join. */
     long joinNanos() {
         return scenario == Scenario.JOIN_STORM
                 ? STORM.toNanos()
                 : Math.min(JOINS_MAX.toNanos(), duration.toNanos() / JOINS_PART);
     }
 
-    /** The virtual time of the end, faults and what follows them included. */
+    /** Returns the virtual time of the end, after the faults and the recovery. */
     long endNanos() {
-        return duration.plus(scenario.lasts()).toNanos();
+        return duration.plus(scenario.faultTime()).toNanos();
     }
 
     /** Whole virtual seconds of the run. */
     public long endSeconds() {
-        return duration.plus(scenario.lasts()).toSeconds();
+        return duration.plus(scenario.faultTime()).toSeconds();
     }
 }

@@ -4,27 +4,24 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A run that has ended.
+ * A finished run.
  *
- * @param figures what it measured
- * @param curves what it measured, in the detail that plots need
- * @param broken the invariant that does not hold at the end, with the command that shows it again; empty if all do
+ * @param broken the invariant that is violated at the end, with the command that reproduces it; empty if none is
  */
 public record SimulationRun(SimulationMetrics figures, Curves curves, Optional<String> broken) {
     /** A point of a curve. */
     public record Point(double x, double y) {}
 
     /**
-     * Curves of a run.
+     * The data for the plots.
      *
-     * @param stretch the part of members (y, 0 to 1) whose stretch is at most x
-     * @param plainStretch the same with the forwarding of the protocol's paper, with Narada over all sources; empty without one
-     * @param meanDelayMillis mean delay along the tree over virtual seconds, until faults begin
-     * @param delivery share of the members that got a packet sent at that virtual second; empty without faults
+     * @param stretch the fraction of members (y) whose stretch is at most x
+     * @param plainStretch the same for the protocol's published forwarding; empty if it has none
+     * @param meanDelayMillis the mean delay along the tree by virtual second, until the faults begin
+     * @param delivery the fraction of members that received the packet sent at a virtual second; empty without faults
      */
     public record Curves(
             List<Point> stretch, List<Point> plainStretch, List<Point> meanDelayMillis, List<Point> delivery) {
-        /** Copies the lists. */
         public Curves {
             stretch = List.copyOf(stretch);
             plainStretch = List.copyOf(plainStretch);

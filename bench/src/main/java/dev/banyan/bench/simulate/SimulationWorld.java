@@ -8,12 +8,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Where the members of a simulated group are, and which of them is the source.
+ * The locations of the members, and the choice of the source.
  *
- * @param topology places and delays of the members
  * @param source the member that joins first and is the root
- * @param filledPairs pairs of the matrix without a round trip, which were given one; 0 without a matrix
- * @param options the options of the command that make this world again, besides members and seed
+ * @param filledPairs the pairs of the matrix that had no round-trip time, and use the best path through one other
+ *     location; 0 without a matrix
+ * @param options the command-line options that reproduce this world, besides members and seed
  */
 public record SimulationWorld(Topology topology, int source, int filledPairs, List<String> options) {
     public SimulationWorld {
@@ -49,12 +49,11 @@ public record SimulationWorld(Topology topology, int source, int filledPairs, Li
     }
 
     /**
-     * The points of a matrix, in its order.
+     * The locations of a matrix, in its order.
      *
-     * @param file names the matrix where this world is described
-     * @param source the point of the source; without it the one whose mean round trip to the others is the median (of an even
-     *     number the upper)
-     * @throws IllegalArgumentException if no member is at that point
+     * @param file the name of the matrix, for {@link #options}
+     * @param source the location of the source; by default, {@link SourceChoice#median}
+     * @throws IllegalArgumentException if no member is at that location
      */
     public static SimulationWorld ofMatrix(
             SimulationPlan plan, LatencyMatrix matrix, String file, Optional<String> source) {
@@ -66,7 +65,6 @@ public record SimulationWorld(Topology topology, int source, int filledPairs, Li
         return new SimulationWorld(topology, member, matrix.filledCount(), options);
     }
 
-    /** The place of the source. */
     String sourcePlace() {
         return topology.place(source);
     }

@@ -11,9 +11,9 @@ public final class SourceChoice {
     private SourceChoice() {}
 
     /**
-     * The first member at that place.
+     * Returns the first member at a location.
      *
-     * @throws IllegalArgumentException naming places with names like it, if there is none
+     * @throws IllegalArgumentException with similar names, if there is none
      */
     public static int at(Topology topology, String place) {
         List<String> places =
@@ -30,7 +30,7 @@ public final class SourceChoice {
         return member;
     }
 
-    /** The member whose mean delay to the others is the median; of an even number the upper. */
+    /** Returns the member with the median mean delay to the others; the upper median if their number is even. */
     public static int median(DelayFunction delays, int members) {
         long[] sums = new long[members];
         for (int member = 0; member < members; member++) {

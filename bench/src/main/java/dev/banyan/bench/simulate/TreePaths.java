@@ -10,7 +10,7 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
 
-/** The tree of the attachment machines, from the source down; children whose parent is somebody else by now are left out. */
+/** The paths of Banyan's tree. A child that has already moved to another parent is not followed. */
 final class TreePaths implements DataPaths {
     private final SimGroup group;
 

@@ -21,7 +21,6 @@ import dev.banyan.tree.protocol.TreeEvent;
 import dev.banyan.tree.sim.Percentiles;
 import dev.banyan.tree.sim.Simulation;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -31,13 +30,14 @@ import java.util.TreeSet;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** Members join a group whose tree a builder advises, and then their {@link Scenario} befalls them. One run per object. */
+/** One run: members join a group and form its tree, and then the faults of the {@link Scenario} occur. */
 public final class TreeScenario {
     private static final long SECOND_NANOS = 1_000_000_000L;
     private static final double MILLI_NANOS = 1e6;
-    /** Time that the invariants of quiescence have to hold once, in heart-beats of the builder. */
+    /** The time in which the invariants of a quiet group must hold once, in heartbeats of the builder. */
     private static final int SETTLE_BEATS = 30;
 
     private final SimulationPlan plan;
@@ -51,11 +51,7 @@ public final class TreeScenario {
     private @Nullable Percentiles control;
     private int maxFanOut;
 
-    /**
-     * A run that has not begun.
-     *
-     * @param world of as many members as the plan has
-     */
+    /** Prepares a run. The world must have as many members as the plan. */
     public TreeScenario(SimulationPlan plan, SimulationWorld world) {
         if (world.topology().size() != plan.members()) {
             throw new IllegalArgumentException("the world must have the plan's " + plan.members() + " members, has "
@@ -72,7 +68,7 @@ public final class TreeScenario {
         this.convergence = new Convergence(plan);
         this.faults = new Faults(
                 group, plan, world, Duration.ofNanos(settings.liveness().deadAfterNanos()));
-        group.simulation().rerunBy(rerun());
+        group.simulation().rerunBy(rerunCommand());
         group.observe(this::changed);
         scheduleJoins();
         faults.schedule();
@@ -102,11 +98,12 @@ public final class TreeScenario {
                         "banyan.tree.protocol",
                         ConfigValueFactory.fromAnyRef(plan.protocol().settingName()));
         return plan.heartbeat()
-                .map(beat -> ofProtocol.withValue(beatKey(), ConfigValueFactory.fromAnyRef(beat.toMillis() + "ms")))
+                .map(heartbeat -> ofProtocol.withValue(
+                        heartbeatKey(), ConfigValueFactory.fromAnyRef(heartbeat.toMillis() + "ms")))
                 .orElse(ofProtocol);
     }
 
-    private String beatKey() {
+    private String heartbeatKey() {
         return switch (plan.protocol()) {
             case NICE -> "banyan.tree.nice.heartbeat-interval";
             case NARADA -> "banyan.tree.narada.refresh-interval";
@@ -114,14 +111,15 @@ public final class TreeScenario {
         };
     }
 
-    private String rerun() {
+    private String rerunCommand() {
         StringBuilder command = new StringBuilder("./banyan simulate --protocol "
                 + plan.protocol().settingName() + " --members " + plan.members() + " --seed " + plan.seed()
                 + " --fan-out " + plan.fanOut() + " --duration "
                 + plan.duration().toSeconds() + "s");
         plan.heartbeat()
-                .ifPresent(beat ->
-                        command.append(" --heartbeat ").append(beat.toMillis()).append("ms"));
+                .ifPresent(heartbeat -> command.append(" --heartbeat ")
+                        .append(heartbeat.toMillis())
+                        .append("ms"));
         if (plan.scenario() != Scenario.NONE) {
             command.append(" --scenario ").append(plan.scenario());
         }
@@ -129,7 +127,7 @@ public final class TreeScenario {
         return command.toString();
     }
 
-    /** As a shell takes it for one word. */
+    /** Quotes a word for a POSIX shell. */
     private static String quoted(String word) {
         return word.matches("[\\w./-]+") ? word : "'" + word.replace("'", "'\\''") + "'";
     }
@@ -151,11 +149,10 @@ public final class TreeScenario {
     }
 
     /**
-     * Runs to the end, and a little beyond to see that the group comes to rest.
+     * Runs to the end, and then until the group has settled. Call it once.
      *
-     * @param progress told the virtual seconds that have passed
-     * @throws dev.banyan.tree.sim.SimViolation if an invariant breaks that holds always; the message names it and how to run it
-     *     again
+     * @param progress receives the elapsed virtual seconds
+     * @throws dev.banyan.tree.sim.SimViolation if a safety invariant is violated; the message says how to reproduce it
      */
     public SimulationRun run(LongConsumer progress) {
         Simulation simulation = group.simulation();
@@ -173,7 +170,7 @@ public final class TreeScenario {
         PlainForwarding plain = PlainForwarding.of(plan.protocol(), world, livingBuilders());
         SimulationMetrics figures = figures(tree, plain);
         Curves curves = curves(tree, plain);
-        return new SimulationRun(figures, curves, broken());
+        return new SimulationRun(figures, curves, violationAtRest());
     }
 
     private PathQuality treeQuality() {
@@ -191,48 +188,48 @@ public final class TreeScenario {
         return living;
     }
 
-    private Duration beat() {
+    private Duration heartbeat() {
         return plan.protocol() == BuilderProtocol.NARADA
                 ? settings.builder().narada().refreshInterval()
                 : settings.nice().heartbeatInterval();
     }
 
-    /** Looks every second until one tree stands and the builders' own structure is as it must be, or the time for that is over. */
-    private Optional<String> broken() {
-        Supplier<Optional<String>> structure = structure();
-        long settleSeconds = SETTLE_BEATS * beat().toSeconds() + SETTLE_BEATS;
-        Optional<String> wrong = Optional.empty();
+    /** Checks every second for one tree and a valid builder structure; returns the last violation on timeout. */
+    private Optional<String> violationAtRest() {
+        Supplier<Optional<String>> structureCheck = structureCheck();
+        long settleSeconds = SETTLE_BEATS * heartbeat().toSeconds() + SETTLE_BEATS;
+        Optional<String> violation = Optional.empty();
         for (long second = plan.endSeconds(); second <= plan.endSeconds() + settleSeconds; second++) {
             group.simulation().runUntil(second * SECOND_NANOS);
-            Optional<String> unsettled = structure.get();
-            wrong = group.notOneTree()
+            Optional<String> unsettled = structureCheck.get();
+            violation = group.notOneTree()
                     .map(why -> "the members do not form one tree: " + why)
                     .or(() -> unsettled);
-            if (wrong.isEmpty()) {
-                return wrong;
+            if (violation.isEmpty()) {
+                return violation;
             }
         }
-        return wrong.map(why ->
-                why + "; " + settleSeconds + " s after the end, seed " + plan.seed() + "; run again: " + rerun());
+        return violation.map(why -> why + "; " + settleSeconds + " s after the end, seed " + plan.seed()
+                + "; run again: " + rerunCommand());
     }
 
-    /** Looks once more at what the builders keep besides the tree: what has been wrong in every look so far. */
-    private Supplier<Optional<String>> structure() {
+    /** Returns a repeatable check of NICE's clusters or Narada's mesh, which reports persistent violations. */
+    private Supplier<Optional<String>> structureCheck() {
         return switch (plan.protocol()) {
             case NICE -> {
                 NiceInvariants clusters = new NiceInvariants();
-                yield () -> first("NICE's clusters do not converge: ", clusters.remember(rosters()));
+                yield () -> firstViolation("NICE's clusters do not converge: ", clusters.remember(rosters()));
             }
             case NARADA -> {
                 MeshInvariants mesh = new MeshInvariants(settings.builder().narada());
-                yield () -> first("Narada's mesh does not converge: ", mesh.remember(meshes()));
+                yield () -> firstViolation("Narada's mesh does not converge: ", mesh.remember(meshes()));
             }
             case PLANNED -> Optional::empty;
         };
     }
 
-    private static Optional<String> first(String what, List<String> lasting) {
-        return lasting.stream().findFirst().map(why -> what + why + " (and " + (lasting.size() - 1) + " more)");
+    private static Optional<String> firstViolation(String prefix, List<String> violations) {
+        return violations.stream().findFirst().map(why -> prefix + why + " (and " + (violations.size() - 1) + " more)");
     }
 
     private SortedMap<NodeId, List<ClusterRoster>> rosters() {
@@ -316,7 +313,7 @@ public final class TreeScenario {
         return node.attachment().isAttached() && tree.isReached(SimNames.index(node.id()));
     }
 
-    /** Empty if it takes too long, if a member is not in the source's tree, or if there is no delay to compare. */
+    /** Returns empty if the group is too large, a member is not in the source's tree, or all delays are zero. */
     private Optional<CompactTree> compactTree(PathQuality tree) {
         if (plan.members() > SimulationPlan.COMPACT_TREE_MEMBERS_MAX || tree.reachedCount() != plan.members()) {
             return Optional.empty();
@@ -342,10 +339,8 @@ public final class TreeScenario {
             return List.of();
         }
         Percentiles stretch = Rounded.percentiles(stretches);
-        List<Point> points = new ArrayList<>();
-        for (int percent = 0; percent <= 100; percent++) {
-            points.add(new Point(stretch.at(percent), percent / 100.0));
-        }
-        return points;
+        return IntStream.rangeClosed(0, 100)
+                .mapToObj(percent -> new Point(stretch.at(percent), percent / 100.0))
+                .toList();
     }
 }

@@ -14,7 +14,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** The builder of one member, with an eye on whom it knows. */
+/** Wraps a member's builder, and exposes its state to the measurements. */
 final class WatchedBuilder implements TreeProtocol {
     private final NodeId self;
     private final TreeProtocol builder;
@@ -51,18 +51,14 @@ final class WatchedBuilder implements TreeProtocol {
         return builder instanceof Narada narada ? Optional.of(narada.view()) : Optional.empty();
     }
 
-    /** Others that the builder keeps account of (those in NICE's clusters, Narada's members) or offers as parents. */
+    /** Returns NICE's cluster peers, Narada's members and the offered candidate parents. */
     Set<NodeId> peersKnown() {
         TreeSet<NodeId> known = new TreeSet<>();
-        for (ClusterRoster cluster : clusters()) {
-            known.addAll(cluster.members());
-        }
+        clusters().forEach(cluster -> known.addAll(cluster.members()));
         if (builder instanceof Narada narada) {
             known.addAll(narada.members());
         }
-        for (Candidate candidate : offered) {
-            known.add(candidate.node());
-        }
+        offered.forEach(candidate -> known.add(candidate.node()));
         known.remove(self);
         return known;
     }

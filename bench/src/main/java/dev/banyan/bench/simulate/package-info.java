@@ -1,8 +1,6 @@
 /**
- * Simulated scenarios behind {@code banyan simulate}: a group on a simulated network, run for a virtual time, and its figures.
- *
- * <p>Flows in: a plan (members, seed, fan-out, times) and a world (places, delays, source). Flows out: figures that depend on
- * them alone. Must not be here: clocks, the console, anything of the host.
+ * The scenarios of {@code banyan simulate}: a group runs on a simulated network in virtual time. The results depend
+ * only on the plan and the world, so nothing here may use a clock, the console or the host.
  */
 @NullMarked
 package dev.banyan.bench.simulate;

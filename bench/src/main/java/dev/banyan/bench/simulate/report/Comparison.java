@@ -11,9 +11,9 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Figures beside those that {@code banyan simulate --json} printed earlier; runs belong together by protocol and members. */
+/** Compares runs with an earlier output of {@code banyan simulate --json}, matched by protocol and size. */
 public final class Comparison {
-    /** What files without a protocol were made with: those of the time when there was but one. */
+    /** The protocol of files that have no such field. */
     private static final String NICE = "nice";
 
     private final TreeMap<String, Map<String, JsonNode>> earlier = new TreeMap<>();
@@ -37,10 +37,9 @@ public final class Comparison {
     }
 
     /**
-     * Takes in the earlier figures.
+     * Parses the earlier JSON output of one run or of a sweep.
      *
-     * @param json of one run or of a sweep
-     * @throws IllegalArgumentException if it is not that; the message says why
+     * @throws IllegalArgumentException with the reason, if it is neither
      */
     public static Comparison with(String json) {
         try {
@@ -50,7 +49,7 @@ public final class Comparison {
         }
     }
 
-    /** A line per figure that differs, and one about those that do not. */
+    /** Returns a summary of each run, followed by a line per metric that differs. */
     public List<String> lines(List<SimulationMetrics> runs) {
         List<String> lines = new ArrayList<>();
         for (SimulationMetrics run : runs) {

@@ -13,21 +13,19 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Figures as pairs of name and value, those of a part as {@code part.name}, in the order of the record. */
+/** Flattens metrics into names and values, in the order of the record; nested ones are {@code part.name}. */
 public final class FlatMetrics {
-    /** Keeps 1.500 as it is. */
+    /** Keeps trailing zeros, as in 1.500. */
     private static final ObjectMapper MAPPER = JsonMapper.builder()
             .disable(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES)
             .build();
 
     private FlatMetrics() {}
 
-    /** Of a run. */
     static Map<String, JsonNode> of(SimulationMetrics figures) {
         return of(MAPPER.valueToTree(figures));
     }
 
-    /** Of the JSON of a run. */
     static Map<String, JsonNode> of(JsonNode figures) {
         Map<String, JsonNode> flat = new LinkedHashMap<>();
         flatten("", figures, flat);
@@ -44,11 +42,7 @@ public final class FlatMetrics {
         });
     }
 
-    /**
-     * A table in CSV (RFC 4180): a line of names, then a line per run; what a run lacks is empty.
-     *
-     * @param runs at least one
-     */
+    /** Returns CSV (RFC 4180): a header and a line for each of one or more runs. Missing values are empty. */
     public static List<String> csv(List<SimulationMetrics> runs) {
         List<Map<String, JsonNode>> rows = runs.stream().map(FlatMetrics::of).toList();
         List<String> names = names(rows);
@@ -61,21 +55,23 @@ public final class FlatMetrics {
                 .toList();
     }
 
-    /** The names of the figures of any run. */
+    /** Returns the union of the metric names of all runs. */
     static List<String> names(List<Map<String, JsonNode>> runs) {
         Map<String, JsonNode> widest = new LinkedHashMap<>();
         runs.forEach(run -> run.forEach(widest::putIfAbsent));
-        // A part that one run lacks is there as an empty value of the part's own name.
+        // A nested record that is null in one run appears there under its own name, which is not a column.
         TreeSet<String> parts = new TreeSet<>();
         widest.keySet().stream().filter(n -> n.contains(".")).forEach(n -> parts.add(n.substring(0, n.indexOf('.'))));
         return widest.keySet().stream().filter(n -> !parts.contains(n)).toList();
     }
 
+    /** Returns the text of a value; empty if it is missing or null. */
+    static String text(@Nullable JsonNode value) {
+        return value == null || value.isNull() ? "" : value.asText();
+    }
+
     private static String cell(@Nullable JsonNode value) {
-        if (value == null || value.isNull()) {
-            return "";
-        }
-        String text = value.asText();
+        String text = text(value);
         return text.matches("[^\",\\r\\n]*") ? text : "\"" + text.replace("\"", "\"\"") + "\"";
     }
 }

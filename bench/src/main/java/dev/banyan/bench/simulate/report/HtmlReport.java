@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** The page of one run or of a sweep: plots and the table of all figures, in one file that needs no other. */
+/** The self-contained HTML report of one run or of a sweep: plots and a table of all metrics. */
 public final class HtmlReport {
     private static final String OURS = "Banyan with ";
     private static final String PLAIN = "forwarding of ";
@@ -28,10 +28,10 @@ public final class HtmlReport {
     }
 
     /**
-     * The page.
+     * Returns the page.
      *
-     * @param runs at least one, in the order of their members
-     * @param command the words that made them
+     * @param runs at least one, in ascending order of size
+     * @param command the command line that produced them
      */
     public static String of(List<SimulationRun> runs, String command) {
         return new HtmlReport(List.copyOf(runs), command).page();
@@ -41,7 +41,7 @@ public final class HtmlReport {
         StringBuilder page =
                 new StringBuilder(PlotPage.start("banyan simulate", "Banyan simulation", command, plots()));
         page.append("<p>Stretch: delay along the tree divided by the direct delay. ")
-                .append(stressMeans());
+                .append(stressExplanation());
         page.append(" Forwarding of nice: as in its paper (Banerjee et al. 2002), each packet is sent to all"
                 + " cluster peers, over the same clusters at the same moment, with unbounded fan-out."
                 + " Forwarding of narada: as in its paper (Chu et al. 2000), along one tree per source in"
@@ -50,7 +50,7 @@ public final class HtmlReport {
         return page.append(PlotPage.END).toString();
     }
 
-    private String stressMeans() {
+    private String stressExplanation() {
         return runs.get(0).figures().pathHopsMean() == null
                 ? "Stress: copies that a relaying member sends; no routers are modelled."
                 : "Stress: copies of a packet that cross a physical link, over the links that are used.";
@@ -119,7 +119,7 @@ public final class HtmlReport {
         plots.add(control);
     }
 
-    /** Curves of every protocol's trees, then of its paper's own forwarding where the figure is null for none. */
+    /** Plots a metric by group size, for each protocol's tree and its published forwarding. Null omits a point. */
     private Plot versusMembers(
             String title,
             String unit,
@@ -184,11 +184,11 @@ public final class HtmlReport {
                 runs.stream().map(run -> FlatMetrics.of(run.figures())).toList();
         page.append("<div class=\"table\"><table>\n");
         for (String name : FlatMetrics.names(columns)) {
-            page.append("<tr><th>").append(Text.escaped(name)).append("</th>");
+            page.append("<tr><th>").append(Svg.escaped(name)).append("</th>");
             for (Map<String, JsonNode> column : columns) {
-                JsonNode value = column.get(name);
-                String text = value == null || value.isNull() ? "" : value.asText();
-                page.append("<td>").append(Text.escaped(text)).append("</td>");
+                page.append("<td>")
+                        .append(Svg.escaped(FlatMetrics.text(column.get(name))))
+                        .append("</td>");
             }
             page.append("</tr>\n");
         }

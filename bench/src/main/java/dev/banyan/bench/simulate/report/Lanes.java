@@ -3,7 +3,6 @@ package dev.banyan.bench.simulate.report;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 
 /** Intervals in named rows along a time axis, as SVG. Each interval shows its description when the pointer is on it. */
@@ -45,69 +44,38 @@ public final class Lanes {
 
     String svg() {
         int bottom = TOP + lanes.size() * ROW;
-        StringBuilder svg = new StringBuilder();
-        append(
-                svg,
-                "<svg viewBox=\"0 0 %d %d\" role=\"img\" aria-label=\"%s\">",
-                WIDTH,
-                bottom + BOTTOM,
-                Text.escaped(title));
-        append(svg, "<text class=\"title\" x=\"%d\" y=\"18\">%s</text>", LEFT, Text.escaped(title));
+        Svg svg = new Svg(WIDTH, bottom + BOTTOM, LEFT, title);
         for (int i = 0; i < legend.size(); i++) {
             int x = LEFT + i * LEGEND_STEP;
-            append(svg, "<rect class=\"c%d\" x=\"%d\" y=\"28\" width=\"12\" height=\"10\"/>", i + 1, x);
-            append(svg, "<text x=\"%d\" y=\"37\">%s</text>", x + 18, Text.escaped(legend.get(i)));
+            svg.add("<rect class=\"c%d\" x=\"%d\" y=\"28\" width=\"12\" height=\"10\"/>\n", i + 1, x);
+            svg.add("<text x=\"%d\" y=\"37\">%s</text>\n", x + 18, legend.get(i));
         }
         for (double tick : Plot.ticks(new Plot.Axis(axis, false), 0, end)) {
-            append(
-                    svg,
-                    "<line class=\"grid\" x1=\"%.1f\" x2=\"%.1f\" y1=\"%d\" y2=\"%d\"/>",
-                    x(tick),
-                    x(tick),
-                    TOP,
-                    bottom);
-            append(
-                    svg,
-                    "<text x=\"%.1f\" y=\"%d\" text-anchor=\"middle\">%s</text>",
-                    x(tick),
-                    bottom + 16,
-                    Text.number(tick));
+            double x = x(tick);
+            svg.add("<line class=\"grid\" x1=\"%.1f\" x2=\"%.1f\" y1=\"%d\" y2=\"%d\"/>\n", x, x, TOP, bottom);
+            svg.add("<text x=\"%.1f\" y=\"%d\" text-anchor=\"middle\">%s</text>\n", x, bottom + 16, Svg.number(tick));
         }
-        append(
-                svg,
-                "<text x=\"%d\" y=\"%d\" text-anchor=\"middle\">%s</text>",
-                WIDTH / 2,
-                bottom + 36,
-                Text.escaped(axis));
+        svg.add("<text x=\"%d\" y=\"%d\" text-anchor=\"middle\">%s</text>\n", WIDTH / 2, bottom + 36, axis);
         int y = TOP;
         for (Map.Entry<String, List<Bar>> lane : lanes.entrySet()) {
             draw(svg, lane.getKey(), lane.getValue(), y);
             y += ROW;
         }
-        return svg.append("</svg>\n").toString();
+        return svg.end();
     }
 
-    private void draw(StringBuilder svg, String name, List<Bar> bars, int y) {
-        append(svg, "<text x=\"%d\" y=\"%d\" text-anchor=\"end\">%s</text>", LEFT - 8, y + BAR - 3, Text.escaped(name));
+    private void draw(Svg svg, String name, List<Bar> bars, int y) {
+        svg.add("<text x=\"%d\" y=\"%d\" text-anchor=\"end\">%s</text>\n", LEFT - 8, y + BAR - 3, name);
         for (Bar bar : bars) {
-            append(
-                    svg,
-                    "<rect class=\"c%d\" x=\"%.1f\" y=\"%d\" width=\"%.1f\" height=\"%d\" opacity=\".7\"><title>%s</title></rect>",
-                    bar.colour() + 1,
-                    x(bar.from()),
-                    y,
-                    Math.max(BAR_WIDTH_MIN, x(bar.to()) - x(bar.from())),
-                    BAR,
-                    Text.escaped(bar.description()));
+            double width = Math.max(BAR_WIDTH_MIN, x(bar.to()) - x(bar.from()));
+            svg.add(
+                    "<rect class=\"c%d\" x=\"%.1f\" y=\"%d\" width=\"%.1f\"",
+                    bar.colour() + 1, x(bar.from()), y, width);
+            svg.add(" height=\"%d\" opacity=\".7\"><title>%s</title></rect>\n", BAR, bar.description());
         }
     }
 
     private double x(double time) {
         return LEFT + time / end * (WIDTH - LEFT - RIGHT);
-    }
-
-    @SuppressWarnings("AnnotateFormatMethod") // the annotation's library is not a dependency
-    private static void append(StringBuilder svg, String format, Object... arguments) {
-        svg.append(String.format(Locale.ROOT, format, arguments)).append('\n');
     }
 }

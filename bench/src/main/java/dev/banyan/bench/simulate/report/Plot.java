@@ -4,10 +4,11 @@ import dev.banyan.bench.simulate.SimulationRun.Point;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Collectors;
 
 /** A plot of curves as SVG, coloured by the style sheet of the page around it. */
 public final class Plot {
-    /** The style sheet has so many colours. */
+    /** The number of colours in the style sheet. */
     public static final int CURVES_MAX = 4;
 
     private static final int WIDTH = 560;
@@ -17,12 +18,17 @@ public final class Plot {
     private static final int TOP = 68;
     private static final int BOTTOM = 48;
     private static final int TICKS = 6;
-    /** Beyond so many points, markers would hide the line. */
+    /** With more points, markers would hide the line. */
     private static final int MARKED_MAX = 16;
 
     private static final int LEGEND_COLUMNS = 2;
     private static final int LEGEND_STEP = 230;
     private static final int LEGEND_LINE = 16;
+    private static final String X_LABEL = "<text class=\"label\" x=\"%d\" y=\"%d\" text-anchor=\"middle\">%s</text>\n";
+    private static final String Y_LABEL =
+            "<text class=\"label\" transform=\"translate(14 %d) rotate(-90)\" text-anchor=\"middle\">%s</text>\n";
+    private static final String MARKER =
+            "<circle class=\"%s\" cx=\"%.1f\" cy=\"%.1f\" r=\"4\"><title>%s</title></circle>\n";
 
     /**
      * An axis.
@@ -31,7 +37,7 @@ public final class Plot {
      * @param logarithmic whether equal steps are doublings; the values must be positive then
      */
     public record Axis(String label, boolean logarithmic) {
-        double place(double value) {
+        double scaled(double value) {
             return logarithmic ? Math.log(value) / Math.log(2) : value;
         }
     }
@@ -42,17 +48,17 @@ public final class Plot {
     private final Axis x;
     private final Axis y;
     private final List<Curve> curves = new ArrayList<>();
-    private double xLeast = Double.POSITIVE_INFINITY;
-    private double xMost = Double.NEGATIVE_INFINITY;
-    private double yLeast;
-    private double yMost = Double.NEGATIVE_INFINITY;
+    private double xMin = Double.POSITIVE_INFINITY;
+    private double xMax = Double.NEGATIVE_INFINITY;
+    private double yMin;
+    private double yMax = Double.NEGATIVE_INFINITY;
 
     /** Creates a plot without curves. */
     public Plot(String title, Axis x, Axis y) {
         this.title = title;
         this.x = x;
         this.y = y;
-        this.yLeast = y.logarithmic() ? Double.POSITIVE_INFINITY : 0;
+        this.yMin = y.logarithmic() ? Double.POSITIVE_INFINITY : 0;
     }
 
     /** Adds a curve, if it has points; colours follow the order. */
@@ -62,10 +68,10 @@ public final class Plot {
         }
         curves.add(new Curve(name, points));
         for (Point point : points) {
-            xLeast = Math.min(xLeast, x.place(point.x()));
-            xMost = Math.max(xMost, x.place(point.x()));
-            yLeast = Math.min(yLeast, y.place(point.y()));
-            yMost = Math.max(yMost, y.place(point.y()));
+            xMin = Math.min(xMin, x.scaled(point.x()));
+            xMax = Math.max(xMax, x.scaled(point.x()));
+            yMin = Math.min(yMin, y.scaled(point.y()));
+            yMax = Math.max(yMax, y.scaled(point.y()));
         }
         return this;
     }
@@ -75,124 +81,72 @@ public final class Plot {
         if (curves.isEmpty()) {
             return "";
         }
-        xMost = xMost > xLeast ? xMost : xLeast + 1;
-        yMost = yMost > yLeast ? yMost : yLeast + 1;
-        StringBuilder svg = new StringBuilder();
-        svg.append(String.format(
-                Locale.ROOT,
-                "<svg viewBox=\"0 0 %d %d\" role=\"img\" aria-label=\"%s\">%n<text class=\"title\" x=\"%d\" y=\"18\">%s</text>%n",
-                WIDTH,
-                HEIGHT,
-                Text.escaped(title),
-                LEFT,
-                Text.escaped(title)));
-        ticks(x, xLeast, xMost).forEach(tick -> xTick(svg, tick));
-        ticks(y, yLeast, yMost).forEach(tick -> yTick(svg, tick));
-        svg.append(String.format(
-                Locale.ROOT,
-                "<text class=\"label\" x=\"%d\" y=\"%d\" text-anchor=\"middle\">%s</text>%n"
-                        + "<text class=\"label\" transform=\"translate(14 %d) rotate(-90)\" text-anchor=\"middle\">%s</text>%n",
-                (LEFT + WIDTH - RIGHT) / 2,
-                HEIGHT - 8,
-                Text.escaped(x.label()),
-                (TOP + HEIGHT - BOTTOM) / 2,
-                Text.escaped(y.label())));
+        xMax = xMax > xMin ? xMax : xMin + 1;
+        yMax = yMax > yMin ? yMax : yMin + 1;
+        Svg svg = new Svg(WIDTH, HEIGHT, LEFT, title);
+        ticks(x, xMin, xMax).forEach(tick -> xTick(svg, xAt(tick), label(x, tick)));
+        ticks(y, yMin, yMax).forEach(tick -> yTick(svg, yAt(tick), label(y, tick)));
+        svg.add(X_LABEL, (LEFT + WIDTH - RIGHT) / 2, HEIGHT - 8, x.label());
+        svg.add(Y_LABEL, (TOP + HEIGHT - BOTTOM) / 2, y.label());
         for (int i = 0; i < curves.size(); i++) {
             draw(svg, curves.get(i), i);
         }
-        return svg.append("</svg>\n").toString();
+        return svg.end();
     }
 
-    private void draw(StringBuilder svg, Curve curve, int index) {
+    private void draw(Svg svg, Curve curve, int index) {
         String colour = "c" + (index + 1);
-        StringBuilder line = new StringBuilder();
-        for (Point point : curve.points()) {
-            line.append(String.format(Locale.ROOT, "%.1f,%.1f ", xAt(x.place(point.x())), yAt(y.place(point.y()))));
-        }
-        svg.append("<polyline class=\"line ")
-                .append(colour)
-                .append("\" points=\"")
-                .append(line.toString().strip());
-        svg.append("\"/>\n");
+        String line = curve.points().stream()
+                .map(point ->
+                        String.format(Locale.ROOT, "%.1f,%.1f", xAt(x.scaled(point.x())), yAt(y.scaled(point.y()))))
+                .collect(Collectors.joining(" "));
+        svg.add("<polyline class=\"line %s\" points=\"%s\"/>\n", colour, line);
         if (curve.points().size() <= MARKED_MAX) {
             for (Point point : curve.points()) {
-                svg.append(String.format(
-                        Locale.ROOT,
-                        "<circle class=\"%s\" cx=\"%.1f\" cy=\"%.1f\" r=\"4\"><title>%s: %s, %s</title></circle>%n",
-                        colour,
-                        xAt(x.place(point.x())),
-                        yAt(y.place(point.y())),
-                        Text.escaped(curve.name()),
-                        Text.number(point.x()),
-                        Text.number(point.y())));
+                String tooltip = curve.name() + ": " + Svg.number(point.x()) + ", " + Svg.number(point.y());
+                svg.add(MARKER, colour, xAt(x.scaled(point.x())), yAt(y.scaled(point.y())), tooltip);
             }
         }
-        int at = LEFT + index % LEGEND_COLUMNS * LEGEND_STEP;
-        int down = index / LEGEND_COLUMNS * LEGEND_LINE;
-        svg.append(String.format(
-                Locale.ROOT,
-                "<rect class=\"%s\" x=\"%d\" y=\"%d\" width=\"12\" height=\"4\"/><text class=\"legend\" x=\"%d\" y=\"%d\">%s</text>%n",
-                colour,
-                at,
-                29 + down,
-                at + 18,
-                35 + down,
-                Text.escaped(curve.name())));
+        int left = LEFT + index % LEGEND_COLUMNS * LEGEND_STEP;
+        int top = 29 + index / LEGEND_COLUMNS * LEGEND_LINE;
+        svg.add("<rect class=\"%s\" x=\"%d\" y=\"%d\" width=\"12\" height=\"4\"/>", colour, left, top);
+        svg.add("<text class=\"legend\" x=\"%d\" y=\"%d\">%s</text>\n", left + 18, top + 6, curve.name());
     }
 
-    private void xTick(StringBuilder svg, double tick) {
-        double at = xAt(tick);
-        svg.append(String.format(
-                Locale.ROOT,
-                "<line class=\"grid\" x1=\"%.1f\" x2=\"%.1f\" y1=\"%d\" y2=\"%d\"/>"
-                        + "<text class=\"tick\" x=\"%.1f\" y=\"%d\" text-anchor=\"middle\">%s</text>%n",
-                at,
-                at,
-                TOP,
-                HEIGHT - BOTTOM,
-                at,
-                HEIGHT - BOTTOM + 16,
-                label(x, tick)));
+    private static void xTick(Svg svg, double at, String label) {
+        int bottom = HEIGHT - BOTTOM;
+        svg.add("<line class=\"grid\" x1=\"%.1f\" x2=\"%.1f\" y1=\"%d\" y2=\"%d\"/>", at, at, TOP, bottom);
+        svg.add("<text class=\"tick\" x=\"%.1f\" y=\"%d\" text-anchor=\"middle\">%s</text>\n", at, bottom + 16, label);
     }
 
-    private void yTick(StringBuilder svg, double tick) {
-        double at = yAt(tick);
-        svg.append(String.format(
-                Locale.ROOT,
-                "<line class=\"grid\" x1=\"%d\" x2=\"%d\" y1=\"%.1f\" y2=\"%.1f\"/>"
-                        + "<text class=\"tick\" x=\"%d\" y=\"%.1f\" text-anchor=\"end\">%s</text>%n",
-                LEFT,
-                WIDTH - RIGHT,
-                at,
-                at,
-                LEFT - 8,
-                at + 4,
-                label(y, tick)));
+    private static void yTick(Svg svg, double at, String label) {
+        svg.add("<line class=\"grid\" x1=\"%d\" x2=\"%d\" y1=\"%.1f\" y2=\"%.1f\"/>", LEFT, WIDTH - RIGHT, at, at);
+        svg.add("<text class=\"tick\" x=\"%d\" y=\"%.1f\" text-anchor=\"end\">%s</text>\n", LEFT - 8, at + 4, label);
     }
 
     private static String label(Axis axis, double tick) {
-        return Text.number(axis.logarithmic() ? Math.pow(2, tick) : tick);
+        return Svg.number(axis.logarithmic() ? Math.pow(2, tick) : tick);
     }
 
-    /** Round values within the range, some six of them. */
-    static List<Double> ticks(Axis axis, double least, double most) {
-        double raw = (most - least) / TICKS;
+    /** Returns about six round values within the range. */
+    static List<Double> ticks(Axis axis, double min, double max) {
+        double raw = (max - min) / TICKS;
         double power = Math.pow(10, Math.floor(Math.log10(raw)));
         double step = axis.logarithmic()
                 ? Math.max(1, Math.ceil(raw))
                 : raw <= power ? power : raw <= 2 * power ? 2 * power : raw <= 5 * power ? 5 * power : 10 * power;
         List<Double> ticks = new ArrayList<>();
-        for (double i = Math.ceil(least / step - 1e-9); i * step <= most + step * 1e-9; i++) {
+        for (double i = Math.ceil(min / step - 1e-9); i * step <= max + step * 1e-9; i++) {
             ticks.add(i * step);
         }
         return ticks;
     }
 
-    private double xAt(double place) {
-        return LEFT + (place - xLeast) / (xMost - xLeast) * (WIDTH - LEFT - RIGHT);
+    private double xAt(double scaled) {
+        return LEFT + (scaled - xMin) / (xMax - xMin) * (WIDTH - LEFT - RIGHT);
     }
 
-    private double yAt(double place) {
-        return HEIGHT - BOTTOM - (place - yLeast) / (yMost - yLeast) * (HEIGHT - TOP - BOTTOM);
+    private double yAt(double scaled) {
+        return HEIGHT - BOTTOM - (scaled - yMin) / (yMax - yMin) * (HEIGHT - TOP - BOTTOM);
     }
 }

@@ -50,7 +50,7 @@ public final class PlotPage {
     }
 
     private static String text(List<String> report) {
-        return "<pre class=\"table\">" + Text.escaped(String.join("\n", report)) + "</pre>\n" + END;
+        return "<pre class=\"table\">" + Svg.escaped(String.join("\n", report)) + "</pre>\n" + END;
     }
 
     /** Returns the page up to the end of the plots. */
@@ -59,8 +59,8 @@ public final class PlotPage {
     }
 
     private static String heading(String title, String heading, String command) {
-        return HEAD.replace("TITLE", Text.escaped(title)) + "<h1>" + Text.escaped(heading) + "</h1>\n<p><code>"
-                + Text.escaped(command) + "</code></p>\n";
+        return HEAD.replace("TITLE", Svg.escaped(title)) + "<h1>" + Svg.escaped(heading) + "</h1>\n<p><code>"
+                + Svg.escaped(command) + "</code></p>\n";
     }
 
     private static String grid(List<Plot> plots) {

@@ -1,8 +1,4 @@
-/**
- * How the figures of simulated runs look: a table in CSV, a page of plots, the changes since an earlier run.
- *
- * <p>Flows in: ended runs. Flows out: text. Must not be here: files, the console, anything that simulates.
- */
+/** Renders results as CSV, as HTML pages with plots, and as differences from an earlier run. It does no I/O. */
 @NullMarked
 package dev.banyan.bench.simulate.report;
 
