@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Pekko gossips the members of a group in one message, and drops a message that is larger than a frame. */
 @Tag("long")
 class MemberListFrameTest {
-    /** As overlay/docs/internals/architecture.md says. */
+    /** The size of group that the design targets. */
     private static final int MEMBERS_MAX = 10_000;
 
     private static final int CONTROL_PORT = 7350;
