@@ -7,7 +7,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Everything that the process of a run is told.
+ * The input of the worker that performs a run.
  *
  * @param unavailable the faults that the machine cannot provide, with the reasons
  * @param build the build with which the nodes start

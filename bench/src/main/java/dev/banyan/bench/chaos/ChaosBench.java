@@ -1,18 +1,17 @@
 package dev.banyan.bench.chaos;
 
-import dev.banyan.bench.chaos.cluster.AdminClient;
 import dev.banyan.bench.chaos.cluster.Build;
 import dev.banyan.bench.chaos.cluster.Cluster;
 import dev.banyan.bench.chaos.cluster.Testbed;
-import dev.banyan.bench.live.BenchException;
-import dev.banyan.bench.live.PartFleet;
-import dev.banyan.bench.live.PartProcess;
-import dev.banyan.bench.live.Pause;
-import dev.banyan.bench.live.RunDirectory;
-import dev.banyan.bench.live.Watcher;
-import dev.banyan.bench.live.Wire;
-import dev.banyan.bench.live.node.Installation;
-import java.io.IOException;
+import dev.banyan.bench.harness.AdminClient;
+import dev.banyan.bench.harness.BenchException;
+import dev.banyan.bench.harness.Harness;
+import dev.banyan.bench.harness.Installation;
+import dev.banyan.bench.harness.Jvm;
+import dev.banyan.bench.harness.Pause;
+import dev.banyan.bench.harness.RunDirectory;
+import dev.banyan.bench.harness.Watcher;
+import dev.banyan.bench.harness.Worker;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -22,10 +21,10 @@ import java.util.Optional;
 /** Prepares the machine for a run, follows the run's process, and removes everything afterwards. */
 public final class ChaosBench {
     private static final Duration POLL = Duration.ofSeconds(1);
-    private static final Duration ANSWER_TIMEOUT = Duration.ofMinutes(5);
+    private static final Duration STATUS_TIMEOUT = Duration.ofMinutes(5);
 
     /**
-     * Where the builds and the files of a run are.
+     * The locations of the builds and the files of a run.
      *
      * @param build the build under test; empty for this one
      * @param upgradeFrom the build with which the nodes start, if they are to be upgraded
@@ -62,7 +61,7 @@ public final class ChaosBench {
         try (Facilities facilities = new Facilities(options.nodes() + 1, options.faults());
                 RunDirectory directory =
                         new RunDirectory(places.directory(), "chaos", places.keep(), facilities.namespaces());
-                PartFleet parts = new PartFleet(directory.root())) {
+                Harness harness = new Harness(directory, directory.root())) {
             Testbed testbed = facilities.testbed(directory.directory("probe"));
             options.requireFaults(facilities.unavailable());
             facilities
@@ -71,39 +70,30 @@ public final class ChaosBench {
             Cluster.natObstacle(testbed).ifPresent(reason -> watcher.note("no site is behind NAT: " + reason));
             watcher.note("seed " + options.seed() + "; the logs are in " + directory.directory("logs")
                     + (places.keep() ? "" : " until the run ends"));
-            PartProcess run = parts.startUntuned(
-                    "run",
-                    ChaosPart.class,
-                    List.of(
-                            PartFleet.COMPILE_QUICKLY,
-                            "-XX:+UseSerialGC",
-                            "-Xmx2g",
-                            AdminClient.HOST_OPTION,
-                            AdminClient.KEEP_ALIVE_OPTION),
-                    facilities.runner());
-            directory.usedBy(List.of(run.pid()));
-            run.await(
-                    ChaosPart.START,
-                    new Assignment(
-                            options,
-                            testbed,
-                            facilities.unavailable(),
-                            first,
-                            places.upgradeFrom().isPresent() ? tested : null,
-                            directory.root().toString(),
-                            places.keep(),
-                            commandLine),
-                    ANSWER_TIMEOUT);
-            return follow(run, directory);
+            Assignment assignment = new Assignment(
+                    options,
+                    testbed,
+                    facilities.unavailable(),
+                    first,
+                    places.upgradeFrom().isPresent() ? tested : null,
+                    directory.root().toString(),
+                    places.keep(),
+                    commandLine);
+            // The run has a worker so that it can live in the namespaces of the nodes' network.
+            Jvm jvm = Jvm.plain(
+                    Jvm.C1_ONLY, "-XX:+UseSerialGC", "-Xmx2g", AdminClient.HOST_OPTION, AdminClient.KEEP_ALIVE_OPTION);
+            return follow(
+                    harness.startWorker("run", jvm.on(facilities.runner()), () -> ChaosRun.start(assignment)),
+                    directory);
         }
     }
 
-    private Outcome follow(PartProcess run, RunDirectory directory) {
+    private Outcome follow(Worker<ChaosRun> run, RunDirectory directory) {
         while (true) {
-            ChaosPart.Status status = Wire.as(
-                    run.await(ChaosPart.STATUS, Wire.object(), ANSWER_TIMEOUT).details(), ChaosPart.Status.class);
+            ChaosRun.Status status =
+                    run.measure(ChaosRun::status, STATUS_TIMEOUT).value();
             List<Long> pids = new ArrayList<>(status.pids());
-            pids.add(run.pid());
+            pids.add(run.process().pid());
             directory.usedBy(pids);
             Outcome outcome = status.outcome();
             if (outcome != null) {
@@ -116,12 +106,6 @@ public final class ChaosBench {
     }
 
     private static Build build(Optional<Path> directory, List<String> nodeOptions) {
-        try {
-            Installation installation =
-                    directory.isPresent() ? Installation.in(directory.get()) : Installation.present();
-            return new Build(installation.banyan(), nodeOptions).prepared();
-        } catch (IOException e) {
-            throw new BenchException("cannot run the launcher: " + e, e);
-        }
+        return new Build(directory.map(Installation::in).orElseGet(Installation::current), nodeOptions);
     }
 }

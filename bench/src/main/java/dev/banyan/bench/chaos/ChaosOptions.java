@@ -1,7 +1,7 @@
 package dev.banyan.bench.chaos;
 
 import dev.banyan.bench.chaos.history.FaultKind;
-import dev.banyan.bench.live.BenchException;
+import dev.banyan.bench.harness.BenchException;
 import dev.banyan.bench.options.BenchOptions;
 import dev.banyan.bench.options.Require;
 import dev.banyan.bench.options.SecondsConverter;

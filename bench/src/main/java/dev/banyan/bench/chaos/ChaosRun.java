@@ -6,7 +6,6 @@ import dev.banyan.bench.chaos.check.Verdict;
 import dev.banyan.bench.chaos.cluster.Build;
 import dev.banyan.bench.chaos.cluster.Cluster;
 import dev.banyan.bench.chaos.cluster.Node;
-import dev.banyan.bench.chaos.cluster.Parallel;
 import dev.banyan.bench.chaos.cluster.Period;
 import dev.banyan.bench.chaos.fault.FaultInjector;
 import dev.banyan.bench.chaos.fault.FaultPlan;
@@ -19,8 +18,10 @@ import dev.banyan.bench.chaos.history.Operation;
 import dev.banyan.bench.chaos.history.Recorder;
 import dev.banyan.bench.chaos.workload.Workloads;
 import dev.banyan.bench.fleet.LogSummary;
-import dev.banyan.bench.live.BenchException;
-import dev.banyan.bench.live.Pause;
+import dev.banyan.bench.harness.Await;
+import dev.banyan.bench.harness.BenchException;
+import dev.banyan.bench.harness.Parallel;
+import dev.banyan.bench.harness.Pause;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -33,6 +34,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** The phases of a run: set-up, faults under load, convergence, last operations, and the verdict. */
 final class ChaosRun {
@@ -42,6 +44,13 @@ final class ChaosRun {
     /** The current phase, and the seconds of faults so far. */
     record Progress(int done, int total, String what) {}
 
+    /**
+     * @param pids the processes of the nodes
+     * @param outcome null until the run has ended
+     */
+    record Status(
+            Progress progress, List<Long> pids, @Nullable Outcome outcome) {}
+
     private final Assignment assignment;
     private final ChaosOptions options;
     private final Path directory;
@@ -50,8 +59,10 @@ final class ChaosRun {
     private final Cluster cluster;
     private final Workloads workloads;
     private volatile Progress progress;
+    private volatile @Nullable Outcome outcome;
+    private CompletableFuture<Void> thread = new CompletableFuture<>();
 
-    ChaosRun(Assignment assignment) throws IOException {
+    private ChaosRun(Assignment assignment) throws IOException {
         this.assignment = assignment;
         options = assignment.options();
         directory = Path.of(assignment.directory());
@@ -61,18 +72,27 @@ final class ChaosRun {
         progress = new Progress(0, (int) options.seconds(), "setting up the nodes");
     }
 
-    /** May be called by any thread. */
-    Progress progress() {
-        return progress;
+    /** Starts a run on its own thread. */
+    static ChaosRun start(Assignment assignment) throws IOException {
+        ChaosRun run = new ChaosRun(assignment);
+        run.thread = Parallel.start("run", () -> run.outcome = run.run());
+        return run;
     }
 
-    /** Returns the processes of the nodes. May be called by any thread. */
-    List<Long> pids() {
-        return cluster.withGuest().stream().flatMap(node -> node.pid().stream()).toList();
+    /** @throws BenchException if the run itself has failed; failures of the nodes are in the report */
+    Status status() {
+        if (thread.isDone()) {
+            Parallel.join(List.of(thread));
+        }
+        return new Status(
+                progress,
+                cluster.withGuest().stream()
+                        .flatMap(node -> node.pid().stream())
+                        .toList(),
+                outcome);
     }
 
-    /** @throws BenchException if the run itself fails; failures of the nodes are in the report */
-    Outcome run() throws IOException {
+    private Outcome run() throws IOException {
         setUp();
         injectFaults();
         recorder.add("", new Incident.Healed());
@@ -93,13 +113,12 @@ final class ChaosRun {
             cluster.restrictTopics();
         }
         cluster.setUp();
-        long deadline = recorder.now() + FORM_TIMEOUT.toMillis();
-        for (Optional<String> problem = workloads.unformed(); problem.isPresent(); problem = workloads.unformed()) {
-            if (recorder.now() > deadline) {
-                throw new BenchException("the nodes formed no cluster, even without faults; " + problem.get());
-            }
-            Pause.of(TICK);
-        }
+        Await.value(
+                FORM_TIMEOUT,
+                TICK,
+                workloads::unformed,
+                Optional::isEmpty,
+                problem -> "the nodes formed no cluster, even without faults; " + problem.orElseThrow());
         List<Node> steady = FaultPlan.steadyNodes(options.nodes(), options.steady()).stream()
                 .map(cluster.nodes()::get)
                 .toList();

@@ -6,11 +6,11 @@ import dev.banyan.bench.chaos.cluster.Firewall;
 import dev.banyan.bench.chaos.cluster.Host;
 import dev.banyan.bench.chaos.cluster.Testbed;
 import dev.banyan.bench.chaos.history.FaultKind;
-import dev.banyan.bench.distribute.HostNetwork;
-import dev.banyan.bench.fleet.Ports;
-import dev.banyan.bench.live.BenchException;
-import dev.banyan.bench.live.Programs;
-import dev.banyan.bench.live.Shell;
+import dev.banyan.bench.harness.BenchException;
+import dev.banyan.bench.harness.HostNetwork;
+import dev.banyan.bench.harness.Ports;
+import dev.banyan.bench.harness.Programs;
+import dev.banyan.bench.harness.Shell;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -110,7 +110,7 @@ final class Facilities implements AutoCloseable {
         return network.map(HostNetwork::namespaces).orElse(List.of());
     }
 
-    /** Returns the words in front of a command that is to reach all hosts. */
+    /** Returns the runner of a command that must reach all hosts. */
     List<String> runner() {
         return network.map(HostNetwork::onSwitch).orElse(List.of());
     }

@@ -1,7 +1,7 @@
 package dev.banyan.bench.chaos;
 
 import dev.banyan.bench.chaos.history.Event;
-import dev.banyan.bench.live.BenchException;
+import dev.banyan.bench.harness.BenchException;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;

@@ -22,7 +22,7 @@ import dev.banyan.bench.fleet.FleetBench;
 import dev.banyan.bench.fleet.FleetOptions;
 import dev.banyan.bench.fleet.FleetPlots;
 import dev.banyan.bench.fleet.FleetReport;
-import dev.banyan.bench.live.Watcher;
+import dev.banyan.bench.harness.Watcher;
 import dev.banyan.bench.live.fanout.FanoutBench;
 import dev.banyan.bench.live.fanout.FanoutOptions;
 import dev.banyan.bench.live.fanout.FanoutReport;

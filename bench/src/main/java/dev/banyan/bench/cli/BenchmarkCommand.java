@@ -1,7 +1,7 @@
 package dev.banyan.bench.cli;
 
-import dev.banyan.bench.live.BenchException;
-import dev.banyan.bench.live.Watcher;
+import dev.banyan.bench.harness.BenchException;
+import dev.banyan.bench.harness.Watcher;
 import dev.banyan.bench.options.BenchOptions;
 import dev.banyan.bench.options.RecordOptions;
 import dev.banyan.server.cli.CommandFailedException;

@@ -1,6 +1,6 @@
 package dev.banyan.bench.cli;
 
-import dev.banyan.bench.live.Watcher;
+import dev.banyan.bench.harness.Watcher;
 import dev.banyan.server.cli.Console;
 import dev.banyan.server.cli.Progress;
 import java.time.Duration;

@@ -1,7 +1,7 @@
 package dev.banyan.bench.demo;
 
 import com.typesafe.config.ConfigFactory;
-import dev.banyan.bench.live.ShutdownHook;
+import dev.banyan.bench.harness.ShutdownHook;
 import dev.banyan.overlay.Overlay;
 import dev.banyan.overlay.OverlaySettings;
 import dev.banyan.server.cli.text.Format;

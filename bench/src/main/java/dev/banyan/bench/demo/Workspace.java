@@ -1,7 +1,7 @@
 package dev.banyan.bench.demo;
 
-import dev.banyan.bench.live.BenchException;
-import dev.banyan.bench.live.RunDirectory;
+import dev.banyan.bench.harness.BenchException;
+import dev.banyan.bench.harness.RunDirectory;
 import dev.banyan.server.cli.text.Format;
 import java.io.IOException;
 import java.io.OutputStream;

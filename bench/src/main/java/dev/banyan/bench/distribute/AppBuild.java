@@ -1,20 +1,14 @@
 package dev.banyan.bench.distribute;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.banyan.bench.live.Shell;
-import dev.banyan.bench.live.Wire;
-import dev.banyan.overlay.base.digest.Sha256;
+import dev.banyan.bench.harness.OciImage;
+import dev.banyan.bench.harness.Shell;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.net.URI;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
-import java.security.DigestOutputStream;
-import java.security.MessageDigest;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -22,18 +16,14 @@ import java.util.Random;
 import java.util.stream.Stream;
 import java.util.zip.CRC32;
 import java.util.zip.CheckedOutputStream;
-import java.util.zip.GZIPOutputStream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 
 /**
  * One build of a generated application: a fat jar of the JDK's classes, and an image with that jar in a gzip layer. Builds differ in one class and in
  * the timestamp of every entry. The nested library jars stay the same.
- *
- * @param image the manifest, the configuration and the layer, each named by its SHA-256
- * @param layout the directory that contains the image as an OCI layout
  */
-record AppBuild(Path jar, List<Path> image, Path layout) {
+record AppBuild(Path jar, OciImage image) {
     static final String JAR = "app.jar";
     /** The share of the application's own classes in a fat jar of Banyan. */
     private static final double OWN_SHARE = 0.07;
@@ -43,16 +33,8 @@ record AppBuild(Path jar, List<Path> image, Path layout) {
     private static final Instant LIBRARY_TIME = Instant.parse("2025-01-01T00:00:00Z");
     private static final Duration BUILD_INTERVAL = Duration.parse("P1DT1H1M2S");
 
-    Path manifest() {
-        return image.get(0);
-    }
-
-    Path config() {
-        return image.get(1);
-    }
-
     Path layer() {
-        return image.get(2);
+        return image.layers().get(0);
     }
 
     /** Writes the build with this number, from 1, into a new subdirectory. */
@@ -67,48 +49,9 @@ record AppBuild(Path jar, List<Path> image, Path layout) {
 
         Path tar = directory.resolve("layer.tar");
         Shell.run("tar", "-cf", tar.toString(), "-C", directory.toString(), JAR);
-        ByteArrayOutputStream compressed = new ByteArrayOutputStream();
-        MessageDigest diffId = Sha256.create();
-        try (OutputStream out = new DigestOutputStream(new GZIPOutputStream(compressed), diffId)) {
-            Files.copy(tar, out);
-        }
+        OciImage image = OciImage.write(directory.resolve("image"), List.of(Files.readAllBytes(tar)), true);
         Files.delete(tar);
-        Path layout = directory.resolve("image");
-        Path blobs = Files.createDirectories(layout.resolve("blobs/sha256"));
-        Path layer = blob(blobs, compressed.toByteArray());
-        ObjectNode settings = Wire.object().put("architecture", "amd64").put("os", "linux");
-        settings.putObject("rootfs").put("type", "layers").putArray("diff_ids").add(Sha256.text(diffId.digest()));
-        Path config = blob(blobs, settings.toString().getBytes(StandardCharsets.UTF_8));
-        ObjectNode manifest = Wire.object().put("schemaVersion", 2);
-        describe(manifest.putObject("config"), "config.v1+json", config);
-        describe(manifest.putArray("layers").addObject(), "layer.v1.tar+gzip", layer);
-        Path manifestBlob = blob(blobs, manifest.toString().getBytes(StandardCharsets.UTF_8));
-        writeIndex(layout, manifestBlob);
-        return new AppBuild(jar, List.of(manifestBlob, config, layer), layout);
-    }
-
-    private static void writeIndex(Path layout, Path manifest) throws IOException {
-        ObjectNode index = Wire.object().put("schemaVersion", 2);
-        describe(index.putArray("manifests").addObject(), "manifest.v1+json", manifest);
-        Files.writeString(layout.resolve("index.json"), index.toString());
-        Files.writeString(
-                layout.resolve("oci-layout"),
-                Wire.object().put("imageLayoutVersion", "1.0.0").toString());
-    }
-
-    static String digest(Path blob) {
-        return Sha256.PREFIX + blob.getFileName();
-    }
-
-    private static Path blob(Path directory, byte[] content) throws IOException {
-        return Files.write(directory.resolve(Sha256.hex(content)), content);
-    }
-
-    private static void describe(ObjectNode descriptor, String type, Path blob) throws IOException {
-        descriptor
-                .put("mediaType", "application/vnd.oci.image." + type)
-                .put("digest", digest(blob))
-                .put("size", Files.size(blob));
+        return new AppBuild(jar, image);
     }
 
     private static byte[] fatJar(long sizeBytes, byte[] changed, Instant time) throws IOException {

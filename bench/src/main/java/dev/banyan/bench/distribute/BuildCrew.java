@@ -1,28 +1,19 @@
 package dev.banyan.bench.distribute;
 
-import dev.banyan.bench.live.Part;
-import dev.banyan.bench.live.PartFleet;
-import dev.banyan.bench.live.PartProcess;
-import dev.banyan.bench.live.Reading;
-import dev.banyan.bench.live.Wire;
+import dev.banyan.bench.harness.OciImage;
+import dev.banyan.bench.harness.RandomFile;
 import dev.banyan.overlay.engine.bulk.disk.StoredName;
 import java.nio.file.Path;
-import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /** Nodes with state directories, which receive successive builds. */
 final class BuildCrew extends GroupCrew implements BuildGroup {
     private final RebuiltOptions.Method method;
 
-    BuildCrew(RebuiltOptions.Method method, BenchHosts network, PartFleet fleet) {
-        super(Contestant.BANYAN, Shape.BEST, network, fleet);
+    BuildCrew(RebuiltOptions.Method method, Testbed testbed) {
+        super(Contestant.BANYAN, testbed);
         this.method = method;
-    }
-
-    @Override
-    Class<? extends Part> part() {
-        return BuildPart.class;
     }
 
     @Override
@@ -35,17 +26,10 @@ final class BuildCrew extends GroupCrew implements BuildGroup {
 
     @Override
     public RebuiltReport.Patch deliver(AppBuild build) {
-        Reading answer = method.preloads()
-                ? source().await(
-                                "image",
-                                Map.of(
-                                        "paths",
-                                        build.image().stream()
-                                                .map(Path::toString)
-                                                .toList()),
-                                TRANSFER_TIME)
-                : source().await("file", Map.of("path", build.jar().toString()), TRANSFER_TIME);
-        return Wire.as(answer.details(), RebuiltReport.Patch.class);
+        boolean preloads = method.preloads();
+        return source().measure(
+                        host -> preloads ? host.builds.preload(build) : host.builds.send(build), TRANSFER_TIMEOUT)
+                .value();
     }
 
     @Override
@@ -53,27 +37,17 @@ final class BuildCrew extends GroupCrew implements BuildGroup {
         for (int host = 1; host < hosts.size(); host++) {
             if (method.preloads()) {
                 Path cache = state(host).resolve("content");
-                build.image().forEach(blob -> check(blob, cache.resolve(StoredName.of(AppBuild.digest(blob)))));
+                Stream.of(build.image().manifest(), build.image().config(), build.layer())
+                        .forEach(blob ->
+                                RandomFile.requireIdentical(blob, cache.resolve(StoredName.of(OciImage.digest(blob)))));
             } else {
-                check(build.jar(), directory(host).resolve(AppBuild.JAR));
+                RandomFile.requireIdentical(build.jar(), directory(host).resolve(AppBuild.JAR));
             }
         }
     }
 
     @Override
-    public List<Long> crossSiteBytes() {
-        Map<String, Long> bySite = new LinkedHashMap<>();
-        for (int host = 0; host < hosts.size(); host++) {
-            PartProcess node = hosts.get(host);
-            network.site(host)
-                    .ifPresent(site -> bySite.merge(
-                            site,
-                            node.await("cross-site", Wire.object(), PATIENCE)
-                                    .details()
-                                    .path("bytes")
-                                    .asLong(),
-                            Long::sum));
-        }
-        return List.copyOf(bySite.values());
+    public long crossSiteBytes(int host) {
+        return hosts.get(host).call(target -> target.builds.crossSiteBytes());
     }
 }

@@ -1,45 +1,63 @@
 package dev.banyan.bench.distribute;
 
+import dev.banyan.bench.harness.Contestants;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Function;
-import java.util.stream.Collectors;
+import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.stream.Stream;
 
-/** Who distributes the file. */
+/** A system that distributes the file. */
+@SuppressWarnings("ImmutableEnumChecker") // the factories are constructor references
 public enum Contestant {
     /** Core nodes. */
-    BANYAN("banyan"),
+    BANYAN(GroupCrew::new),
     /** Edge nodes as recipients; the source is the core node that they join through. */
-    EDGE("edge"),
+    EDGE(GroupCrew::new),
     /** The same with TLS and signed transfers, which is the recommended set-up. */
-    EDGE_TLS("edge-tls"),
+    EDGE_TLS(GroupCrew::new),
     /** Standalone nodes from {@code init} and {@code join}, with TLS and default settings. They are new in each run. */
-    INSTALLED("installed"),
+    INSTALLED(InstalledCrew::new),
     /** The same with another build. */
-    BASELINE("baseline"),
-    /** Each receives from the one before and writes to its disk and to the next: pipes. */
-    CHAIN("chain"),
-    /** The same, but each also digests what it receives, as whoever checks a copy must. */
-    HASHING_CHAIN("hashing-chain"),
+    BASELINE(InstalledCrew::new),
+    /** Plain sockets. Each recipient writes to its disk and forwards to the next. */
+    CHAIN(PipeCrew::new),
+    /** The same, but each recipient also computes the SHA-256, as verification would require. */
+    HASHING_CHAIN(PipeCrew::new),
     /** The source sends to all at once. */
-    STAR("star"),
-    /** BitTorrent peers, which exchange pieces as each sees fit. */
-    ARIA2("aria2"),
+    STAR(PipeCrew::new),
+    /** BitTorrent with aria2. */
+    ARIA2(SwarmCrew::new),
     /** The same with libtorrent. */
-    LIBTORRENT("libtorrent");
+    LIBTORRENT(SwarmCrew::new);
 
-    private final String label;
+    private final BiFunction<Contestant, Crew.Testbed, Crew<?>> crews;
 
-    Contestant(String label) {
-        this.label = label;
+    Contestant(BiFunction<Contestant, Crew.Testbed, Crew<?>> crews) {
+        this.crews = crews;
     }
 
-    /** Those that take part unless others are asked for: what this machine has. */
+    /** Starts a source and this many recipients. */
+    Crew<?> start(Crew.Testbed testbed, int members) {
+        return crews.apply(this, testbed).start(members);
+    }
+
+    /** Returns the default contestants, including the BitTorrent clients that are installed. */
     public static List<Contestant> usual() {
         List<Contestant> usual = new ArrayList<>(List.of(BANYAN, CHAIN, STAR));
-        Stream.of(ARIA2, LIBTORRENT).filter(SwarmPart::isInstalled).forEach(usual::add);
+        Stream.of(ARIA2, LIBTORRENT).filter(SwarmHost::isInstalled).forEach(usual::add);
         return usual;
+    }
+
+    /** Returns the missing program and how to install it; empty if the system can run. */
+    Optional<String> obstacle() {
+        String missing = switch (this) {
+            case ARIA2 -> "aria2c is not on the PATH; install it (Debian, Ubuntu: apt-get install aria2)";
+            case LIBTORRENT ->
+                "/usr/bin/python3 cannot import it; install it (Debian, Ubuntu: apt-get install python3-libtorrent)";
+            default -> "";
+        };
+        return missing.isEmpty() || SwarmHost.isInstalled(this) ? Optional.empty() : Optional.of(missing);
     }
 
     /** Whether its processes are {@code banyan node} commands. */
@@ -59,24 +77,11 @@ public enum Contestant {
 
     /** The name on the command line and in reports. */
     public String label() {
-        return label;
+        return Contestants.label(this);
     }
 
-    /**
-     * Returns the system with this label.
-     *
-     * @throws IllegalArgumentException naming those there are
-     */
+    /** Returns the system with this label, or throws an {@link IllegalArgumentException}. */
     public static Contestant of(String label) {
-        return choose(List.of(values()), Contestant::label, label);
-    }
-
-    static <T> T choose(List<T> all, Function<T, String> labelOf, String label) {
-        return all.stream()
-                .filter(contestant -> labelOf.apply(contestant).equals(label))
-                .findFirst()
-                .orElseThrow(() -> new IllegalArgumentException("--contestants must be chosen from "
-                        + all.stream().map(labelOf).collect(Collectors.joining(", ")) + ", was "
-                        + label));
+        return Contestants.parse(Contestant.class, label);
     }
 }

@@ -1,141 +1,147 @@
 package dev.banyan.bench.distribute;
 
-import dev.banyan.bench.live.BenchException;
-import dev.banyan.bench.live.Part;
-import dev.banyan.bench.live.PartFleet;
-import dev.banyan.bench.live.PartProcess;
-import dev.banyan.bench.live.Reading;
-import dev.banyan.bench.live.WarmUp;
-import dev.banyan.bench.live.Wire;
+import dev.banyan.bench.harness.BenchException;
+import dev.banyan.bench.harness.BenchHosts;
+import dev.banyan.bench.harness.Harness;
+import dev.banyan.bench.harness.Installation;
+import dev.banyan.bench.harness.Jvm;
+import dev.banyan.bench.harness.RandomFile;
+import dev.banyan.bench.harness.Reading;
+import dev.banyan.bench.harness.RunDirectory;
+import dev.banyan.bench.harness.WarmUp;
+import dev.banyan.bench.harness.Worker;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
 
-/** The processes of one contestant, one on each host; the first is the source. */
-abstract class Crew {
-    static final Duration PATIENCE = Duration.ofMinutes(2);
-    static final Duration TRANSFER_TIME = Duration.ofHours(1);
+/**
+ * The workers of one contestant, one on each host. Host 0 is the source. Failures throw a {@link BenchException}.
+ *
+ * @param <H> the target of the workers
+ */
+abstract class Crew<H extends Crew.Recipient> {
+    static final Duration TRANSFER_TIMEOUT = Duration.ofHours(1);
 
-    final PartFleet fleet;
-    private final Path copies;
-    private int sent;
+    interface Recipient {
+        /** Waits until the file with this name is complete, and returns the {@link System#nanoTime} at which it was. */
+        long awaitFile(String name) throws Exception;
+    }
+
+    /** @param installations the builds of the contestants that run standalone nodes */
+    record Testbed(BenchHosts network, Harness harness, Map<Contestant, Installation> installations) {
+        Testbed(BenchHosts network, Harness harness) {
+            this(network, harness, Map.of());
+        }
+    }
+
     final Contestant contestant;
     final BenchHosts network;
-    final List<PartProcess> hosts = new ArrayList<>();
+    final List<Worker<H>> hosts = new ArrayList<>();
+    final Path root;
+    private final Harness harness;
+    private int sent;
 
-    Crew(Contestant contestant, BenchHosts network, PartFleet fleet) {
+    Crew(Contestant contestant, Testbed testbed) {
         this.contestant = contestant;
-        this.network = network;
-        this.fleet = fleet;
-        copies = fleet.scratch().resolve(contestant.label());
+        network = testbed.network();
+        harness = testbed.harness();
+        root = harness.scratch().resolve(contestant.label());
     }
 
-    /** Starts so many receivers and a source, ready to send. */
-    static Crew of(Contestant contestant, int members, BenchHosts network, PartFleet fleet) {
-        Crew crew = switch (contestant) {
-            case BANYAN, EDGE, EDGE_TLS -> new GroupCrew(contestant, GroupCrew.Shape.BEST, network, fleet);
-            case INSTALLED, BASELINE -> throw new IllegalArgumentException(contestant + " needs an installation");
-            case ARIA2, LIBTORRENT -> new SwarmCrew(contestant, network, fleet);
-            case CHAIN, HASHING_CHAIN, STAR -> new PipeCrew(contestant, network, fleet);
-        };
-        return crew.started(members);
-    }
-
-    /** Starts the processes. @return itself, ready to send */
-    final Crew started(int members) {
-        for (int i = 0; i <= members; i++) {
-            hosts.add(process(i, contestant.label() + "-" + i));
-            create(directory(i));
+    /** Starts a source and this many recipients, and returns the crew when it is ready to send. */
+    final Crew<H> start(int members) {
+        try {
+            for (int host = 0; host <= members; host++) {
+                Files.createDirectories(directory(host));
+            }
+        } catch (IOException e) {
+            throw new BenchException("cannot create directories in " + root + ": " + e, e);
         }
-        form();
+        startHosts(members + 1);
         return this;
     }
 
-    /** What runs on each host. */
-    abstract Class<? extends Part> part();
+    /** Adds the workers to {@link #hosts}, and connects them if the system needs that before a transfer. */
+    abstract void startHosts(int count);
 
-    /** Makes the processes know each other, if they need to before there is a file. */
-    void form() {}
-
-    /**
-     * Has the first host send a file to all others, who put it under the same name into their directories.
-     *
-     * @return when the order was given, as {@link System#nanoTime}
-     */
+    /** Starts sending a file into the {@link #directory} of each recipient, and returns the {@link System#nanoTime} of the start. */
     abstract long send(Path file);
 
-    /** All have the file: ends what still goes on for others that might want it. */
-    void ended() {}
+    /** Stops serving the file, which all recipients have. */
+    void endTransfer() {}
 
-    final PartProcess process(int host, String name) {
-        return fleet.startAsNode(name, part(), network.on(host));
+    final Worker<H> startWorker(int host, Worker.Factory<H> factory) {
+        return startWorker(host, "", factory);
     }
 
-    private static void create(Path directory) {
-        try {
-            Files.createDirectories(directory);
-        } catch (IOException e) {
-            throw new BenchException("cannot create " + directory + ": " + e, e);
-        }
+    /** @param suffix keeps the name of a restarted worker unique */
+    final Worker<H> startWorker(int host, String suffix, Worker.Factory<H> factory) {
+        return harness.startWorker(
+                contestant.label() + "-" + host + suffix, Jvm.asNode().on(network.on(host)), factory);
     }
 
+    /** Returns the directory in which a host receives files. */
     Path directory(int host) {
-        return copies.resolve(Integer.toString(host));
+        return root.resolve(Integer.toString(host));
     }
 
     final Path state(int host) {
-        return copies.resolve("state-" + host);
+        return root.resolve("state-" + host);
     }
 
-    final PartProcess source() {
+    final Worker<H> source() {
         return hosts.get(0);
     }
 
-    final List<PartProcess> receivers() {
+    final List<Worker<H>> receivers() {
         return hosts.subList(1, hosts.size());
     }
 
     /**
-     * Turns that do not count, until the compilers of all processes rest.
+     * Runs unmeasured turns until JIT compilation has been {@linkplain WarmUp#isSettled settled} for several in a row.
      *
-     * @param restingTurns so many in a row: compiling counts when it is done, and a large method takes seconds
-     * @param begins told the number of each, from 1
+     * @param onTurn receives the number of each turn, from 1, before it starts
      */
-    void warmUp(Path file, long bytes, int most, int restingTurns, IntConsumer begins) {
-        int rested = 0;
-        for (int run = 1; run <= most && rested < restingTurns; run++) {
-            begins.accept(run);
-            rested = turn(file, bytes).rested() ? rested + 1 : 0;
+    void warmUp(Path file, long bytes, int turnsMax, int settledTurns, IntConsumer onTurn) {
+        int settled = 0;
+        for (int run = 1; run <= turnsMax && settled < settledTurns; run++) {
+            onTurn.accept(run);
+            settled = turn(file, bytes).settled() ? settled + 1 : 0;
         }
     }
 
-    /** Sends a file to all, waits until all have it, checks the copies and removes them. */
+    /** Returns the seconds from a {@link System#nanoTime} until each of these recipients has the file. */
+    final List<Double> awaitArrivals(List<Worker<H>> recipients, Path file, long startNanos) {
+        String name = String.valueOf(file.getFileName());
+        return Worker.<Recipient, Long>measureAll(recipients, host -> host.awaitFile(name), TRANSFER_TIMEOUT).stream()
+                .map(arrival -> (arrival.value() - startNanos) / 1e9)
+                .toList();
+    }
+
+    /** Sends a file, waits until all recipients have it, and verifies and removes the copies. */
     DistributeTurn turn(Path file, long bytes) {
         Path named = nextName(file);
-        String name = String.valueOf(named.getFileName());
+
         long uplinkBefore = network.sentBytes(0);
         List<Long> enteredBefore = network.enteredBytes();
-        List<Reading> before = readings();
-        long begin = send(named);
-        List<Long> arrivals =
-                PartFleet.askAll(receivers(), "received", Wire.object().put("name", name), TRANSFER_TIME).stream()
-                        .map(reading -> reading.details().path("atNanos").asLong())
-                        .toList();
+        List<Reading<Boolean>> before = WarmUp.readings(hosts);
+        List<Double> seconds = awaitArrivals(receivers(), named, send(named));
         long uplink = network.sentBytes(0) - uplinkBefore;
         List<Long> entered = network.enteredBytes();
-        List<Reading> after = readings();
+        List<Reading<Boolean>> after = WarmUp.readings(hosts);
         clear(file, named);
         return new DistributeTurn(
-                arrivals.stream().map(at -> (at - begin) / 1e9).toList(),
+                seconds,
                 (double) uplink / bytes,
                 cpuSeconds(before, after) / (bytes / 1e9 * receivers().size()),
                 after.get(1).cpuSecondsSince(before.get(1)) / (bytes / 1e9),
-                WarmUp.rested(before, after),
+                WarmUp.isSettled(before, after),
                 IntStream.range(0, entered.size())
                         .mapToObj(site -> (double) (entered.get(site) - enteredBefore.get(site)) / bytes)
                         .toList());
@@ -145,42 +151,27 @@ abstract class Crew {
     final void clear(Path file, Path named) {
         for (int i = 1; i < hosts.size(); i++) {
             Path copy = directory(i).resolve(named.getFileName());
-            check(file, copy);
+            RandomFile.requireIdentical(file, copy);
             delete(copy);
         }
-        ended();
+        endTransfer();
         delete(named);
     }
 
-    private List<Reading> readings() {
-        return hosts.stream().map(host -> host.reading(PATIENCE)).toList();
-    }
-
-    private static double cpuSeconds(List<Reading> before, List<Reading> after) {
+    private static double cpuSeconds(List<Reading<Boolean>> before, List<Reading<Boolean>> after) {
         return IntStream.range(0, after.size())
                 .mapToDouble(i -> after.get(i).cpuSecondsSince(before.get(i)))
                 .sum();
     }
 
-    /** The file under a name of its own, since receivers keep what they have. */
+    /** Links the file under a new name, because recipients would not receive the same name again. */
     final Path nextName(Path file) {
-        Path name = copies.resolve("file-" + ++sent);
+        Path name = root.resolve("file-" + ++sent);
         try {
             Files.createLink(name, file);
             return name;
         } catch (IOException e) {
             throw new BenchException("cannot link " + name + " to " + file + ": " + e, e);
-        }
-    }
-
-    static void check(Path file, Path copy) {
-        try {
-            long differs = Files.mismatch(file, copy);
-            if (differs >= 0) {
-                throw new BenchException(copy + " differs from the original at byte " + differs);
-            }
-        } catch (IOException e) {
-            throw new BenchException("cannot compare " + copy + ": " + e, e);
         }
     }
 
@@ -194,6 +185,7 @@ abstract class Crew {
 
     /** Ends the processes and deletes their files, so that the next crew starts afresh. */
     void end() {
-        fleet.end(hosts, copies);
+        harness.kill(hosts.stream().map(Worker::process).toList());
+        RunDirectory.delete(root);
     }
 }

@@ -1,9 +1,12 @@
 package dev.banyan.bench.distribute;
 
-import dev.banyan.bench.live.BenchException;
-import dev.banyan.bench.live.PartFleet;
-import dev.banyan.bench.live.Watcher;
-import dev.banyan.bench.live.node.Installation;
+import dev.banyan.bench.harness.BenchException;
+import dev.banyan.bench.harness.BenchHosts;
+import dev.banyan.bench.harness.Harness;
+import dev.banyan.bench.harness.HostNetwork;
+import dev.banyan.bench.harness.Installation;
+import dev.banyan.bench.harness.RandomFile;
+import dev.banyan.bench.harness.Watcher;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -13,31 +16,25 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 
-/** Lets each contestant send a file of random bytes from one host to all others, several times. */
+/** Measures how long each contestant takes to send a file of random bytes from one host to all others. */
 public final class DistributeBench {
-    /** Each takes seconds. */
-    private static final int RESTING_TURNS = 1;
+    /** One turn is long enough to show that JIT compilation has settled, because it takes seconds. */
+    private static final int SETTLED_TURNS = 1;
 
     private final DistributeOptions options;
     private final Watcher watcher;
     private final Map<Contestant, Installation> installations = new EnumMap<>(Contestant.class);
 
-    /** @param watcher told of the progress, on the thread of {@link #run} */
     public DistributeBench(DistributeOptions options, Watcher watcher) {
         this.options = options;
         this.watcher = watcher;
-        options.baseline()
-                .ifPresent(directory -> installations.put(Contestant.BASELINE, NetworksBench.prepared(directory)));
+        options.baseline().ifPresent(directory -> installations.put(Contestant.BASELINE, Installation.in(directory)));
         if (options.contestants().contains(Contestant.INSTALLED)) {
-            installations.put(Contestant.INSTALLED, NetworksBench.present());
+            installations.put(Contestant.INSTALLED, Installation.current());
         }
     }
 
-    /**
-     * Measures all.
-     *
-     * @throws BenchException if it cannot be done
-     */
+    /** Measures all contestants, or throws a {@link BenchException}. */
     public DistributeReport run() {
         Map<Contestant, List<DistributeTurn>> turns = new LinkedHashMap<>();
         Map<Contestant, List<DistributeTurn>> freshTurns = new LinkedHashMap<>();
@@ -46,17 +43,17 @@ public final class DistributeBench {
                         options.sites() > 1 ? options.sites() : options.members() + 1,
                         options::rateOf,
                         options.delay());
-                PartFleet fleet = new PartFleet()) {
-            Path file = fleet.scratch().resolve("file");
+                Harness harness = new Harness()) {
+            Path file = harness.scratch().resolve("file");
             RandomFile.write(file, options.sizeBytes());
             BenchHosts hosts = options.sites() > 1 ? new SiteHosts(network, options.sites()) : network;
             for (Contestant contestant : options.contestants()) {
-                Crew crew = crew(contestant, hosts, fleet);
+                Crew<?> crew = crew(contestant, hosts, harness);
                 List<DistributeTurn> fresh = new ArrayList<>();
                 for (int run = 0; (contestant.isBanyan() || contestant.isStandalone()) && run < options.runs(); run++) {
                     if (run > 0) {
                         crew.end();
-                        crew = crew(contestant, hosts, fleet);
+                        crew = crew(contestant, hosts, harness);
                     }
                     watcher.doing(done(contestant), total(), contestant.label() + ", fresh nodes " + (run + 1));
                     fresh.add(crew.turn(file, options.sizeBytes()));
@@ -76,13 +73,10 @@ public final class DistributeBench {
         return DistributeReport.of(options, freshTurns, turns, killTurns);
     }
 
-    private Crew crew(Contestant contestant, BenchHosts network, PartFleet fleet) {
+    private Crew<?> crew(Contestant contestant, BenchHosts network, Harness harness) {
         watcher.doing(
                 done(contestant), total(), contestant.label() + ": starting " + (options.members() + 1) + " processes");
-        Installation installation = installations.get(contestant);
-        return installation == null
-                ? Crew.of(contestant, options.members(), network, fleet)
-                : new InstalledCrew(contestant, installation, network, fleet).started(options.members());
+        return contestant.start(new Crew.Testbed(network, harness, installations), options.members());
     }
 
     private int done(Contestant contestant) {
@@ -93,7 +87,7 @@ public final class DistributeBench {
         return options.contestants().size() * options.runs();
     }
 
-    private List<DistributeTurn> turns(Contestant contestant, Crew crew, Path file) {
+    private List<DistributeTurn> turns(Contestant contestant, Crew<?> crew, Path file) {
         int before = done(contestant);
         int total = total();
         warmUp(crew, file, before, contestant.label());
@@ -105,18 +99,18 @@ public final class DistributeBench {
         return turns;
     }
 
-    private void warmUp(Crew crew, Path file, int done, String label) {
+    private void warmUp(Crew<?> crew, Path file, int done, String label) {
         crew.warmUp(
                 file,
                 options.sizeBytes(),
                 options.warmUpsMax(),
-                RESTING_TURNS,
+                SETTLED_TURNS,
                 run -> watcher.doing(done, total(), label + ", warm-up " + run));
     }
 
     /**
-     * Others each time, so that relays of stripes and leaves die alike. Who was started again is warmed up before the next run: measured
-     * with three processes that were not, 16 receivers took as much longer as by the deaths.
+     * Kills different recipients in each run, so that both relays and leaves of stripes are hit. Restarted nodes are warmed up
+     * before the next run: with 16 recipients, three cold JVMs added as much time as the kills did.
      */
     private List<KillTurn> killTurns(GroupCrew crew, List<DistributeTurn> undisturbed, Path file) {
         double seconds = DistributeReport.middle(undisturbed, DistributeTurn::secondsOfLast)

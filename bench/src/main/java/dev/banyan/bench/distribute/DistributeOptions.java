@@ -153,15 +153,11 @@ public record DistributeOptions(
         if (sites > 1 && slowQuarter) {
             throw new IllegalArgumentException("--sites and --slow-quarter cannot be combined; omit one of them");
         }
-        if (contestants.contains(Contestant.ARIA2) && !SwarmPart.isInstalled(Contestant.ARIA2)) {
-            throw new IllegalArgumentException(
-                    "--contestants includes aria2, but aria2c is not on the PATH; install it (Debian,"
-                            + " Ubuntu: apt-get install aria2) or omit it");
-        }
-        if (contestants.contains(Contestant.LIBTORRENT) && !SwarmPart.isInstalled(Contestant.LIBTORRENT)) {
-            throw new IllegalArgumentException(
-                    "--contestants includes libtorrent, but /usr/bin/python3 cannot import it; install it (Debian,"
-                            + " Ubuntu: apt-get install python3-libtorrent) or omit it");
+        for (Contestant contestant : contestants) {
+            contestant.obstacle().ifPresent(problem -> {
+                throw new IllegalArgumentException(
+                        "--contestants includes " + contestant.label() + ", but " + problem + " or omit it");
+            });
         }
         if (contestants.contains(Contestant.BASELINE) != baseline.isPresent()) {
             throw new IllegalArgumentException("--baseline and the contestant 'baseline' require each other");

@@ -5,23 +5,23 @@ import java.util.Collections;
 import java.util.List;
 
 /**
- * One file to all.
+ * The figures of one transfer.
  *
- * @param seconds of each receiver in their order, from the order to send to the whole file
- * @param sourceCopies bytes on the source's cable, headers included, over the file's
- * @param cpuSecondsPerGigabyte of all processes, for each GB at each receiver
- * @param firstCpuSecondsPerGigabyte of the first receiver's process, for each GB that it received
- * @param rested whether their compilers took hardly any of that
- * @param siteCopies the bytes that entered each site, headers included, over the file's; empty without sites
+ * @param seconds for each recipient, from the start until it had the file
+ * @param sourceCopies the bytes that the source sent, including headers, divided by the file size
+ * @param cpuSecondsPerGigabyte of all processes, per GB and recipient
+ * @param firstCpuSecondsPerGigabyte of the first recipient's process, per GB
+ * @param settled whether JIT compilation took a negligible share of the CPU time
+ * @param siteCopies the bytes that entered each site, including headers, divided by the file size; empty without sites
  */
 record DistributeTurn(
         List<Double> seconds,
         double sourceCopies,
         double cpuSecondsPerGigabyte,
         double firstCpuSecondsPerGigabyte,
-        boolean rested,
+        boolean settled,
         List<Double> siteCopies) {
-    /** The last of the receivers from that one on, up to the other. */
+    /** Returns the time of the slowest recipient in a range of indexes, whose end is exclusive. */
     double secondsOfLast(int from, int to) {
         return Collections.max(seconds.subList(from, to));
     }

@@ -1,7 +1,7 @@
 package dev.banyan.bench.distribute;
 
-import dev.banyan.bench.live.PartProcess;
-import dev.banyan.bench.live.Wire;
+import dev.banyan.bench.harness.Await;
+import dev.banyan.bench.harness.BenchException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -23,16 +23,19 @@ interface Distributor {
     }
 
     /** Adapts a crew that has started. */
-    static Distributor of(Crew crew) {
+    static Distributor of(Crew<?> crew) {
         List<CompletableFuture<Path>> copies = new ArrayList<>();
         return new Distributor() {
             @Override
             public long send(Path file) {
                 long startNanos = crew.send(file);
+                String name = String.valueOf(file.getFileName());
                 for (int host = 1; host < crew.hosts.size(); host++) {
-                    Path copy = crew.directory(host).resolve(file.getFileName());
-                    copies.add(
-                            crew.hosts.get(host).ask("received", Wire.object()).thenApply(reading -> copy));
+                    Path copy = crew.directory(host).resolve(name);
+                    copies.add(crew.hosts
+                            .get(host)
+                            .submit(recipient -> recipient.awaitFile(name))
+                            .thenApply(reading -> copy));
                 }
                 return startNanos;
             }
@@ -41,7 +44,7 @@ interface Distributor {
             public Optional<Path> copy(int host) {
                 return Optional.of(copies.get(host - 1))
                         .filter(CompletableFuture::isDone)
-                        .map(copy -> PartProcess.join(copy, "the transfer", Duration.ZERO));
+                        .map(copy -> Await.result(copy, "the transfer", Duration.ZERO));
             }
         };
     }

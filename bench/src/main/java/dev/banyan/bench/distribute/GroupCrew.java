@@ -1,124 +1,113 @@
 package dev.banyan.bench.distribute;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import dev.banyan.bench.live.BenchException;
-import dev.banyan.bench.live.Part;
-import dev.banyan.bench.live.PartFleet;
-import dev.banyan.bench.live.PartProcess;
-import dev.banyan.bench.live.Pause;
-import dev.banyan.bench.live.Wire;
-import dev.banyan.bench.live.member.MemberPart;
-import dev.banyan.bench.live.relay.SharedCertificate;
+import dev.banyan.bench.harness.Await;
+import dev.banyan.bench.harness.Certificates;
+import dev.banyan.bench.harness.EmbeddedNode;
+import dev.banyan.bench.harness.NodeHandle;
+import dev.banyan.bench.harness.Pause;
+import dev.banyan.bench.harness.Worker;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
-/** Nodes of a group. */
-class GroupCrew extends Crew {
-    private static final Duration TREE_TIME = Duration.ofMinutes(3);
-    /** So many join at a time: where dozens do at once, on few processors, they take each other for dead. */
+/** Embedded nodes. The source is a core node and the root. */
+class GroupCrew extends Crew<GroupHost> {
+    private static final Duration TREE_TIMEOUT = Duration.ofMinutes(3);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
+
+    /** If dozens of nodes join at once on a few CPUs, their failure detectors fire. */
     private static final int JOINING_MAX = 4;
 
-    private static final Duration LOOK_EVERY = Duration.ofMillis(200);
-
-    /** Who passes the file on to whom, if a contestant may choose. */
-    enum Shape {
-        /** As it deems best. */
-        BEST,
-        /** Each to the next one. */
-        CHAIN
-    }
-
-    private final Shape shape;
-    private List<String> seeds = List.of();
+    private final boolean chain;
+    private @Nullable Certificates authority;
+    private Map<String, Object> recipientRole = Map.of();
+    private int hostCount;
     private int restarts;
-    private Map<String, Object> security = Map.of("banyan.security.insecure", "on");
 
-    GroupCrew(Contestant contestant, Shape shape, BenchHosts network, PartFleet fleet) {
-        super(contestant, network, fleet);
-        this.shape = shape;
+    GroupCrew(Contestant contestant, Testbed testbed) {
+        this(contestant, testbed, false);
+    }
+
+    /** @param chain whether each node forwards only to the next one; otherwise Banyan chooses the paths */
+    GroupCrew(Contestant contestant, Testbed testbed, boolean chain) {
+        super(contestant, testbed);
+        this.chain = chain;
     }
 
     @Override
-    Class<? extends Part> part() {
-        return ReceiverPart.class;
-    }
-
-    @Override
-    void form() {
-        if (contestant == Contestant.EDGE_TLS) {
-            security = new LinkedHashMap<>(SharedCertificate.make(
-                    directory(0),
-                    IntStream.range(0, hosts.size()).mapToObj(GroupCrew::name).toList()));
-        }
-        seeds = List.of(start(0));
-        source().await("join", Wire.object(), PATIENCE);
-        // In a chain one by one, so that none takes the place of one before it.
-        int together = shape == Shape.CHAIN ? 1 : JOINING_MAX;
-        for (int from = 1; from < hosts.size(); from += together) {
-            int to = Math.min(from + together, hosts.size());
-            IntStream.range(from, to).forEach(this::start);
-            PartFleet.askAll(hosts.subList(from, to), "join", Wire.object(), PATIENCE);
-            awaitTree(to - 1);
-        }
-    }
-
-    /** Waits until the first so many receivers are in the tree. */
-    private void awaitTree(int count) {
-        long deadline = System.nanoTime() + TREE_TIME.toNanos();
-        for (List<String> missing = missing(count); !missing.isEmpty(); missing = missing(count)) {
-            if (System.nanoTime() > deadline) {
-                throw new BenchException(
-                        "the tree is incomplete after " + TREE_TIME.toSeconds() + " s: the root does not list "
-                                + missing + "; " + missing.get(0) + " reports " + viewOf(missing.get(0)));
-            }
-            Pause.of(LOOK_EVERY);
+    void startHosts(int count) {
+        hostCount = count;
+        authority = contestant == Contestant.EDGE_TLS ? new Certificates(directory(0)) : null;
+        hosts.add(startNode(0, ""));
+        source().run(GroupHost::join);
+        recipientRole = contestant == Contestant.BANYAN
+                ? Map.of(
+                        "banyan.seed-nodes",
+                        List.of(source().<String>call(
+                                        host -> host.node.overlay().controlAddress())))
+                : NodeHandle.edgeSettings(
+                        source().call(host -> host.node.overlay().dataAddress()));
+        // A chain is joined one by one, so that the nodes are in the order of their hosts.
+        int batch = chain ? 1 : JOINING_MAX;
+        for (int from = 1; from < count; from += batch) {
+            int to = Math.min(from + batch, count);
+            IntStream.range(from, to).forEach(host -> hosts.add(startNode(host, "")));
+            Worker.runAll(hosts.subList(from, to), GroupHost::join);
+            awaitTree();
         }
     }
 
-    private JsonNode viewOf(String name) {
-        PartProcess part = hosts.get(Integer.parseInt(name.substring(name.indexOf('-') + 1)));
-        return part.await("tree", Wire.object(), PATIENCE).details();
+    /** Waits until the root lists all recipients that have started. */
+    private void awaitTree() {
+        Await.value(
+                TREE_TIMEOUT,
+                POLL_INTERVAL,
+                this::missingHosts,
+                List::isEmpty,
+                missing -> "the tree is incomplete after " + TREE_TIMEOUT.toSeconds() + " s: the root does not list "
+                        + missing.stream().map(StandaloneGroup::name).toList() + "; "
+                        + StandaloneGroup.name(missing.get(0)) + " reports " + tree(missing.get(0)));
     }
 
-    /** Of the first so many receivers those that the root does not know. */
-    private List<String> missing(int count) {
-        JsonNode subtree =
-                source().await("tree", Wire.object(), PATIENCE).details().path("subtree");
-        List<String> missing = new ArrayList<>(
-                IntStream.rangeClosed(1, count).mapToObj(GroupCrew::name).toList());
-        subtree.forEach(member -> missing.remove(member.path("name").asText()));
-        return missing;
+    private List<Integer> missingHosts() {
+        Set<String> listed = tree(0).parents().keySet();
+        return IntStream.range(1, hosts.size())
+                .filter(host -> !listed.contains(StandaloneGroup.name(host)))
+                .boxed()
+                .toList();
     }
 
-    private static String name(int host) {
-        return "host-" + host;
+    EmbeddedNode.TreeView tree(int host) {
+        return hosts.get(host).call(target -> target.node.tree());
     }
 
-    private String start(int host) {
-        return MemberPart.start(hosts.get(host), name(host), seeds, settings(host), PATIENCE);
+    private Worker<GroupHost> startNode(int host, String suffix) {
+        String name = StandaloneGroup.name(host);
+        Map<String, Object> settings = settings(host);
+        return startWorker(host, suffix, () -> new GroupHost(name, settings));
     }
 
     Map<String, Object> settings(int host) {
-        String address = network.address(host);
-        Map<String, Object> settings = new LinkedHashMap<>(security);
+        Map<String, Object> settings = new TreeMap<>(recipientRole);
+        settings.putAll(
+                authority == null
+                        ? Map.of("banyan.security.insecure", "on")
+                        : authority.issue(StandaloneGroup.name(host)));
         settings.put("banyan.state-directory", state(host).toString());
-        settings.put("banyan.control.host", address);
-        settings.put("banyan.link.host", address);
+        settings.put("banyan.control.host", network.address(host));
+        settings.put("banyan.link.host", network.address(host));
         settings.put("banyan.tree.root-preference", host == 0 ? 1 : 0);
         settings.put(
                 "banyan.bulk.receive-directory",
                 host == 0 ? "" : directory(host).toString());
         network.site(host).ifPresent(site -> settings.put("banyan.labels.site", site));
-        if (contestant != Contestant.BANYAN && host > 0) {
-            settings.putAll(MemberPart.edgeSettings(source(), PATIENCE));
-        }
-        if (shape == Shape.CHAIN) {
-            settings.put("banyan.tree.fan-out", host < hosts.size() - 1 ? 1 : 0);
+        if (chain) {
+            settings.put("banyan.tree.fan-out", host < hostCount - 1 ? 1 : 0);
             settings.put("banyan.bulk.stripes", 1);
         }
         return settings;
@@ -126,62 +115,46 @@ class GroupCrew extends Crew {
 
     @Override
     long send(Path file) {
-        return source().await("file", Wire.object().put("path", file.toString()), PATIENCE)
-                .details()
-                .path("atNanos")
-                .asLong();
+        return source().call(host -> host.send(file));
     }
 
-    /** What is on offer is open, and takes its memory until it is closed. */
+    /** Nodes keep the file of a transfer open for late members, so deleting it would not free its memory. */
     @Override
-    void ended() {
-        source().await("end", Wire.object(), PATIENCE);
+    void endTransfer() {
+        source().run(GroupHost::cancel);
     }
 
-    /** As {@link #turn}, but so long after the order some are killed, and started again when all others have the file. */
-    KillTurn killTurn(Path file, List<Integer> killed, Duration after) {
+    /** Like {@link #turn}, but kills some hosts after a delay, and restarts them when all others have the file. */
+    KillTurn killTurn(Path file, List<Integer> killed, Duration delay) {
         Path named = nextName(file);
-        String name = String.valueOf(named.getFileName());
-        long begin = send(named);
-        Pause.of(after);
-        killed.forEach(host -> hosts.get(host).kill());
-        List<PartProcess> survivors = IntStream.range(1, hosts.size())
+        long startNanos = send(named);
+        Pause.of(delay);
+        killed.forEach(host -> hosts.get(host).process().kill());
+        List<Worker<GroupHost>> survivors = IntStream.range(1, hosts.size())
                 .filter(host -> !killed.contains(host))
                 .mapToObj(hosts::get)
                 .toList();
-        List<Double> seconds =
-                PartFleet.askAll(survivors, "received", Wire.object().put("name", name), TRANSFER_TIME).stream()
-                        .map(reading -> (reading.details().path("atNanos").asLong() - begin) / 1e9)
-                        .toList();
-        killed.forEach(this::restart);
-        List<Double> refetched =
-                killed.stream().map(host -> refetched(host, name)).toList();
-        awaitTree(receivers().size());
+        List<Double> seconds = awaitArrivals(survivors, named, startNanos);
+        for (int host : killed) {
+            hosts.set(host, startNode(host, "-again-" + ++restarts));
+            hosts.get(host).run(GroupHost::join);
+        }
+        List<Double> refetched = killed.stream()
+                .map(host -> refetched(hosts.get(host), String.valueOf(named.getFileName())))
+                .toList();
+        awaitTree();
         clear(file, named);
         return new KillTurn(seconds, refetched);
     }
 
-    private void restart(int host) {
-        hosts.set(host, process(host, contestant.label() + "-" + host + "-again-" + ++restarts));
-        start(host);
-        hosts.get(host).await("join", Wire.object(), PATIENCE);
-    }
-
-    /** Waits until it has the file. @return bytes received since its restart over bytes that it lacked then */
-    private double refetched(int host, String name) {
-        long deadline = System.nanoTime() + TRANSFER_TIME.toNanos();
-        while (true) {
-            JsonNode status = hosts.get(host)
-                    .await("status", Wire.object().put("name", name), PATIENCE)
-                    .details();
-            if (status.path("complete").asBoolean()) {
-                return status.path("received").asDouble()
-                        / Math.max(1, status.path("lacking").asLong());
-            }
-            if (System.nanoTime() > deadline) {
-                throw new BenchException(hosts.get(host).name() + " did not receive " + name + " after its restart");
-            }
-            Pause.of(LOOK_EVERY);
-        }
+    /** Waits until a restarted node has the file, and returns the bytes that it received divided by those that it lacked. */
+    private static double refetched(Worker<GroupHost> worker, String name) {
+        GroupHost.Progress progress = Await.value(
+                TRANSFER_TIMEOUT,
+                POLL_INTERVAL,
+                () -> worker.call(host -> host.progress(name)),
+                GroupHost.Progress::complete,
+                last -> worker.name() + " did not receive " + name + " after its restart");
+        return (double) progress.receivedBytes() / Math.max(1, progress.lackingBytes());
     }
 }

@@ -1,18 +1,21 @@
 package dev.banyan.bench.distribute;
 
-import dev.banyan.bench.live.Part;
-import dev.banyan.bench.live.PartFleet;
-import dev.banyan.bench.live.Pause;
-import dev.banyan.bench.live.Wire;
-import dev.banyan.bench.live.node.Installation;
+import dev.banyan.bench.harness.Installation;
+import dev.banyan.bench.harness.NodeLauncher;
+import dev.banyan.bench.harness.Pause;
+import dev.banyan.bench.harness.Shell;
+import dev.banyan.bench.harness.StandaloneNode;
+import dev.banyan.bench.harness.Worker;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.IntStream;
 
 /** Standalone nodes as {@code banyan init} and {@code banyan join} set them up: with TLS, signatures and default settings. */
-final class InstalledCrew extends Crew {
+final class InstalledCrew extends Crew<InstalledCrew.InstalledHost> {
     /** Keeps the CPU time of the nodes' start out of the transfer. */
     private static final Duration SETTLE = Duration.ofSeconds(5);
 
@@ -23,66 +26,87 @@ final class InstalledCrew extends Crew {
 
     private final Installation installation;
 
-    InstalledCrew(Contestant contestant, Installation installation, BenchHosts network, PartFleet fleet) {
-        super(contestant, network, fleet);
-        this.installation = installation;
-    }
-
-    @Override
-    Class<? extends Part> part() {
-        return InstalledPart.class;
+    InstalledCrew(Contestant contestant, Testbed testbed) {
+        super(contestant, testbed);
+        installation = Objects.requireNonNull(testbed.installations().get(contestant));
     }
 
     @Override
     Path directory(int host) {
-        return state(host).resolve("received");
+        return launcher(host, List.of()).received();
     }
 
     @Override
-    void form() {
-        start(0, "init");
-        source().await("tree", Map.of("size", 1), PATIENCE);
-        String token = network.run(0, installation.banyan("token", "create", "--quiet", "--node", config(0)))
+    void startHosts(int count) {
+        install(0, List.of("init"));
+        source().run(host -> host.awaitTree(1));
+        String token = Shell.run(launcher(0, network.on(0)).command("token", "create", "--quiet"))
                 .strip();
-        for (int host = 1; host < hosts.size(); host++) {
-            start(host, "join", token);
-        }
-        source().await("tree", Map.of("size", hosts.size()), PATIENCE);
+        IntStream.range(1, count).forEach(host -> install(host, List.of("join", token)));
+        source().run(host -> host.awaitTree(count));
         Pause.of(SETTLE);
     }
 
-    private void start(int host, String... setup) {
-        int port = FIRST_PORT + PORT_STEP * host;
-        String home = state(host).toString();
-        List<String> command = new ArrayList<>(installation.banyan(setup));
-        command.addAll(List.of(
-                "--name",
-                StandaloneGroup.name(host),
-                "--address",
-                network.address(host) + ":" + port,
-                "--directory",
-                home));
-        network.site(host).ifPresent(site -> command.addAll(List.of("--label", "site=" + site)));
-        network.run(host, command);
-        List<String> node = installation.banyan("node", "--config", config(host), "--set", "banyan.admin.port=0");
-        hosts.get(host).await("start", new InstalledPart.Node(node, home), PATIENCE);
+    private void install(int host, List<String> command) {
+        String address = network.address(host) + ":" + (FIRST_PORT + PORT_STEP * host);
+        List<String> labels =
+                network.site(host).map(site -> "site=" + site).stream().toList();
+        Shell.run(launcher(host, network.on(host)).enrolCommand(command, address, labels));
+        // The worker is already on the host, so its node needs no runner.
+        NodeLauncher local = launcher(host, List.of());
+        hosts.add(startWorker(host, () -> new InstalledHost(local)));
     }
 
-    private String config(int host) {
-        return state(host).resolve("node.conf").toString();
+    private NodeLauncher launcher(int host, List<String> runner) {
+        return new NodeLauncher(StandaloneGroup.name(host), installation, runner, state(host));
     }
 
     @Override
     long send(Path file) {
-        return source().await("send", Map.of("file", file.toString()), PATIENCE)
-                .details()
-                .path("atNanos")
-                .asLong();
+        return source().call(host -> host.send(file));
     }
 
     @Override
     void end() {
-        PartFleet.askAll(hosts, "stop", Wire.object(), PATIENCE);
+        Worker.runAll(hosts, host -> host.node.process().close());
         super.end();
+    }
+
+    /** Runs one node, and calls its admin API. */
+    static final class InstalledHost implements Recipient, Worker.WithChildren {
+        private static final Duration TREE_POLL = Duration.ofMillis(200);
+        private static final Duration FILE_POLL = Duration.ofMillis(5);
+
+        private final StandaloneNode node;
+
+        InstalledHost(NodeLauncher launcher) {
+            node = new StandaloneNode(
+                    launcher, launcher.directory().resolve("node.log"), "--set", "banyan.admin.port=0");
+        }
+
+        void awaitTree(int size) {
+            node.process().awaitReady(Worker.TIMEOUT, TREE_POLL, () -> node.treeSize() == size);
+        }
+
+        long send(Path file) {
+            return StandaloneGroup.send(node, file);
+        }
+
+        @Override
+        public long awaitFile(String name) {
+            Path copy = node.launcher().received().resolve(name);
+            node.process()
+                    .await(
+                            "did not receive " + copy,
+                            TRANSFER_TIMEOUT,
+                            FILE_POLL,
+                            () -> Optional.of(copy).filter(Files::exists));
+            return System.nanoTime();
+        }
+
+        @Override
+        public long childCpuNanos() {
+            return node.process().cpuNanos();
+        }
     }
 }

@@ -4,10 +4,10 @@ import java.util.Collections;
 import java.util.List;
 
 /**
- * One file to all, while some are killed in the middle and started again afterwards.
+ * The figures of one transfer during which some recipients were killed and later restarted.
  *
- * @param survivorSeconds of each that lived on, from the order to send to the whole file
- * @param refetched of each that was killed, after its restart: bytes received over bytes lacking
+ * @param survivorSeconds for each other recipient, from the start until it had the file
+ * @param refetched for each killed recipient, the bytes that it received after its restart divided by those that it lacked
  */
 record KillTurn(List<Double> survivorSeconds, List<Double> refetched) {
     double secondsOfLast() {

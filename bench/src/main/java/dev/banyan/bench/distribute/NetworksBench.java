@@ -2,14 +2,15 @@ package dev.banyan.bench.distribute;
 
 import dev.banyan.bench.distribute.NetworksOptions.Tool;
 import dev.banyan.bench.distribute.NetworksReport.Result;
-import dev.banyan.bench.live.BenchException;
-import dev.banyan.bench.live.PartFleet;
-import dev.banyan.bench.live.Pause;
-import dev.banyan.bench.live.Shell;
-import dev.banyan.bench.live.Watcher;
-import dev.banyan.bench.live.node.Installation;
+import dev.banyan.bench.harness.BenchException;
+import dev.banyan.bench.harness.Harness;
+import dev.banyan.bench.harness.HostNetwork;
+import dev.banyan.bench.harness.Installation;
+import dev.banyan.bench.harness.Pause;
+import dev.banyan.bench.harness.RandomFile;
+import dev.banyan.bench.harness.Watcher;
+import dev.banyan.bench.harness.Worker;
 import dev.banyan.sim.NetworkShape;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -30,13 +31,11 @@ import java.util.stream.IntStream;
 
 /** Distributes a file on networks with unequal links. Every transfer has new processes and a network of its own. */
 public final class NetworksBench {
-    /** Banyan has failed if it needs this multiple of the bound, and {@link Crew#PATIENCE} on top. */
+    /** Banyan has failed if it needs this multiple of the bound, and {@link Worker#TIMEOUT} on top. */
     private static final int BANYAN_LIMIT = 10;
 
     /** Keeps the CPU time of the processes' start out of the transfer. */
     private static final Duration SETTLE = Duration.ofSeconds(2);
-
-    private static final Duration FIRST_USE_TIMEOUT = Duration.ofMinutes(15);
 
     private final NetworksOptions options;
     private final Watcher watcher;
@@ -47,26 +46,11 @@ public final class NetworksBench {
     public NetworksBench(NetworksOptions options, Watcher watcher) {
         this.options = options;
         this.watcher = watcher;
-        if (options.tools().contains(Tool.ARIA2) && !SwarmPart.isInstalled(Contestant.ARIA2)) {
+        if (options.tools().contains(Tool.ARIA2) && !SwarmHost.isInstalled(Contestant.ARIA2)) {
             throw new BenchException("aria2c is not installed; install it, or remove aria2 from --contestants");
         }
-        build = options.build().map(NetworksBench::prepared).orElseGet(NetworksBench::present);
-        baseline = options.baseline().map(NetworksBench::prepared).orElse(build);
-    }
-
-    static Installation present() {
-        try {
-            return Installation.present();
-        } catch (IOException e) {
-            throw new BenchException("cannot run Banyan: " + e, e);
-        }
-    }
-
-    /** The first use of an installation can build it, or create its class archive. */
-    static Installation prepared(Path directory) {
-        Installation installation = Installation.in(directory);
-        Shell.run(FIRST_USE_TIMEOUT, installation.banyan("version").toArray(String[]::new));
-        return installation;
+        build = options.build().map(Installation::in).orElseGet(Installation::current);
+        baseline = options.baseline().map(Installation::in).orElse(build);
     }
 
     /**
@@ -104,7 +88,7 @@ public final class NetworksBench {
                 }
             } finally {
                 threads.shutdownNow();
-                threads.awaitTermination(Crew.PATIENCE.toSeconds(), TimeUnit.SECONDS);
+                threads.awaitTermination(Worker.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
             }
         } catch (ExecutionException e) {
             throw new BenchException(
@@ -112,19 +96,18 @@ public final class NetworksBench {
                             + (e.getCause() instanceof BenchException known ? known.getMessage() : e.getCause()),
                     e);
         } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new BenchException("interrupted", e);
+            throw BenchException.interrupted(e);
         }
     }
 
     private Result measure(NetworkShape shape, Tool tool, CountDownLatch starting, Map<Tool, Result> results)
             throws InterruptedException {
         try (HostNetwork underlay = new HostNetwork(shape.hosts().size());
-                PartFleet fleet = new PartFleet()) {
-            ShapedNetwork network = new ShapedNetwork(shape, underlay, fleet);
-            Path file = fleet.scratch().resolve("file");
+                Harness harness = new Harness()) {
+            ShapedNetwork network = new ShapedNetwork(shape, underlay, harness);
+            Path file = harness.scratch().resolve("file");
             RandomFile.write(file, shape.fileBytes());
-            Distributor distributor = start(tool, shape.hosts().size(), network, fleet);
+            Distributor distributor = start(tool, shape.hosts().size(), network, harness);
             starting.countDown();
             starting.await();
             Pause.of(SETTLE);
@@ -138,19 +121,19 @@ public final class NetworksBench {
         }
     }
 
-    private Distributor start(Tool tool, int hostCount, ShapedNetwork network, PartFleet fleet) {
+    private Distributor start(Tool tool, int hostCount, ShapedNetwork network, Harness harness) {
         if (tool.isPeer()) {
-            return Distributor.of(Crew.of(Contestant.of(tool.label()), hostCount - 1, network, fleet));
+            return Distributor.of(Contestant.of(tool.label()).start(new Crew.Testbed(network, harness), hostCount - 1));
         }
         List<Installation> installations = IntStream.range(0, hostCount)
                 .mapToObj(host -> tool == Tool.BASELINE || (tool == Tool.MIXED && host % 2 == 1) ? baseline : build)
                 .toList();
-        return new StandaloneGroup(installations, network, fleet);
+        return new StandaloneGroup(installations, network, harness);
     }
 
     /** A peer gets at least the time that Banyan took, so that a stopped peer is known to be slower. */
     private double limitSeconds(Tool tool, double boundSeconds, Map<Tool, Result> results) {
-        double banyanLimit = BANYAN_LIMIT * boundSeconds + Crew.PATIENCE.toSeconds();
+        double banyanLimit = BANYAN_LIMIT * boundSeconds + Worker.TIMEOUT.toSeconds();
         if (!tool.isPeer()) {
             return banyanLimit;
         }

@@ -1,5 +1,6 @@
 package dev.banyan.bench.distribute;
 
+import dev.banyan.bench.harness.Contestants;
 import dev.banyan.bench.options.BenchOptions;
 import dev.banyan.bench.options.FileSizeConverter;
 import dev.banyan.bench.options.Require;
@@ -7,7 +8,6 @@ import dev.banyan.sim.NetworkShape;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -123,7 +123,7 @@ public record NetworksOptions(
 
         /** Returns the name on the command line and in reports. */
         public String label() {
-            return name().toLowerCase(Locale.ROOT);
+            return Contestants.label(this);
         }
 
         /** Returns whether it is another tool than Banyan. */
@@ -137,14 +137,14 @@ public record NetworksOptions(
 
         /** Returns the tool with this label, or throws an {@link IllegalArgumentException}. */
         public static Tool of(String label) {
-            return Contestant.choose(List.of(values()), Tool::label, label);
+            return Contestants.parse(Tool.class, label);
         }
 
         /** Returns the tools that can run on this machine. */
         public static List<Tool> available(boolean hasBaseline) {
             return Stream.of(values())
                     .filter(tool -> tool == ARIA2
-                            ? SwarmPart.isInstalled(Contestant.ARIA2)
+                            ? SwarmHost.isInstalled(Contestant.ARIA2)
                             : hasBaseline || !tool.needsBaseline())
                     .toList();
         }

@@ -1,50 +1,35 @@
 package dev.banyan.bench.distribute;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.banyan.bench.live.Part;
-import dev.banyan.bench.live.PartFleet;
-import dev.banyan.bench.live.Wire;
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /** Plain copies over sockets, in a chain or a star. */
-final class PipeCrew extends Crew {
-    private final Contestant shape;
-
-    PipeCrew(Contestant shape, BenchHosts network, PartFleet fleet) {
-        super(shape, network, fleet);
-        this.shape = shape;
+final class PipeCrew extends Crew<SocketCopy> {
+    PipeCrew(Contestant contestant, Testbed testbed) {
+        super(contestant, testbed);
     }
 
     @Override
-    Class<? extends Part> part() {
-        return CopyPart.class;
+    void startHosts(int count) {
+        IntStream.range(0, count).forEach(host -> hosts.add(startWorker(host, SocketCopy::new)));
     }
 
     @Override
     long send(Path file) {
-        List<ObjectNode> places = new ArrayList<>();
-        for (int i = 1; i < hosts.size(); i++) {
-            ObjectNode details = Wire.object()
-                    .put("address", network.address(i))
-                    .put("path", directory(i).resolve(file.getFileName()).toString())
-                    .put("bytes", file.toFile().length())
-                    .put("digest", shape == Contestant.HASHING_CHAIN);
-            places.add(
-                    (ObjectNode) hosts.get(i).await("listen", details, PATIENCE).details());
+        List<InetSocketAddress> targets = new ArrayList<>();
+        // Backwards, because each host of a chain needs the address of the next.
+        for (int i = hosts.size() - 1; i > 0; i--) {
+            String address = network.address(i);
+            SocketCopy.Expected copy = new SocketCopy.Expected(
+                    directory(i).resolve(file.getFileName()),
+                    file.toFile().length(),
+                    contestant == Contestant.HASHING_CHAIN);
+            InetSocketAddress next = contestant == Contestant.STAR || targets.isEmpty() ? null : targets.remove(0);
+            targets.add(0, hosts.get(i).call(host -> host.listen(address, copy, next)));
         }
-        ObjectNode order = Wire.object().put("path", file.toString());
-        ArrayNode targets = order.putArray("targets");
-        if (shape == Contestant.STAR) {
-            places.forEach(targets::add);
-        } else {
-            targets.add(places.get(0));
-            for (int i = 1; i < places.size(); i++) {
-                hosts.get(i).await("next", places.get(i), PATIENCE);
-            }
-        }
-        return source().await("send", order, PATIENCE).details().path("atNanos").asLong();
+        return source().call(host -> host.send(file, targets, false));
     }
 }

@@ -1,13 +1,16 @@
 package dev.banyan.bench.distribute;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.banyan.bench.live.BenchException;
-import dev.banyan.bench.live.Loopback;
-import dev.banyan.bench.live.PartFleet;
-import dev.banyan.bench.live.Wire;
-import dev.banyan.bench.live.node.Installation;
+import dev.banyan.bench.harness.BenchException;
+import dev.banyan.bench.harness.BenchHosts;
+import dev.banyan.bench.harness.Harness;
+import dev.banyan.bench.harness.Installation;
+import dev.banyan.bench.harness.JsonTrees;
+import dev.banyan.bench.harness.Loopback;
+import dev.banyan.bench.harness.OciImage;
+import dev.banyan.bench.harness.RandomFile;
+import dev.banyan.bench.harness.Shell;
 import dev.banyan.overlay.Savings;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -30,10 +33,10 @@ final class PushGroup implements BuildGroup {
     private final List<Integer> mirrorPorts;
     private final StandaloneGroup nodes;
 
-    PushGroup(boolean patches, int members, BenchHosts hosts, PartFleet fleet) throws IOException {
+    PushGroup(boolean patches, int members, BenchHosts hosts, Harness harness) {
         this.hosts = hosts;
         this.members = members;
-        pulled = fleet.scratch().resolve("pulled");
+        pulled = harness.scratch().resolve("pulled");
         // Hosts share their ports on loopback and within a site.
         List<Integer> ports = Stream.generate(Loopback::freePort)
                 .distinct()
@@ -41,20 +44,20 @@ final class PushGroup implements BuildGroup {
                 .toList();
         mirrorPorts = ports.subList(2, ports.size());
         nodes = new StandaloneGroup(
-                Collections.nCopies(members + 1, Installation.present()),
+                Collections.nCopies(members + 1, Installation.current()),
                 hosts,
-                fleet,
+                harness,
                 new StandaloneGroup.Ports(ports.get(0), ports.get(1), 0),
                 host -> settings(host, patches));
     }
 
     private Map<String, Object> settings(int host, boolean patches) {
         Map<String, Object> settings = new LinkedHashMap<>();
-        settings.put("bulk.patch", patches ? "auto" : "never");
-        hosts.site(host).ifPresent(site -> settings.put("labels.site", site));
+        settings.put("banyan.bulk.patch", patches ? "auto" : "never");
+        hosts.site(host).ifPresent(site -> settings.put("banyan.labels.site", site));
         if (host > 0) {
-            settings.put("deploy.from", List.of(StandaloneGroup.name(0)));
-            settings.put("mirror.port", mirrorPorts.get(host - 1));
+            settings.put("banyan.deploy.from", List.of(StandaloneGroup.name(0)));
+            settings.put("banyan.mirror.port", mirrorPorts.get(host - 1));
         }
         return settings;
     }
@@ -62,49 +65,42 @@ final class PushGroup implements BuildGroup {
     @Override
     public RebuiltReport.Patch deliver(AppBuild build) {
         JsonNode report =
-                nodes.runOnSource("image", "push", build.layout().toString(), "--tag", REPOSITORY + ":" + TAG);
+                nodes.runOnSource("image", "push", build.image().layout().toString(), "--tag", REPOSITORY + ":" + TAG);
         if (!report.has("savings")) {
             throw new BenchException("the push reported no savings: " + report);
         }
         long patchBytes = 0;
-        for (JsonNode transfer : nodes.call(0, "transfers").path("transfers")) {
-            if (transfer.path("fileName").asText().startsWith(BuildPart.PATCH_PREFIX)) {
+        for (JsonNode transfer : nodes.admin(0).json("/v1/transfers").path("transfers")) {
+            if (transfer.path("fileName").asText().startsWith(BuildSource.PATCH_PREFIX)) {
                 patchBytes += transfer.path("fileBytes").asLong();
             }
         }
-        return new RebuiltReport.Patch(patchBytes, Wire.as(report.path("savings"), Savings.class));
+        return new RebuiltReport.Patch(patchBytes, JsonTrees.as(report.path("savings"), Savings.class));
     }
 
     /** Pulls the tag from each member, as a container runtime does. */
     @Override
     public void verify(AppBuild build) {
         for (int host = 1; host <= members; host++) {
-            pull(host, "manifests/" + TAG, build.manifest());
-            for (Path blob : List.of(build.config(), build.layer())) {
-                pull(host, "blobs/" + AppBuild.digest(blob), blob);
+            pull(host, "manifests/" + TAG, build.image().manifest());
+            for (Path blob : List.of(build.image().config(), build.layer())) {
+                pull(host, "blobs/" + OciImage.digest(blob), blob);
             }
         }
     }
 
     private void pull(int host, String path, Path original) {
         String url = "http://127.0.0.1:" + mirrorPorts.get(host - 1) + "/v2/" + REPOSITORY + "/" + path;
-        nodes.curl(host, List.of("--fail", "--output", pulled.toString(), url));
-        Crew.check(original, pulled);
+        Shell.run(hosts.on(host), "curl", "-q", "-sS", "--noproxy", "*", "--fail", "--output", pulled, url);
+        RandomFile.requireIdentical(original, pulled);
     }
 
     @Override
-    public List<Long> crossSiteBytes() {
-        Map<String, Long> bySite = new LinkedHashMap<>();
-        for (int host = 0; host <= members; host++) {
-            String site = hosts.site(host).orElse(null);
-            if (site != null) {
-                Matcher metric = CROSS_SITE_BYTES.matcher(nodes.metrics(host));
-                if (!metric.find()) {
-                    throw new BenchException("the node has no metric for the bytes from other sites");
-                }
-                bySite.merge(site, (long) Double.parseDouble(metric.group(1)), Long::sum);
-            }
+    public long crossSiteBytes(int host) {
+        Matcher metric = CROSS_SITE_BYTES.matcher(nodes.admin(host).text("/metrics", null));
+        if (!metric.find()) {
+            throw new BenchException("the node has no metric for the bytes from other sites");
         }
-        return List.copyOf(bySite.values());
+        return (long) Double.parseDouble(metric.group(1));
     }
 }

@@ -3,11 +3,14 @@ package dev.banyan.bench.distribute;
 import dev.banyan.bench.distribute.RebuiltOptions.Method;
 import dev.banyan.bench.distribute.RebuiltReport.Patch;
 import dev.banyan.bench.distribute.RebuiltReport.Row;
-import dev.banyan.bench.live.BenchException;
+import dev.banyan.bench.harness.BenchException;
+import dev.banyan.bench.harness.BenchHosts;
+import dev.banyan.bench.harness.Harness;
+import dev.banyan.bench.harness.HostNetwork;
+import dev.banyan.bench.harness.RandomFile;
+import dev.banyan.bench.harness.Watcher;
 import dev.banyan.bench.live.Machine;
-import dev.banyan.bench.live.PartFleet;
 import dev.banyan.bench.live.Summary;
-import dev.banyan.bench.live.Watcher;
 import dev.banyan.tree.config.BitRate;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -59,7 +62,7 @@ public final class RebuiltBench {
         try (HostNetwork links = options.rate()
                         .map(rate -> new HostNetwork(linkCount(options), host -> rate, Duration.ZERO))
                         .orElse(null);
-                PartFleet inputs = new PartFleet()) {
+                Harness inputs = new Harness()) {
             return new RebuiltBench(options, links, inputs.scratch()).measureAll(watcher);
         } catch (IOException e) {
             throw new BenchException("the benchmark failed: " + e, e);
@@ -77,13 +80,13 @@ public final class RebuiltBench {
             Method method =
                     options.contestants().get(done % options.contestants().size());
             watcher.doing(done, total, method.label());
-            try (PartFleet fleet = new PartFleet()) {
+            try (Harness harness = new Harness()) {
                 Run run = switch (method) {
-                    case SEND_AUTO, SEND_NEVER, PRELOAD_AUTO, PRELOAD_NEVER -> banyan(embedded(method, fleet));
+                    case SEND_AUTO, SEND_NEVER, PRELOAD_AUTO, PRELOAD_NEVER -> banyan(embedded(method, harness));
                     case PUSH_AUTO, PUSH_NEVER ->
-                        banyan(new PushGroup(method.patches(), options.members(), hosts, fleet));
-                    case PULL -> pull(fleet);
-                    case RSYNC -> rsync(fleet.scratch());
+                        banyan(new PushGroup(method.patches(), options.members(), hosts, harness));
+                    case PULL -> pull(harness);
+                    case RSYNC -> rsync(harness);
                 };
                 runs.computeIfAbsent(method, absent -> new ArrayList<>()).add(run);
             }
@@ -105,23 +108,23 @@ public final class RebuiltBench {
                 Machine.current());
     }
 
-    private BuildGroup embedded(Method method, PartFleet fleet) {
-        BuildCrew crew = new BuildCrew(method, hosts, fleet);
-        crew.started(options.members());
+    private BuildGroup embedded(Method method, Harness harness) {
+        BuildCrew crew = new BuildCrew(method, new Crew.Testbed(hosts, harness));
+        crew.start(options.members());
         return crew;
     }
 
     private Run banyan(BuildGroup crew) {
         crew.deliver(first);
         crew.verify(first);
-        List<Long> before = crew.crossSiteBytes();
+        List<Long> before = crossSiteBytes(crew);
         long startBytes = receivedBytes();
         long startNanos = System.nanoTime();
         Patch patch = crew.deliver(second);
         double seconds = (System.nanoTime() - startNanos) / 1e9;
         Long bytes = bytesPerMemberSince(startBytes);
         crew.verify(second);
-        List<Long> after = crew.crossSiteBytes();
+        List<Long> after = crossSiteBytes(crew);
         OptionalLong entered = IntStream.range(0, after.size())
                 .mapToLong(site -> after.get(site) - before.get(site))
                 .max();
@@ -134,28 +137,35 @@ public final class RebuiltBench {
                         : Summary.round((double) entered.getAsLong() / patch.bytes(), DIGITS));
     }
 
+    /** Returns the file data that has entered each site so far; empty without sites. */
+    private List<Long> crossSiteBytes(BuildGroup crew) {
+        Map<String, Long> bySite = new LinkedHashMap<>();
+        IntStream.rangeClosed(0, options.members())
+                .forEach(host ->
+                        hosts.site(host).ifPresent(site -> bySite.merge(site, crew.crossSiteBytes(host), Long::sum)));
+        return List.copyOf(bySite.values());
+    }
+
     /** A plain TCP copy of the layer for each member, which is the least that a pull from a registry costs. */
-    private Run pull(PartFleet fleet) throws IOException {
-        Crew crew = Crew.of(Contestant.STAR, options.members(), hosts, fleet);
+    private Run pull(Harness harness) throws IOException {
+        Crew<?> crew = Contestant.STAR.start(new Crew.Testbed(hosts, harness), options.members());
         long startBytes = receivedBytes();
         double seconds = crew.turn(second.layer(), Files.size(second.layer())).secondsOfLast();
         return new Run(seconds, bytesPerMemberSince(startBytes), null, null);
     }
 
-    private Run rsync(Path scratch) throws IOException {
+    private Run rsync(Harness harness) throws IOException {
         List<Path> copies = new ArrayList<>();
         for (int member = 1; member <= options.members(); member++) {
-            copies.add(Files.copy(first.jar(), scratch.resolve(member + ".jar")));
+            copies.add(Files.copy(first.jar(), harness.scratch().resolve(member + ".jar")));
         }
-        try (RsyncDaemon daemon = new RsyncDaemon(hosts, second.jar(), scratch)) {
-            daemon.awaitReady();
-            long startBytes = receivedBytes();
-            long startNanos = System.nanoTime();
-            daemon.update(copies);
-            Run run = new Run((System.nanoTime() - startNanos) / 1e9, bytesPerMemberSince(startBytes), null, null);
-            copies.forEach(copy -> Crew.check(second.jar(), copy));
-            return run;
-        }
+        RsyncDaemon daemon = new RsyncDaemon(hosts, second.jar(), harness);
+        long startBytes = receivedBytes();
+        long startNanos = System.nanoTime();
+        daemon.update(copies);
+        Run run = new Run((System.nanoTime() - startNanos) / 1e9, bytesPerMemberSince(startBytes), null, null);
+        copies.forEach(copy -> RandomFile.requireIdentical(second.jar(), copy));
+        return run;
     }
 
     private long receivedBytes() {

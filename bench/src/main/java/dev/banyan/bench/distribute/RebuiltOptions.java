@@ -1,13 +1,13 @@
 package dev.banyan.bench.distribute;
 
-import dev.banyan.bench.live.Programs;
+import dev.banyan.bench.harness.Contestants;
+import dev.banyan.bench.harness.Programs;
 import dev.banyan.bench.options.BenchOptions;
 import dev.banyan.bench.options.FileSizeConverter;
 import dev.banyan.bench.options.Require;
 import dev.banyan.tree.config.BitRate;
 import java.time.Duration;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
@@ -96,12 +96,12 @@ public record RebuiltOptions(
 
         /** The name on the command line and in reports. */
         public String label() {
-            return name().toLowerCase(Locale.ROOT).replace('_', '-');
+            return Contestants.label(this);
         }
 
         /** Returns the method with this label, or throws an {@link IllegalArgumentException}. */
         public static Method of(String label) {
-            return Contestant.choose(List.of(values()), Method::label, label);
+            return Contestants.parse(Method.class, label);
         }
 
         /** Returns the methods whose programs are installed. */

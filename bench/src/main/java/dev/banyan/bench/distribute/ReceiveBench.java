@@ -1,49 +1,46 @@
 package dev.banyan.bench.distribute;
 
-import dev.banyan.bench.live.BenchException;
-import dev.banyan.bench.live.PartFleet;
-import dev.banyan.bench.live.Watcher;
+import dev.banyan.bench.harness.BenchException;
+import dev.banyan.bench.harness.BenchHosts;
+import dev.banyan.bench.harness.Harness;
+import dev.banyan.bench.harness.RandomFile;
+import dev.banyan.bench.harness.Watcher;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Measures what a file costs the process that receives it and passes it on: a source, a relay and a leaf, of Banyan and of plain pipes, in
- * turn, all in processes that live through all rounds.
+ * Measures the CPU time of a process that receives, stores and forwards a file. A chain of three Banyan nodes alternates with a
+ * chain of plain sockets, and the processes last for all rounds.
  */
 public final class ReceiveBench {
-    /** The relay, which comes first, and the one that it passes the file on to. */
+    /** The measured relay, and then its child. */
     private static final int RECEIVERS = 2;
 
-    /** Each takes a fraction of a second. */
-    private static final int RESTING_TURNS = 10;
+    /** A turn takes only a fraction of a second, so many are needed to show that JIT compilation has settled. */
+    private static final int SETTLED_TURNS = 10;
 
     private final ReceiveOptions options;
     private final Watcher watcher;
 
-    /** @param watcher told of the progress, on the thread of {@link #run} */
     public ReceiveBench(ReceiveOptions options, Watcher watcher) {
         this.options = options;
         this.watcher = watcher;
     }
 
-    /**
-     * Measures both.
-     *
-     * @throws BenchException if it cannot be done
-     */
+    /** Measures both chains, or throws a {@link BenchException}. */
     public ReceiveReport run() {
-        try (PartFleet fleet = new PartFleet()) {
-            Path file = fleet.scratch().resolve("file");
+        try (Harness harness = new Harness()) {
+            Path file = harness.scratch().resolve("file");
             RandomFile.write(file, options.sizeBytes());
-            Crew banyan = crew(Contestant.BANYAN, fleet);
-            Crew nio = crew(Contestant.HASHING_CHAIN, fleet);
+            Crew<?> banyan = crew(Contestant.BANYAN, harness);
+            Crew<?> nio = crew(Contestant.HASHING_CHAIN, harness);
             warmUp("banyan", banyan, file);
             warmUp("nio", nio, file);
             List<DistributeTurn> banyanTurns = new ArrayList<>();
             List<DistributeTurn> nioTurns = new ArrayList<>();
             for (int round = 0; round < options.rounds(); round++) {
-                tell(round, "round " + (round + 1));
+                progress(round, "round " + (round + 1));
                 banyanTurns.add(banyan.turn(file, options.sizeBytes()));
                 nioTurns.add(nio.turn(file, options.sizeBytes()));
             }
@@ -51,23 +48,24 @@ public final class ReceiveBench {
         }
     }
 
-    private Crew crew(Contestant contestant, PartFleet fleet) {
-        tell(0, contestant.label() + ": starting " + (RECEIVERS + 1) + " processes");
+    private Crew<?> crew(Contestant contestant, Harness harness) {
+        progress(0, contestant.label() + ": starting " + (RECEIVERS + 1) + " processes");
+        Crew.Testbed testbed = new Crew.Testbed(BenchHosts.LOOPBACK, harness);
         return contestant == Contestant.BANYAN
-                ? new GroupCrew(Contestant.BANYAN, GroupCrew.Shape.CHAIN, BenchHosts.LOOPBACK, fleet).started(RECEIVERS)
-                : Crew.of(contestant, RECEIVERS, BenchHosts.LOOPBACK, fleet);
+                ? new GroupCrew(contestant, testbed, true).start(RECEIVERS)
+                : contestant.start(testbed, RECEIVERS);
     }
 
-    private void warmUp(String name, Crew crew, Path file) {
+    private void warmUp(String name, Crew<?> crew, Path file) {
         crew.warmUp(
                 file,
                 options.sizeBytes(),
                 options.warmUpsMax(),
-                RESTING_TURNS,
-                run -> tell(0, name + ", warm-up " + run));
+                SETTLED_TURNS,
+                run -> progress(0, name + ", warm-up " + run));
     }
 
-    private void tell(int done, String what) {
+    private void progress(int done, String what) {
         watcher.doing(done, options.rounds(), what);
     }
 }

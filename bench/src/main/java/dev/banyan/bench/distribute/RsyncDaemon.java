@@ -1,10 +1,14 @@
 package dev.banyan.bench.distribute;
 
-import dev.banyan.bench.live.BenchException;
-import dev.banyan.bench.live.ChildProcess;
-import dev.banyan.bench.live.Loopback;
-import dev.banyan.bench.live.PartProcess;
-import dev.banyan.bench.live.Shell;
+import dev.banyan.bench.harness.Await;
+import dev.banyan.bench.harness.BenchException;
+import dev.banyan.bench.harness.BenchHosts;
+import dev.banyan.bench.harness.ChildProcess;
+import dev.banyan.bench.harness.Harness;
+import dev.banyan.bench.harness.Loopback;
+import dev.banyan.bench.harness.Parallel;
+import dev.banyan.bench.harness.Shell;
+import dev.banyan.bench.harness.Worker;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,22 +16,21 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 /** An rsync daemon that serves one jar on the source's host. */
-final class RsyncDaemon implements AutoCloseable {
+final class RsyncDaemon {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
     private final BenchHosts network;
     private final String url;
-    private final ChildProcess process;
 
-    RsyncDaemon(BenchHosts network, Path jar, Path scratch) throws IOException {
+    /** Starts the daemon, and waits until it serves requests. */
+    RsyncDaemon(BenchHosts network, Path jar, Harness harness) throws IOException {
         this.network = network;
         int port = Loopback.freePort();
         url = "rsync://" + network.address(0) + ":" + port + "/app/" + jar.getFileName();
-        Path log = scratch.resolve("rsync.log");
-        Path config = Files.writeString(scratch.resolve("rsyncd.conf"), """
+        Path log = harness.log("rsync");
+        Path config = Files.writeString(harness.scratch().resolve("rsyncd.conf"), """
                 address = %s
                 port = %s
                 log file = %s
@@ -38,12 +41,8 @@ final class RsyncDaemon implements AutoCloseable {
                 path = %s
                 """.formatted(
                         network.address(0), port, log, Files.getAttribute(jar, "unix:uid"), jar.getParent()));
-        process = ChildProcess.start(
-                "the rsync daemon", command(0, "--daemon", "--no-detach", "--config=" + config), log);
-    }
-
-    void awaitReady() throws IOException {
-        process.awaitReady(Crew.PATIENCE, POLL_INTERVAL, () -> {
+        ChildProcess process = harness.start("rsync", command(0, "--daemon", "--no-detach", "--config=" + config));
+        process.awaitReady(Worker.TIMEOUT, POLL_INTERVAL, () -> {
             try {
                 run(0, "--list-only", url);
                 return true;
@@ -55,26 +54,19 @@ final class RsyncDaemon implements AutoCloseable {
 
     /** Updates all copies at once, each from its member's host. */
     void update(List<Path> copies) {
-        List<CompletableFuture<String>> running = IntStream.range(0, copies.size())
-                .mapToObj(index -> CompletableFuture.supplyAsync(
-                        () -> run(index + 1, "-z", url, copies.get(index).toString()),
-                        task -> Loopback.daemon("rsync", task::run)))
+        List<CompletableFuture<Void>> clients = IntStream.range(0, copies.size())
+                .mapToObj(index -> Parallel.start(
+                        "rsync",
+                        () -> run(index + 1, "-z", url, copies.get(index).toString())))
                 .toList();
-        running.forEach(client -> PartProcess.join(client, "rsync", Crew.TRANSFER_TIME));
+        clients.forEach(client -> Await.result(client, "rsync", Crew.TRANSFER_TIMEOUT));
     }
 
-    private String run(int host, String... arguments) {
-        return Shell.run(Crew.TRANSFER_TIME, command(host, arguments).toArray(String[]::new));
+    private void run(int host, String... arguments) {
+        Shell.run(Crew.TRANSFER_TIMEOUT, command(host, arguments));
     }
 
     private List<String> command(int host, String... arguments) {
-        return Stream.of(network.on(host), List.of("env", "-u", "RSYNC_PROXY", "rsync"), List.of(arguments))
-                .flatMap(List::stream)
-                .toList();
-    }
-
-    @Override
-    public void close() {
-        process.close();
+        return Shell.words(network.on(host), "env", "-u", "RSYNC_PROXY", "rsync", List.of(arguments));
     }
 }

@@ -1,9 +1,12 @@
 package dev.banyan.bench.distribute;
 
-import dev.banyan.bench.live.BenchException;
-import dev.banyan.bench.live.PartFleet;
-import dev.banyan.bench.live.PartProcess;
-import dev.banyan.bench.live.Wire;
+import dev.banyan.bench.harness.BenchException;
+import dev.banyan.bench.harness.BenchHosts;
+import dev.banyan.bench.harness.Harness;
+import dev.banyan.bench.harness.HostNetwork;
+import dev.banyan.bench.harness.Jvm;
+import dev.banyan.bench.harness.Shell;
+import dev.banyan.bench.harness.Worker;
 import dev.banyan.sim.NetworkShape;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,32 +14,29 @@ import java.util.Locale;
 
 /**
  * Hosts with the rates, delays and loss of a {@link NetworkShape}, and CUBIC as their congestion control. Many kernels lack netem, and
- * Java cannot open a TUN device, so each host tunnels its packets through a {@link RouterPart} with VXLAN.
+ * Java cannot open a TUN device, so each host tunnels its packets through a {@link Router} with VXLAN.
  */
 final class ShapedNetwork implements BenchHosts {
     private static final String SUBNET = "10.214.0.";
 
     private final HostNetwork underlay;
-    private final PartProcess router;
+    private final Worker<Router> router;
 
     /**
-     * Adds the tunnels to an unlimited network, and starts the router in the fleet.
+     * Adds the tunnels to an unlimited network, and starts the router in the harness.
      *
      * @throws BenchException if the kernel lacks VXLAN or CUBIC
      */
-    ShapedNetwork(NetworkShape shape, HostNetwork underlay, PartFleet fleet) {
+    ShapedNetwork(NetworkShape shape, HostNetwork underlay, Harness harness) {
         this.underlay = underlay;
         String address = underlay.addressSwitch();
-        underlay.setMtu(RouterPart.DATAGRAM_BYTES_MAX);
-        List<String> runner = new ArrayList<>(underlay.onSwitch());
-        // A router that waits for a CPU adds delay.
-        runner.addAll(List.of("nice", "-n", "-20"));
-        router = fleet.start("router", RouterPart.class, List.of(PartFleet.COMPILE_QUICKLY, "-Xmn16m"), runner);
+        underlay.setMtu(Router.DATAGRAM_BYTES_MAX);
+
         List<String> endpoints = new ArrayList<>();
         for (int host = 0; host < shape.hosts().size(); host++) {
             endpoints.add(underlay.address(host));
             try {
-                run(host, List.of("sh", "-c", tunnelScript(host, address)));
+                Shell.run(on(host), "sh", "-c", tunnelScript(host, address));
             } catch (BenchException e) {
                 throw new BenchException(
                         "cannot emulate the network, which requires a kernel with VXLAN and CUBIC: " + e.getMessage(),
@@ -47,7 +47,11 @@ final class ShapedNetwork implements BenchHosts {
                 .map(host ->
                         new PacketScheduler.Access(host.rates(), host.delay().toNanos()))
                 .toList();
-        router.await("start", new RouterPart.Setup(address, endpoints, links, shape.loss()), Crew.PATIENCE);
+        Router.Setup setup = new Router.Setup(address, endpoints, links, shape.loss());
+        // A router that waits for a CPU adds delay.
+        Jvm jvm = Jvm.tuned(Jvm.C1_ONLY, "-Xmn16m").on(Shell.words(underlay.onSwitch(), "nice", "-n", "-20"));
+        router = harness.startWorker("router", jvm, () -> new Router(setup));
+        router.reading(); // waits until it forwards packets
     }
 
     /**
@@ -62,15 +66,17 @@ final class ShapedNetwork implements BenchHosts {
             address add %4$s%1$d/32 dev wan
             route add %4$s0/24 dev wan congctl cubic
             END
-            """, host + 1, routerAddress, RouterPart.PORT, SUBNET);
+            """, host + 1, routerAddress, Router.PORT, SUBNET);
     }
 
     void apply(NetworkShape.RateChange change) {
-        router.await("rates", new RouterPart.Change(change.host(), change.rates()), Crew.PATIENCE);
+        int host = change.host();
+        NetworkShape.Rates rates = change.rates();
+        router.run(target -> target.setRates(host, rates));
     }
 
-    RouterPart.Counters counters() {
-        return Wire.as(router.await("counters", Wire.object(), Crew.PATIENCE).details(), RouterPart.Counters.class);
+    Router.Counters counters() {
+        return router.call(Router::counters);
     }
 
     @Override

@@ -1,5 +1,7 @@
 package dev.banyan.bench.distribute;
 
+import dev.banyan.bench.harness.BenchHosts;
+import dev.banyan.bench.harness.HostNetwork;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
@@ -28,7 +30,7 @@ final class SiteHosts implements BenchHosts {
         return network.on(host % sites);
     }
 
-    /** What the host's whole site has sent to others. */
+    /** Counts the bytes that the host's whole site has sent to other sites. */
     @Override
     public long sentBytes(int host) {
         return network.sentBytes(host % sites);

@@ -1,53 +1,43 @@
 package dev.banyan.bench.distribute;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.banyan.bench.live.Part;
-import dev.banyan.bench.live.PartFleet;
-import dev.banyan.bench.live.PartProcess;
-import dev.banyan.bench.live.Reading;
-import dev.banyan.bench.live.Wire;
+import dev.banyan.bench.harness.Await;
+import dev.banyan.bench.harness.Worker;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 
 /** BitTorrent peers. */
-final class SwarmCrew extends Crew {
-    SwarmCrew(Contestant client, BenchHosts network, PartFleet fleet) {
-        super(client, network, fleet);
+final class SwarmCrew extends Crew<SwarmHost> {
+    SwarmCrew(Contestant client, Testbed testbed) {
+        super(client, testbed);
     }
 
     @Override
-    Class<? extends Part> part() {
-        return SwarmPart.class;
+    void startHosts(int count) {
+        Contestant client = contestant;
+        IntStream.range(0, count).forEach(host -> hosts.add(startWorker(host, () -> new SwarmHost(client))));
     }
 
-    /** All are told at once what to ask for, when the source offers it. */
+    /** The time starts once the source is seeding, so it excludes the creation of the torrent. */
     @Override
     long send(Path file) {
-        ObjectNode offer = Wire.object()
-                .put("client", contestant.label())
-                .put("path", file.toString())
-                .put("address", network.address(0));
-        String torrent = source().await("seed", offer, PATIENCE)
-                .details()
-                .path("torrent")
-                .asText();
-        long begin = System.nanoTime();
-        List<CompletableFuture<Reading>> asked = new ArrayList<>();
+        String address = network.address(0);
+        Path torrent = source().call(host -> host.seed(file, address));
+        long startNanos = System.nanoTime();
+        List<CompletableFuture<?>> started = new ArrayList<>();
         for (int i = 1; i < hosts.size(); i++) {
-            ObjectNode wish = Wire.object()
-                    .put("client", contestant.label())
-                    .put("torrent", torrent)
-                    .put("directory", directory(i).toString());
-            asked.add(hosts.get(i).ask("fetch", wish));
+            Path directory = directory(i);
+            Worker.Command<SwarmHost> fetch = host -> host.fetch(torrent, directory);
+            started.add(hosts.get(i).submit(fetch.asQuery()));
         }
-        asked.forEach(answer -> PartProcess.join(answer, contestant.label() + ": fetch", PATIENCE));
-        return begin;
+        started.forEach(response -> Await.result(response, contestant.label() + ": fetch", Worker.TIMEOUT));
+        return startNanos;
     }
 
     @Override
-    void ended() {
-        PartFleet.askAll(hosts, "stop", Wire.object(), PATIENCE);
+    void endTransfer() {
+        Worker.runAll(hosts, SwarmHost::stop);
     }
 }

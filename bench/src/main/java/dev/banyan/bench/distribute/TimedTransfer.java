@@ -1,7 +1,8 @@
 package dev.banyan.bench.distribute;
 
-import dev.banyan.bench.live.BenchException;
-import dev.banyan.bench.live.Pause;
+import dev.banyan.bench.harness.BenchException;
+import dev.banyan.bench.harness.Pause;
+import dev.banyan.bench.harness.RandomFile;
 import dev.banyan.sim.NetworkShape;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -59,13 +60,13 @@ final class TimedTransfer {
      * @throws BenchException if a process fails, or a complete copy differs from the file
      */
     NetworksReport.Result run(Path file, DoubleSupplier limitSeconds) {
-        RouterPart.Counters before = network.counters();
+        Router.Counters before = network.counters();
         CpuTicks cpuBefore = CpuTicks.read();
         double seconds = await(distributor.send(file), limitSeconds);
         double cpuBusyShare = CpuTicks.read().busyShareSince(cpuBefore);
-        RouterPart.Counters after = network.counters();
+        Router.Counters after = network.counters();
         for (int host : arrivalSeconds.keySet()) {
-            Crew.check(
+            RandomFile.requireIdentical(
                     file,
                     distributor
                             .copy(host)

@@ -9,18 +9,18 @@ import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 
-/** What BitTorrent peers must know of a file: its name, its size, the SHA-1 of each piece, and where they meet (BEP 3). */
+/** Writes a single-file torrent (BEP 3). */
 final class Torrent {
-    /** As usual for files of this size. */
+    /** A common piece size for files of up to a few GB. */
     static final int PIECE_BYTES = 256 * 1024;
 
     private Torrent() {}
 
-    /** @param tracker where the peers ask for each other, a URL */
+    /** Returns the bencoded torrent, given the tracker's announce URL. */
     static byte[] of(Path file, String tracker) throws IOException, NoSuchAlgorithmException {
         byte[] pieces = pieces(file);
         ByteArrayOutputStream written = new ByteArrayOutputStream();
-        // Keys are in the order of their bytes.
+        // Bencoding requires sorted keys.
         written.writeBytes(ascii("d" + text("announce") + text(tracker) + text("info")));
         written.writeBytes(ascii("d" + text("length") + "i" + Files.size(file) + "e" + text("name")
                 + text(String.valueOf(file.getFileName())) + text("piece length") + "i" + PIECE_BYTES + "e"

@@ -14,13 +14,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Tells each BitTorrent peer that asks of all that have asked before (BEP 3, BEP 23). */
+/** A minimal BitTorrent tracker. It gives each peer all peers that announced earlier (BEP 3, BEP 23). */
 final class Tracker implements AutoCloseable {
     private static final Pattern PORT = Pattern.compile("(?:^|&)port=(\\d{1,5})(?:&|$)");
     private static final int PEER_BYTES = 6;
     private static final int BAD_REQUEST = 400;
     private static final int OK = 200;
-    /** Longer than any measurement: each peer asks once. */
+    /** Longer than any measurement: each peer announces once. */
     private static final int INTERVAL_SECONDS = 3600;
 
     private final HttpServer server;
@@ -38,7 +38,7 @@ final class Tracker implements AutoCloseable {
         return "http://" + address.getAddress().getHostAddress() + ":" + address.getPort() + "/announce";
     }
 
-    /** Waits until a peer has asked. @return whether one has in time */
+    /** Returns whether a peer announces in time. */
     boolean awaitFirst(long seconds) throws InterruptedException {
         return first.await(seconds, TimeUnit.SECONDS);
     }
@@ -55,8 +55,7 @@ final class Tracker implements AutoCloseable {
         first.countDown();
     }
 
-    // The buffer is allocated here or by the benchmark, with an array of its own.
-    @SuppressWarnings("ByteBufferBackingArray")
+    @SuppressWarnings("ByteBufferBackingArray") // each buffer has an array of its own
     private synchronized byte[] answer(byte[] address, int port) {
         ByteBuffer asking = ByteBuffer.allocate(PEER_BYTES)
                 .put(address)

@@ -1,6 +1,6 @@
 /**
- * {@code bench distribute}: a file from one host to many over links of a known rate, Banyan beside plain copies. Hosts are network
- * namespaces of this machine, each with one process. {@code bench receive}: what that costs a process in the middle, over loopback.
+ * {@code bench distribute}: the time to send a file from one host to many over links of a known rate, with Banyan and with other
+ * systems. Hosts are network namespaces. {@code bench receive}: the CPU cost of a relay in such a transfer, on loopback.
  */
 @NullMarked
 package dev.banyan.bench.distribute;

@@ -2,13 +2,14 @@ package dev.banyan.bench.fleet;
 
 import com.sun.management.OperatingSystemMXBean;
 import com.sun.management.UnixOperatingSystemMXBean;
-import dev.banyan.bench.live.BenchException;
+import dev.banyan.bench.harness.BenchException;
+import dev.banyan.bench.harness.Jvm;
+import dev.banyan.bench.harness.ProcessUsage;
 import dev.banyan.server.cli.text.Format;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.stream.Stream;
 
 /**
@@ -34,8 +35,6 @@ record Capacity(long memoryBytes, long diskBytes, long openFiles) {
     /** The pipes of a child process, and a connection to it. */
     private static final int CHILD_FILES = 4;
 
-    private static final String AVAILABLE = "MemAvailable:";
-
     /** Estimates what a run needs. */
     static Capacity neededBy(FleetOptions options, Layout layout) {
         FleetOptions.Nodes nodes = options.nodes();
@@ -58,12 +57,12 @@ record Capacity(long memoryBytes, long diskBytes, long openFiles) {
         return NODE_BYTES + Math.min(fileBytes, CACHE_BYTES);
     }
 
-    /** Returns the heap sizes of a JVM that several nodes share. The maximum also limits its direct memory. */
-    static List<String> heapOptions(int nodes, long fileBytes) {
+    /** Returns a JVM whose heap is sized for several nodes. The maximum also limits its direct memory. */
+    static Jvm sharedJvm(int nodes, long fileBytes) {
         // Each enlargement of the heap takes a full collection, which pauses all nodes of the JVM.
         long initialBytes = 32 * MIB + nodes * NODE_BYTES / 2;
         long maxBytes = 2 * (JVM_BYTES + nodes * nodeBytes(fileBytes));
-        return List.of("-Xms" + initialBytes / MIB + "m", "-Xmx" + maxBytes / MIB + "m");
+        return Jvm.tuned("-Xms" + initialBytes / MIB + "m", "-Xmx" + maxBytes / MIB + "m");
     }
 
     /**
@@ -87,14 +86,10 @@ record Capacity(long memoryBytes, long diskBytes, long openFiles) {
     }
 
     private static long availableMemoryBytes() {
-        try (Stream<String> lines = Files.lines(Path.of("/proc/meminfo"))) {
-            return lines.filter(line -> line.startsWith(AVAILABLE))
-                    .mapToLong(line -> 1024 * Long.parseLong(line.replaceAll("\\D", "")))
-                    .findFirst()
-                    .orElse(Long.MAX_VALUE);
-        } catch (IOException e) {
-            return Long.MAX_VALUE; // not Linux: only the total is known
-        }
+        // On other systems than Linux, only the total is known.
+        return ProcessUsage.procField(Path.of("/proc/meminfo"), "MemAvailable:")
+                .map(kibibytes -> 1024 * kibibytes)
+                .orElse(Long.MAX_VALUE);
     }
 
     /** @throws BenchException if these needs exceed what is available */

@@ -1,8 +1,9 @@
 package dev.banyan.bench.fleet;
 
-import dev.banyan.bench.distribute.RandomFile;
-import dev.banyan.bench.live.BenchException;
-import dev.banyan.bench.live.RunDirectory;
+import dev.banyan.bench.harness.BenchException;
+import dev.banyan.bench.harness.NodeHandle;
+import dev.banyan.bench.harness.RandomFile;
+import dev.banyan.bench.harness.RunDirectory;
 import dev.banyan.overlay.DeployOptions;
 import dev.banyan.overlay.DeploymentStatus;
 import dev.banyan.server.admin.json.DeploymentReport;
@@ -13,7 +14,8 @@ import java.util.Optional;
 
 /** A deployment from the source to the other running nodes, with a canary and four further waves. The benchmark verifies the copies on disk itself. */
 record DeployPhase(Fleet fleet, RunDirectory directory, long bytes) {
-    static final DeployOptions OPTIONS = DeployOptions.defaults().withCanary(1).withBatchPercent(25);
+    private static final DeployOptions OPTIONS =
+            DeployOptions.defaults().withCanary(1).withBatchPercent(25);
 
     private static final String FILE = "application.bin";
 
@@ -23,7 +25,8 @@ record DeployPhase(Fleet fleet, RunDirectory directory, long bytes) {
         RandomFile.write(original, bytes, Phase.DEPLOY.toString().hashCode());
         List<String> recipients = fleet.recipients();
         double start = fleet.now();
-        fleet.askSource(Order.Kind.DEPLOY, String.valueOf(original.getParent()), 0);
+        Path deployed = directory.directory("deployed");
+        fleet.runOnSource("deploy", source -> source.node.deploy(deployed, OPTIONS));
         double end = fleet.await("the rollout", snapshot -> {
             DeploymentReport report = report();
             if (report.finished() && !report.succeeded()) {
@@ -33,13 +36,11 @@ record DeployPhase(Fleet fleet, RunDirectory directory, long bytes) {
                     ? Optional.empty()
                     : Optional.of(report.generation().state() + ", wave " + report.wave() + ", " + report.counts());
         });
-        FileDelivery.requireIdentical(
+        recipients.forEach(node -> RandomFile.requireIdentical(
                 original,
-                recipients.stream()
-                        .map(node -> NodeConfigs.receivedBy(directory, node)
-                                .resolve(FleetNode.CHANNEL)
-                                .resolve(FILE))
-                        .toList());
+                NodeConfigs.receivedBy(directory, node)
+                        .resolve(NodeHandle.CHANNEL)
+                        .resolve(FILE)));
         double asked = fleet.now();
         DeploymentReport report = report();
         findings.state(Format.bytes(bytes) + " current at all " + findings.counted("recipients", recipients.size())
@@ -51,6 +52,6 @@ record DeployPhase(Fleet fleet, RunDirectory directory, long bytes) {
     }
 
     private DeploymentReport report() {
-        return fleet.askSource(Order.Kind.DEPLOYMENT, DeploymentReport.class);
+        return fleet.askSource("deployment", source -> source.node.deployment());
     }
 }

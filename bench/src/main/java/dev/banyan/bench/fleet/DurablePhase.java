@@ -1,11 +1,11 @@
 package dev.banyan.bench.fleet;
 
-import dev.banyan.bench.live.BenchException;
-import dev.banyan.bench.live.Wire;
-import dev.banyan.bench.live.node.ProcessWork;
+import dev.banyan.bench.harness.BenchException;
+import dev.banyan.bench.harness.MessageCheck;
+import dev.banyan.bench.harness.ProcessUsage;
 import dev.banyan.server.cli.text.Format;
+import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -29,20 +29,21 @@ final class DurablePhase {
         List<String> staying = Snapshot.without(all, Layout.nodesOf(away));
         awaitStores();
         double start = fleet.now();
-        fleet.askAll(Order.Kind.NAME);
+        fleet.awaitAll("name", FleetMember::subscribeDurable);
         findings.state(findings.counted("names", all.size()) + " durable names ready in "
                 + findings.seconds("namesSeconds", fleet.now() - start));
 
-        fleet.askAll(Order.Kind.LISTEN);
-        fleet.askSource(Order.Kind.START_TICKS, "", 0);
+        fleet.awaitAll("listen", FleetMember::subscribeTicks);
+        Duration timeout = fleet.timeout();
+        fleet.runOnSource("start_ticks", source -> source.startTicks(timeout));
         int ticks;
         try {
             missAndCatchUp(away, staying, findings);
         } finally {
-            ticks = fleet.askSource(Order.Kind.STOP_TICKS, Integer.class);
+            ticks = fleet.askSource("stop_ticks", FleetMember::stopTicks);
         }
-        await("the plain messages", staying, DurableCheck.Progress::ticks, ticks);
-        Map<String, DurableCheck.Progress> progress = progress();
+        await("the plain messages", staying, FleetMember.Progress::ticks, ticks);
+        Map<String, FleetMember.Progress> progress = progress();
         long pauseMillis = staying.stream()
                 .mapToLong(node -> Objects.requireNonNull(progress.get(node)).longestPauseMillis())
                 .max()
@@ -51,7 +52,7 @@ final class DurablePhase {
                 + " nodes that stayed; the longest pause was "
                 + findings.seconds("plainPauseSeconds", pauseMillis / 1e3));
         fleet.pids().stream()
-                .flatMap(pid -> ProcessWork.residentBytes(pid).stream())
+                .flatMap(pid -> ProcessUsage.residentBytes(pid).stream())
                 .map(Number::longValue)
                 .reduce(Long::sum)
                 .ifPresent(
@@ -60,13 +61,13 @@ final class DurablePhase {
 
     /** A new name fails on a node that has never heard of a store, and one tree does not imply that the state has spread. */
     private void awaitStores() {
+        List<String> stores = layout.stores();
         fleet.await("all nodes to know the stores", snapshot -> {
-            List<String> lacking = fleet.askAll(Order.Kind.CORES).stream()
-                    .flatMap(json -> json.properties().stream())
-                    .filter(node ->
-                            !List.of(Wire.as(node.getValue(), String[].class)).containsAll(layout.stores()))
-                    .map(Map.Entry::getKey)
-                    .toList();
+            List<String> lacking =
+                    fleet.askAll("cores", member -> member.node.names().containsAll(stores)).entrySet().stream()
+                            .filter(node -> !node.getValue())
+                            .map(Map.Entry::getKey)
+                            .toList();
             return lacking.isEmpty()
                     ? Optional.empty()
                     : Optional.of(lacking.size() + " do not" + Snapshot.listed("missing", lacking));
@@ -77,37 +78,34 @@ final class DurablePhase {
         fleet.kill(away);
         fleet.awaitOneTree();
         double start = fleet.now();
-        fleet.askSource(Order.Kind.STORE, "", layout.stores().size());
+        int copies = layout.stores().size();
+        Duration timeout = fleet.timeout();
+        fleet.runOnSource("store", source -> source.store(copies, timeout));
         findings.state(findings.counted("messages", MessageCheck.MESSAGES) + " messages stored in "
                 + findings.seconds("storeSeconds", fleet.now() - start) + " while "
                 + findings.counted("away", Layout.nodesOf(away).size()) + " nodes were killed");
-        await("the live messages", staying, DurableCheck.Progress::stored, MessageCheck.MESSAGES);
+        await("the live messages", staying, FleetMember.Progress::stored, MessageCheck.MESSAGES);
 
         start = fleet.now();
         fleet.start(away);
         double joined = fleet.awaitOneTree();
-        fleet.askAll(Order.Kind.NAME);
-        double end = await("the missed messages", fleet.nodes(), DurableCheck.Progress::stored, MessageCheck.MESSAGES);
+        fleet.awaitAll("name", FleetMember::subscribeDurable);
+        double end = await("the missed messages", fleet.nodes(), FleetMember.Progress::stored, MessageCheck.MESSAGES);
         findings.state("they rejoined in " + findings.seconds("rejoinSeconds", joined - start)
                 + ", resumed their names at once, and had all messages "
                 + findings.seconds("catchUpSeconds", end - joined) + " later");
     }
 
-    private Map<String, DurableCheck.Progress> progress() {
-        Map<String, DurableCheck.Progress> byNode = new HashMap<>();
-        fleet.askAll(Order.Kind.PROGRESS)
-                .forEach(json -> json.properties()
-                        .forEach(node ->
-                                byNode.put(node.getKey(), Wire.as(node.getValue(), DurableCheck.Progress.class))));
-        return byNode;
+    private Map<String, FleetMember.Progress> progress() {
+        return fleet.askAll("progress", FleetMember::progress);
     }
 
-    private double await(String goal, List<String> nodes, ToIntFunction<DurableCheck.Progress> count, int wanted) {
+    private double await(String goal, List<String> nodes, ToIntFunction<FleetMember.Progress> count, int wanted) {
         return fleet.await(goal, snapshot -> {
-            Map<String, DurableCheck.Progress> progress = progress();
+            Map<String, FleetMember.Progress> progress = progress();
             List<String> behind = new ArrayList<>();
             for (String node : nodes) {
-                DurableCheck.Progress own = Objects.requireNonNull(progress.get(node), node);
+                FleetMember.Progress own = Objects.requireNonNull(progress.get(node), node);
                 if (!own.violation().isEmpty()) {
                     throw new BenchException(node + " " + own.violation());
                 }

@@ -1,8 +1,8 @@
 package dev.banyan.bench.fleet;
 
-import dev.banyan.bench.distribute.HostNetwork;
-import dev.banyan.bench.live.BenchException;
-import dev.banyan.bench.live.RunDirectory;
+import dev.banyan.bench.harness.BenchException;
+import dev.banyan.bench.harness.HostNetwork;
+import dev.banyan.bench.harness.RunDirectory;
 import dev.banyan.server.cli.text.Format;
 import java.util.List;
 import java.util.Optional;
@@ -48,7 +48,7 @@ final class FaultPhases {
         findings.state(
                 "killed " + findings.counted("killed", Layout.nodesOf(victims).size()) + " nodes, including the root "
                         + root + ", while " + delivery.lacking().size() + " survivors lacked the file");
-        fleet.askSource(Order.Kind.UNLIMIT, "", 0);
+        fleet.runOnSource("unlimit", source -> source.node.unlimit());
         findings.state("all survivors had the file "
                 + findings.seconds("finishSeconds", delivery.awaitCopies() - killedAt) + " after the kill");
         findings.state("one tree of the survivors at most "
@@ -92,7 +92,7 @@ final class FaultPhases {
                     snapshot -> snapshot.lackOfOneTree(first).or(() -> snapshot.lackOfOneTree(second)));
             findings.state("two trees of " + first.size() + " and " + second.size() + " nodes "
                     + findings.seconds("splitSeconds", split - cutAt) + " after the cut");
-            fleet.rest("partitioned", options.times().partition().minusMillis(Math.round(1e3 * (split - cutAt))));
+            fleet.rest("partitioned", options.partition().minusMillis(Math.round(1e3 * (split - cutAt))));
         } finally {
             network.reconnect(1);
         }

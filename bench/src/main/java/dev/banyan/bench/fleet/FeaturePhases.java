@@ -1,10 +1,11 @@
 package dev.banyan.bench.fleet;
 
-import dev.banyan.bench.live.BenchException;
-import dev.banyan.bench.live.RunDirectory;
+import dev.banyan.bench.harness.BenchException;
+import dev.banyan.bench.harness.MessageCheck;
+import dev.banyan.bench.harness.NodeHandle;
+import dev.banyan.bench.harness.ProcessUsage;
+import dev.banyan.bench.harness.RunDirectory;
 import dev.banyan.bench.live.Summary;
-import dev.banyan.bench.live.Wire;
-import dev.banyan.bench.live.node.ProcessWork;
 import dev.banyan.server.cli.text.Format;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -12,6 +13,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /** The phases without faults. Each throws a {@link BenchException} if the fleet does not do what it should. */
@@ -46,7 +48,7 @@ final class FeaturePhases {
     void members(Findings findings) {
         List<String> nodes = fleet.nodes();
         double start = fleet.now();
-        FleetNode.Members members = fleet.askSource(Order.Kind.MEMBERS, FleetNode.Members.class);
+        NodeHandle.Members members = fleet.askSource("members", source -> source.node.members());
         findings.state(findings.counted("listed", members.names().size()) + " members listed in "
                 + findings.seconds("membersSeconds", fleet.now() - start) + ", "
                 + findings.counted("roundTrips", members.roundTrips()) + " with a round-trip time");
@@ -55,8 +57,7 @@ final class FeaturePhases {
             throw new BenchException("the member list is wrong" + difference);
         }
         start = fleet.now();
-        List<String> surveyed =
-                fleet.askSource(Order.Kind.SURVEY, Fleet.Names.class).names();
+        List<String> surveyed = fleet.askSource("survey", source -> source.node.survey());
         findings.state(findings.counted("surveyed", surveyed.size()) + " members surveyed in "
                 + findings.seconds("surveySeconds", fleet.now() - start));
         // A survey has a deadline, and may name the members that missed it as silent.
@@ -68,8 +69,7 @@ final class FeaturePhases {
     private void repeatSurvey(List<String> nodes, Findings findings) {
         for (int attempt = 2; ; attempt++) {
             fleet.rest("waiting to repeat the survey", SURVEY_PAUSE);
-            String difference = Snapshot.difference(
-                    nodes, fleet.askSource(Order.Kind.SURVEY, Fleet.Names.class).names());
+            String difference = Snapshot.difference(nodes, fleet.askSource("survey", source -> source.node.survey()));
             if (difference.isEmpty()) {
                 findings.state("survey " + findings.counted("surveys", attempt) + " was the first that reached all");
                 return;
@@ -86,12 +86,18 @@ final class FeaturePhases {
 
     void topic(Findings findings) {
         List<String> subscribers = fleet.recipients();
-        fleet.askAll(Order.Kind.SUBSCRIBE);
+        String publisher = fleet.layout().source();
+        int count = subscribers.size();
+        Duration timeout = fleet.timeout();
+        fleet.awaitAll(
+                "subscribe",
+                member -> member.name.equals(publisher)
+                        ? CompletableFuture.allOf()
+                        : member.node.subscribe(NodeHandle.CHANNEL, Optional.empty(), member.messages));
         double start = fleet.now();
-        FleetNode.Acknowledged receipt;
+        NodeHandle.Acknowledged receipt;
         try {
-            receipt =
-                    Wire.as(fleet.askSource(Order.Kind.PUBLISH, "", subscribers.size()), FleetNode.Acknowledged.class);
+            receipt = fleet.askSource("publish", source -> source.node.publish(count, timeout));
         } catch (BenchException e) {
             throw new BenchException(
                     e.getMessage() + "; "
@@ -141,11 +147,11 @@ final class FeaturePhases {
     private double replicate(String value) {
         List<String> nodes = fleet.nodes();
         double start = fleet.now();
-        fleet.askSource(Order.Kind.PUT, value, 0);
+        String writer = fleet.layout().source();
+        fleet.runOnSource("put", source -> source.node.put(value));
         double end = fleet.await("the " + value + " value", snapshot -> {
-            List<String> current = fleet.askAll(Order.Kind.VALUES).stream()
-                    .flatMap(values -> values.properties().stream())
-                    .filter(entry -> entry.getValue().asText().equals(value))
+            List<String> current = fleet.askAll("values", member -> member.node.valueOf(writer)).entrySet().stream()
+                    .filter(entry -> entry.getValue().equals(value))
                     .map(Map.Entry::getKey)
                     .toList();
             List<String> stale = Snapshot.without(nodes, current);
@@ -158,15 +164,15 @@ final class FeaturePhases {
     }
 
     void idle(Findings findings) {
-        fleet.rest("settling", options.times().settle());
+        fleet.rest("settling", options.settle());
         double cpuBefore = fleet.cpuSeconds();
         double start = fleet.now();
-        fleet.rest("measuring", options.times().idle());
+        fleet.rest("measuring", options.idle());
         double cores = findings.measured("cpuCores", (fleet.cpuSeconds() - cpuBefore) / (fleet.now() - start));
         int nodes = fleet.nodes().size();
         findings.state(Format.decimal(cores, 2) + " CPU cores for all JVMs, " + Format.decimal(100 * cores / nodes, 3)
                 + " % of a core per node");
-        sum(ProcessWork::residentBytes)
+        sum(ProcessUsage::residentBytes)
                 .ifPresent(bytes -> findings.state(Format.bytes(findings.counted("residentBytes", bytes))
                         + " resident, " + Format.bytes(bytes / nodes) + " per node"));
         sockets(findings);

@@ -1,10 +1,10 @@
 package dev.banyan.bench.fleet;
 
-import dev.banyan.bench.distribute.RandomFile;
-import dev.banyan.bench.live.BenchException;
-import dev.banyan.bench.live.RunDirectory;
+import dev.banyan.bench.harness.BenchException;
+import dev.banyan.bench.harness.NodeHandle;
+import dev.banyan.bench.harness.RandomFile;
+import dev.banyan.bench.harness.RunDirectory;
 import dev.banyan.server.cli.text.Format;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -31,11 +31,12 @@ final class FileDelivery {
         original = directory.directory("sent").resolve(phase + ".bin");
         RandomFile.write(original, bytes, phase.toString().hashCode());
         startedAt = fleet.now();
-        fleet.askSource(Order.Kind.SEND, original.toString(), limitBitsPerSecond);
+        Path file = original;
+        fleet.runOnSource("send", source -> source.node.send(file, limitBitsPerSecond));
     }
 
-    FleetNode.Sending sending() {
-        return fleet.askSource(Order.Kind.SENDING, FleetNode.Sending.class);
+    NodeHandle.Sending sending() {
+        return fleet.askSource("sending", source -> source.node.sending());
     }
 
     /** Returns the running recipients that lack the file. A node gives a file its name only once it is verified. */
@@ -69,13 +70,13 @@ final class FileDelivery {
         List<String> recipients = fleet.recipients();
         String seconds = findings.seconds("fileSeconds", awaitCopies() - startedAt);
         fleet.await("the result at the source", snapshot -> {
-            FleetNode.Sending sending = sending();
+            NodeHandle.Sending sending = sending();
             return sending.done()
                     ? Optional.empty()
                     : Optional.of(sending.verified() + " of " + recipients.size() + " reported");
         });
-        FleetNode.Sending result = sending();
-        requireIdentical(original, recipients.stream().map(this::copyAt).toList());
+        NodeHandle.Sending result = sending();
+        recipients.forEach(node -> RandomFile.requireIdentical(original, copyAt(node)));
         findings.state(Format.bytes(bytes) + " verified at all " + findings.counted("recipients", recipients.size())
                 + " recipients in " + seconds + "; the source sent "
                 + Format.decimal(findings.measured("sourceCopies", (double) result.bytesSent() / bytes), 2)
@@ -91,20 +92,6 @@ final class FileDelivery {
                 throw new BenchException("all recipients have the file, but " + difference);
             }
             findings.state(difference);
-        }
-    }
-
-    /** @throws BenchException if a copy differs from the original */
-    static void requireIdentical(Path original, List<Path> copies) {
-        for (Path copy : copies) {
-            try {
-                long offset = Files.mismatch(original, copy);
-                if (offset >= 0) {
-                    throw new BenchException(copy + " differs from the original at byte " + offset);
-                }
-            } catch (IOException e) {
-                throw new BenchException("cannot compare " + copy + " with the original: " + e, e);
-            }
         }
     }
 

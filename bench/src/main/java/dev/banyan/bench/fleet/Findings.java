@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** What a phase has found so far. It is reported even if a later step of the phase fails. */
+/** The results of a phase so far. They are reported even if a later step of the phase fails. */
 final class Findings {
     private static final int DIGITS = 3;
 

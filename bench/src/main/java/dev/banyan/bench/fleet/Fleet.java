@@ -1,10 +1,9 @@
 package dev.banyan.bench.fleet;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import dev.banyan.bench.live.BenchException;
-import dev.banyan.bench.live.Pause;
-import dev.banyan.bench.live.Watcher;
-import dev.banyan.bench.live.Wire;
+import dev.banyan.bench.harness.BenchException;
+import dev.banyan.bench.harness.Pause;
+import dev.banyan.bench.harness.Watcher;
+import dev.banyan.bench.harness.Worker;
 import dev.banyan.server.cli.text.Format;
 import dev.banyan.tree.backoff.Backoff;
 import dev.banyan.tree.config.Durations;
@@ -12,7 +11,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -24,7 +22,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/** A running fleet, as the phases use it: orders, samples, and waits with a timeout. Not thread-safe. */
+/** A running fleet, as the phases use it: requests, samples, and waits with a timeout. Not thread-safe. */
 final class Fleet {
     private static final Duration TICK = Duration.ofSeconds(1);
     /** Short steps are timed more exactly by a few early polls. */
@@ -40,7 +38,7 @@ final class Fleet {
     private final Timeline timeline = new Timeline();
     private Snapshot latest = Snapshot.of(List.of());
 
-    /** @param progress is told what the fleet is waiting for */
+    /** @param progress receives what the fleet is waiting for */
     Fleet(Layout layout, Processes processes, Duration timeout, Watcher watcher, Consumer<String> progress) {
         this.layout = layout;
         this.processes = processes;
@@ -51,6 +49,10 @@ final class Fleet {
 
     Layout layout() {
         return layout;
+    }
+
+    Duration timeout() {
+        return timeout;
     }
 
     Timeline timeline() {
@@ -115,43 +117,53 @@ final class Fleet {
 
     /** Samples all running nodes. */
     Snapshot sample() {
-        List<NodeSample> samples = new ArrayList<>();
-        askAll(Order.Kind.SAMPLE).forEach(json -> samples.addAll(List.of(Wire.as(json, NodeSample[].class))));
-        latest = Snapshot.of(samples);
+        latest = new Snapshot(merged(askJvms("sample", NodeSet::sample)));
         timeline.add(latest);
         return latest;
     }
 
-    /** Gives an order to all running JVMs at once, and returns their responses. */
-    List<JsonNode> askAll(Order.Kind kind) {
-        Order order = new Order(kind, layout.source(), "", 0, timeout.toMillis());
-        Map<String, CompletableFuture<JsonNode>> responses = new LinkedHashMap<>();
-        processes.running().forEach((jvm, process) -> responses.put(jvm.name(), process.execute(order)));
+    /** Runs a query on all running nodes at once, and returns the results by node name. Error messages name it by {@code what}. */
+    <R> Map<String, R> askAll(String what, Worker.Query<FleetMember, R> query) {
+        return merged(askJvms(what, nodes -> nodes.query(query)));
+    }
+
+    /** Starts a step on all running nodes, and waits until all have completed it. */
+    void awaitAll(String what, Worker.Query<FleetMember, CompletableFuture<?>> step) {
+        long millis = timeout.toMillis();
+        Worker.Command<NodeSet> command = nodes ->
+                nodes.startOnAll(step).orTimeout(millis, TimeUnit.MILLISECONDS).join();
+        askJvms(what, command.asQuery());
+    }
+
+    private <R> List<R> askJvms(String what, Worker.Query<NodeSet, R> query) {
+        Map<String, CompletableFuture<R>> responses = new LinkedHashMap<>();
+        processes.running().forEach((jvm, process) -> responses.put(jvm.name(), process.submit(query)));
         double deadline = now() + timeout.toMillis() / 1e3;
         return responses.entrySet().stream()
-                .map(each -> response(each.getKey(), kind, each.getValue(), deadline))
+                .map(each -> response(each.getKey() + ": " + what, each.getValue(), deadline))
                 .toList();
     }
 
-    /** Gives the source an order without arguments. */
-    <T> T askSource(Order.Kind kind, Class<T> type) {
-        return Wire.as(askSource(kind, "", 0), type);
+    private static <R> Map<String, R> merged(List<Map<String, R>> byJvm) {
+        Map<String, R> all = new LinkedHashMap<>();
+        byJvm.forEach(all::putAll);
+        return all;
     }
 
-    /** Gives the source an order, and returns its response. */
-    JsonNode askSource(Order.Kind kind, String text, long number) {
-        FleetProcess process = Objects.requireNonNull(processes.running().get(layout.sourceJvm()));
-        Order order = new Order(kind, layout.source(), text, number, timeout.toMillis());
+    /** Runs a query on the source. */
+    <R> R askSource(String what, Worker.Query<FleetMember, R> query) {
+        String source = layout.source();
+        Processes.Running process = Objects.requireNonNull(processes.running().get(layout.sourceJvm()));
         // The node's own timeout should expire first, because its message says more.
-        return response(
-                layout.source(),
-                kind,
-                process.execute(order),
-                now() + timeout.plus(TICK.multipliedBy(2)).toMillis() / 1e3);
+        double deadline = now() + timeout.plus(TICK.multipliedBy(2)).toMillis() / 1e3;
+        return response(source + ": " + what, process.submit(nodes -> query.apply(nodes.member(source))), deadline);
     }
 
-    private JsonNode response(String from, Order.Kind kind, CompletableFuture<JsonNode> response, double deadline) {
-        String what = from + ": " + kind.name().toLowerCase(Locale.ROOT);
+    void runOnSource(String what, Worker.Command<FleetMember> command) {
+        askSource(what, command.asQuery());
+    }
+
+    private <R> R response(String what, CompletableFuture<R> response, double deadline) {
         while (true) {
             try {
                 return response.get(TICK.toMillis(), TimeUnit.MILLISECONDS);
@@ -168,8 +180,7 @@ final class Fleet {
                                 : what + " failed: " + cause,
                         e);
             } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-                throw new BenchException("interrupted", e);
+                throw BenchException.interrupted(e);
             }
         }
     }
@@ -210,16 +221,13 @@ final class Fleet {
     void awaitMemberList() {
         List<String> nodes = nodes();
         await("the member list", snapshot -> {
-            List<String> listed = askSource(Order.Kind.NAMES, Names.class).names();
+            List<String> listed = askSource("names", source -> source.node.names());
             String difference = Snapshot.difference(nodes, listed);
             return difference.isEmpty()
                     ? Optional.empty()
                     : Optional.of(layout.source() + " lists " + listed.size() + " of " + nodes.size() + difference);
         });
     }
-
-    /** A response that is a list of member names. */
-    record Names(List<String> names) {}
 
     /** Leaves the nodes alone for a time. Only their CPU time is read, from outside. */
     void rest(String what, Duration time) {

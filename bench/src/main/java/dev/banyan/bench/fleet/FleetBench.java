@@ -1,10 +1,12 @@
 package dev.banyan.bench.fleet;
 
-import dev.banyan.bench.distribute.HostNetwork;
-import dev.banyan.bench.live.BenchException;
+import dev.banyan.bench.harness.BenchException;
+import dev.banyan.bench.harness.Harness;
+import dev.banyan.bench.harness.HostNetwork;
+import dev.banyan.bench.harness.Ports;
+import dev.banyan.bench.harness.RunDirectory;
+import dev.banyan.bench.harness.Watcher;
 import dev.banyan.bench.live.Machine;
-import dev.banyan.bench.live.RunDirectory;
-import dev.banyan.bench.live.Watcher;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -45,10 +47,12 @@ public final class FleetBench {
                         "fleet",
                         options.keep(),
                         network.map(HostNetwork::namespaces).orElse(List.of()));
-                Processes processes = new Processes(options, layout, directory, network, ports)) {
+                Harness harness = new Harness(directory, directory.directory("logs"))) {
+            Processes processes = new Processes(
+                    options, harness, network, new NodeConfigs(options, layout, directory, network, ports));
             watcher.note(
                     "the logs are in " + directory.directory("logs") + (options.keep() ? "" : " until the run ends"));
-            Fleet fleet = new Fleet(layout, processes, options.times().timeout(), watcher, this::show);
+            Fleet fleet = new Fleet(layout, processes, options.timeout(), watcher, this::show);
             options.phases().forEach(phase -> run(phase, fleet, directory, network));
             watcher.doing(results.size(), results.size(), "stopping the nodes and removing their files");
             return report(fleet, directory, network.isPresent());

@@ -202,10 +202,6 @@ public record FleetOptions(
         return givenSettle != null ? givenSettle : Duration.ofSeconds(nodeCount > SMALL_FLEET_NODES ? 120 : 60);
     }
 
-    FleetOptions times() {
-        return this;
-    }
-
     @Override
     public Duration expectedTime() {
         double perNode = nodes().standalone() ? PHASE_SECONDS_PER_PROCESS : PHASE_SECONDS_PER_NODE;

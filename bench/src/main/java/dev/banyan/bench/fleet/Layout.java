@@ -75,10 +75,6 @@ record Layout(List<Jvm> jvms) {
         return nodesOf(of(Kind.SEEDS)).stream().limit(STORES_MAX).toList();
     }
 
-    static boolean isSeed(String node) {
-        return node.startsWith(SEED_PREFIX);
-    }
-
     List<Jvm> onSide(int side) {
         return jvms.stream().filter(jvm -> jvm.side() == side).toList();
     }

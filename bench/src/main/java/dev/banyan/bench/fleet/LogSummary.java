@@ -1,6 +1,6 @@
 package dev.banyan.bench.fleet;
 
-import dev.banyan.bench.live.BenchException;
+import dev.banyan.bench.harness.BenchException;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the nodes of a run logged.
+ * The warnings and errors in the logs of a run.
  *
  * @param firstError the first error in the first log that has one; null if there is none
  */

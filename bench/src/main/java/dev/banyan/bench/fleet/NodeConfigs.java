@@ -1,14 +1,10 @@
 package dev.banyan.bench.fleet;
 
-import dev.banyan.bench.distribute.HostNetwork;
-import dev.banyan.bench.live.BenchException;
-import dev.banyan.bench.live.RunDirectory;
-import dev.banyan.overlay.net.security.SecuritySettings;
-import dev.banyan.server.identity.ca.CaDirectory;
-import java.io.IOException;
+import dev.banyan.bench.harness.Certificates;
+import dev.banyan.bench.harness.HostNetwork;
+import dev.banyan.bench.harness.Ports;
+import dev.banyan.bench.harness.RunDirectory;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -19,7 +15,7 @@ import java.util.TreeMap;
 
 /** The settings of each node: its identity, addresses and directories. Everything else has its default value. */
 final class NodeConfigs {
-    private static final Duration CERTIFICATE_LIFETIME = Duration.ofDays(30);
+    private final RunDirectory directory;
 
     private final Map<String, Map<String, Object>> byNode = new HashMap<>();
 
@@ -30,6 +26,7 @@ final class NodeConfigs {
      */
     NodeConfigs(
             FleetOptions options, Layout layout, RunDirectory directory, Optional<HostNetwork> network, Ports ports) {
+        this.directory = directory;
         FleetOptions.Nodes nodes = options.nodes();
         List<String> controlSeeds = new ArrayList<>();
         List<String> linkSeeds = new ArrayList<>();
@@ -39,12 +36,12 @@ final class NodeConfigs {
             boolean seed = jvm.kind() == Layout.Kind.SEEDS;
             for (String name : jvm.nodes()) {
                 Map<String, Object> settings = new TreeMap<>();
-                settings.put("banyan.name", name);
+
                 settings.put("banyan.light", !nodes.standalone());
                 settings.put("banyan.deploy.from", name.equals(layout.source()) ? List.of() : List.of(layout.source()));
                 settings.put(
                         "banyan.state-directory",
-                        directoryOf(directory, name).resolve("state").toString());
+                        directoryOf(name).resolve("state").toString());
                 settings.put(
                         "banyan.bulk.receive-directory",
                         receivedBy(directory, name).toString());
@@ -68,10 +65,11 @@ final class NodeConfigs {
             of(layout.preferredRoot()).put("banyan.tree.root-preference", 1);
         }
         if (options.phases().contains(Phase.DURABLE)) {
-            layout.stores().forEach(store -> of(store).put("banyan.topic.durable", List.of(DurableCheck.STORED)));
+            layout.stores().forEach(store -> of(store).put("banyan.topic.durable", List.of(FleetMember.STORED)));
         }
         if (nodes.tls()) {
-            issueCertificates(directory);
+            Certificates authority = new Certificates(directory.directory("certificates"));
+            byNode.forEach((name, settings) -> settings.putAll(authority.issue(name)));
         }
     }
 
@@ -81,31 +79,17 @@ final class NodeConfigs {
         return host + ":" + port;
     }
 
-    private void issueCertificates(RunDirectory directory) {
-        CaDirectory authority = new CaDirectory(directory.root().resolve("ca"));
-        Instant now = Instant.now();
-        try {
-            authority.create("banyan", CERTIFICATE_LIFETIME, now);
-            for (String node : byNode.keySet()) {
-                CaDirectory.Request request = new CaDirectory.Request(
-                        node, CERTIFICATE_LIFETIME, directoryOf(directory, node).resolve("tls"), List.of(), false);
-                SecuritySettings.Files files = authority.issue(request, now).files();
-                of(node).put("banyan.security.certificate", files.certificate().toString());
-                of(node).put("banyan.security.key", files.key().toString());
-                of(node).put("banyan.security.trusted", files.trusted().toString());
-            }
-        } catch (IOException e) {
-            throw new BenchException("cannot create the certificates of the nodes: " + e.getMessage(), e);
-        }
-    }
-
     /** Returns a node's settings by their full keys. */
     Map<String, Object> of(String node) {
         return Objects.requireNonNull(byNode.get(node), node);
     }
 
-    /** Returns the directory for a node's state, certificate and received files. */
-    static Path directoryOf(RunDirectory run, String node) {
+    /** Returns the directory for a node's state and received files. */
+    Path directoryOf(String node) {
+        return directoryOf(directory, node);
+    }
+
+    private static Path directoryOf(RunDirectory run, String node) {
         return run.root().resolve("nodes").resolve(node);
     }
 

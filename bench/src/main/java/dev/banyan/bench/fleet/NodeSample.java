@@ -1,5 +1,7 @@
 package dev.banyan.bench.fleet;
 
+import dev.banyan.bench.harness.NodeHandle;
+
 /**
  * The state of one node at one moment.
  *
@@ -7,4 +9,4 @@ package dev.banyan.bench.fleet;
  * @param violation the first violation of their order; empty if there is none
  */
 record NodeSample(
-        String name, FleetNode.Position position, FleetNode.Sockets sockets, int messages, String violation) {}
+        String name, NodeHandle.Position position, NodeHandle.Sockets sockets, int messages, String violation) {}

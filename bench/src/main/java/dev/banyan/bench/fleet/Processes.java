@@ -1,140 +1,130 @@
 package dev.banyan.bench.fleet;
 
-import dev.banyan.bench.distribute.HostNetwork;
-import dev.banyan.bench.live.BenchException;
-import dev.banyan.bench.live.ChildProcess;
-import dev.banyan.bench.live.PartFleet;
-import dev.banyan.bench.live.PartProcess;
-import dev.banyan.bench.live.RunDirectory;
-import dev.banyan.bench.live.ShutdownHook;
-import dev.banyan.bench.live.node.Installation;
-import dev.banyan.tree.config.Durations;
-import java.io.IOException;
-import java.time.Duration;
+import dev.banyan.bench.harness.BenchException;
+import dev.banyan.bench.harness.ChildProcess;
+import dev.banyan.bench.harness.Harness;
+import dev.banyan.bench.harness.HostNetwork;
+import dev.banyan.bench.harness.Installation;
+import dev.banyan.bench.harness.Jvm;
+import dev.banyan.bench.harness.NodeLauncher;
+import dev.banyan.bench.harness.Parallel;
+import dev.banyan.bench.harness.Reading;
+import dev.banyan.bench.harness.StandaloneNode;
+import dev.banyan.bench.harness.Worker;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Starts and kills the JVMs of a fleet, and removes everything when the run or this JVM ends. Thread-safe. */
-final class Processes implements AutoCloseable {
-    private static final Duration EXIT_TIMEOUT = Duration.ofMinutes(1);
+/** Starts and kills the JVMs of a fleet, and sends requests to their nodes. Not thread-safe. */
+final class Processes {
+    /** A running JVM: a worker with embedded nodes, or one standalone node. */
+    interface Running {
+        ChildProcess process();
+
+        /** Returns a future that fails if the request does, or if the process has exited. */
+        <R> CompletableFuture<R> submit(Worker.Query<NodeSet, R> query);
+    }
+
+    private record Embedded(Worker<NodeSet> worker) implements Running {
+        @Override
+        public ChildProcess process() {
+            return worker.process();
+        }
+
+        @Override
+        public <R> CompletableFuture<R> submit(Worker.Query<NodeSet, R> query) {
+            return worker.<R>submit(query).thenApply(Reading::value);
+        }
+    }
+
+    /** @param executor calls to the admin API block, so each process has a thread */
+    private record Standalone(ChildProcess process, NodeSet nodes, Executor executor) implements Running {
+        @Override
+        public <R> CompletableFuture<R> submit(Worker.Query<NodeSet, R> query) {
+            if (!process.isAlive()) {
+                return CompletableFuture.failedFuture(process.exited());
+            }
+            return CompletableFuture.supplyAsync(
+                    () -> {
+                        try {
+                            return query.apply(nodes);
+                        } catch (Exception e) {
+                            throw e instanceof CompletionException wrapped ? wrapped : new CompletionException(e);
+                        }
+                    },
+                    executor);
+        }
+    }
 
     private final FleetOptions options;
     private final Optional<HostNetwork> network;
-    private final RunDirectory directory;
+    private final Harness harness;
     private final NodeConfigs configs;
-    private final PartFleet parts;
     private final @Nullable Installation installation;
-    private final Map<Layout.Jvm, FleetProcess> running = new LinkedHashMap<>();
+    private final Map<Layout.Jvm, Running> running = new LinkedHashMap<>();
     private final Map<String, Integer> starts = new HashMap<>();
-    private final ShutdownHook onExit;
-    private boolean ended;
 
     /** @param network the network to run in; empty for the loopback interface */
-    Processes(FleetOptions options, Layout layout, RunDirectory directory, Optional<HostNetwork> network, Ports ports) {
+    Processes(FleetOptions options, Harness harness, Optional<HostNetwork> network, NodeConfigs configs) {
         this.options = options;
+        this.harness = harness;
         this.network = network;
-        this.directory = directory;
-        try {
-            installation = options.nodes().standalone() ? Installation.present() : null;
-        } catch (IOException e) {
-            throw new BenchException("cannot run the launcher: " + e, e);
-        }
-        configs = new NodeConfigs(options, layout, directory, network, ports);
-        parts = new PartFleet(directory.directory("logs"));
-        onExit = new ShutdownHook("fleet-end", this::end);
+        this.configs = configs;
+        installation = options.nodes().standalone() ? Installation.current() : null;
     }
 
-    /**
-     * Starts a JVM without waiting for its nodes, and returns its pid.
-     *
-     * @throws BenchException if it cannot be started, or the run has ended
-     */
-    synchronized long start(Layout.Jvm jvm) {
-        requireNotEnded();
+    /** Starts a JVM without waiting for its nodes, and returns its pid. Throws a {@link BenchException} if the run has ended. */
+    long start(Layout.Jvm jvm) {
+        harness.requireNotEnded();
         String logName = jvm.name() + "." + starts.merge(jvm.name(), 1, Integer::sum);
-        FleetProcess started =
-                installation == null ? embedded(jvm, logName) : standalone(installation, jvm.name(), logName);
+        Running started = installation == null ? embedded(jvm, logName) : standalone(installation, jvm.name(), logName);
         running.put(jvm, started);
-        directory.usedBy(pids());
         return started.process().pid();
     }
 
-    private FleetProcess embedded(Layout.Jvm jvm, String logName) {
+    private Running embedded(Layout.Jvm jvm, String logName) {
         Map<String, Map<String, Object>> settings = new LinkedHashMap<>();
         jvm.nodes().forEach(node -> settings.put(node, configs.of(node)));
-        PartProcess part = parts.start(
-                logName,
-                FleetPart.class,
-                Capacity.heapOptions(jvm.nodes().size(), options.fileBytes()),
-                network.map(hosts -> hosts.on(jvm.side())).orElse(List.of()));
-        return FleetProcess.embedded(part, new FleetPart.Start(settings));
+        List<String> runner = network.map(hosts -> hosts.on(jvm.side())).orElse(List.of());
+        Jvm sized = Capacity.sharedJvm(jvm.nodes().size(), options.fileBytes());
+        return new Embedded(harness.startWorker(logName, sized.on(runner), () -> NodeSet.embedded(settings)));
     }
 
-    private FleetProcess standalone(Installation launcher, String node, String logName) {
-        try {
-            return new StandaloneProcess(
-                    launcher,
-                    configs.of(node),
-                    NodeConfigs.directoryOf(directory, node),
-                    parts.logs().resolve(logName + ".log"));
-        } catch (IOException e) {
-            throw new BenchException("cannot start " + node + ": " + e, e);
-        }
+    private Running standalone(Installation build, String name, String logName) {
+        NodeLauncher launcher =
+                new NodeLauncher(name, build, List.of(), configs.directoryOf(name)).configure(configs.of(name));
+        StandaloneNode node = new StandaloneNode(launcher, harness.log(logName), "--log-level", "warn");
+        NodeSet nodes = new NodeSet();
+        nodes.add(name, node);
+        return new Standalone(harness.adopt(node.process()), nodes, Parallel.serial("fleet-admin-client"));
     }
 
     /** Sends SIGKILL to those of the JVMs that run, and waits until they have ended. */
-    synchronized void kill(List<Layout.Jvm> jvms) {
-        List<ChildProcess> victims = jvms.stream()
-                .filter(running::containsKey)
-                .map(jvm -> Objects.requireNonNull(running.remove(jvm)).process())
-                .toList();
-        if (!ChildProcess.killAll(victims, EXIT_TIMEOUT)) {
-            throw new BenchException(
-                    Thread.currentThread().isInterrupted()
-                            ? "interrupted"
-                            : "a JVM did not end within " + Durations.text(EXIT_TIMEOUT) + " of SIGKILL");
-        }
+    void kill(List<Layout.Jvm> jvms) {
+        harness.kill(jvms.stream()
+                .flatMap(jvm -> Stream.ofNullable(running.remove(jvm)))
+                .map(Running::process)
+                .toList());
     }
 
-    /** Keeps the run from taking its own end, after a signal, for a fault of the fleet. */
-    synchronized void requireNotEnded() {
-        if (ended) {
-            throw new BenchException("interrupted");
-        }
-    }
-
-    /**
-     * Returns the JVMs that were started and not killed.
-     *
-     * @throws BenchException if the run has ended
-     */
-    synchronized Map<Layout.Jvm, FleetProcess> running() {
-        requireNotEnded();
+    /** Returns the JVMs that were started and not killed. Throws a {@link BenchException} if the run has ended. */
+    Map<Layout.Jvm, Running> running() {
+        harness.requireNotEnded();
         return new LinkedHashMap<>(running);
     }
 
-    synchronized List<Long> pids() {
+    void requireNotEnded() {
+        harness.requireNotEnded();
+    }
+
+    List<Long> pids() {
         return running.values().stream().map(jvm -> jvm.process().pid()).toList();
-    }
-
-    private synchronized void end() {
-        if (!ended) {
-            ended = true;
-            kill(List.copyOf(running.keySet()));
-            directory.close();
-        }
-    }
-
-    @Override
-    public void close() {
-        try (parts;
-                onExit) {
-            end();
-        }
     }
 }

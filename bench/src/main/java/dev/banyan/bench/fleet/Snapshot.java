@@ -1,5 +1,6 @@
 package dev.banyan.bench.fleet;
 
+import dev.banyan.bench.harness.NodeHandle;
 import dev.banyan.server.cli.text.Format;
 import java.util.Collection;
 import java.util.HashSet;
@@ -18,17 +19,17 @@ record Snapshot(Map<String, NodeSample> nodes) {
         return new Snapshot(samples.stream().collect(Collectors.toMap(NodeSample::name, sample -> sample)));
     }
 
-    FleetNode.Position position(String node) {
+    NodeHandle.Position position(String node) {
         NodeSample sample = nodes.get(node);
-        return sample == null ? FleetNode.Position.UNKNOWN : sample.position();
+        return sample == null ? NodeHandle.Position.UNKNOWN : sample.position();
     }
 
     /** Returns the number of attached nodes under each root, among the given nodes. */
     Map<String, Long> trees(Collection<String> among) {
         return among.stream()
                 .map(this::position)
-                .filter(FleetNode.Position::attached)
-                .collect(Collectors.groupingBy(FleetNode.Position::root, TreeMap::new, Collectors.counting()));
+                .filter(NodeHandle.Position::attached)
+                .collect(Collectors.groupingBy(NodeHandle.Position::root, TreeMap::new, Collectors.counting()));
     }
 
     /**

@@ -1,5 +1,6 @@
 package dev.banyan.bench.fleet;
 
+import dev.banyan.bench.harness.ProcessUsage;
 import dev.banyan.bench.live.Summary;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class FigureTable<T> {
     private final List<T> rows;
-    private final List<Columns.Align> aligns = new ArrayList<>();
+    private final List<Columns.Align> alignments = new ArrayList<>();
 
     /** The headings, and then the cells of each row. */
     private final List<List<String>> cells = new ArrayList<>();
@@ -78,11 +78,11 @@ public final class FigureTable<T> {
 
     /** Returns the headings and one line per row, in a list to which the caller may add. */
     public List<String> lines() {
-        return new ArrayList<>(Columns.lines(aligns, cells));
+        return new ArrayList<>(Columns.lines(alignments, cells));
     }
 
     private FigureTable<T> add(String heading, Columns.Align align, List<String> column) {
-        aligns.add(align);
+        alignments.add(align);
         cells.get(0).add(heading);
         for (int row = 0; row < column.size(); row++) {
             cells.get(row + 1).add(column.get(row));

@@ -1,12 +1,11 @@
 package dev.banyan.bench.live;
 
 /**
- * Where something was measured; figures of different machines do not compare.
+ * The machine of a measurement. Figures from different machines are not comparable.
  *
- * @param processors that the JVM may use
+ * @param processors the CPUs that the JVM may use
  */
 public record Machine(int processors, String java, String os) {
-    /** This one. */
     public static Machine current() {
         return new Machine(
                 Runtime.getRuntime().availableProcessors(),

@@ -3,15 +3,14 @@ package dev.banyan.bench.live;
 import java.util.BitSet;
 
 /**
- * Whether numbered messages all come, once, in order. One thread at a time.
- *
- * <p>A number that comes after a greater one and did not come before is reordered; one that came before is repeated.
+ * Counts lost, repeated and reordered messages by their sequence numbers. A message is reordered if it first arrives after a
+ * later one. Not thread-safe.
  */
 public final class SequenceCheck {
-    /** Numbers that may come late are remembered as bits from the first missing one on; more than this counts as lost at once. */
+    /** The most numbers that are tracked after a missing one. Beyond that, the missing number counts as lost. */
     private static final int WINDOW_NUMBERS = 1 << 24;
 
-    /** All below came or were given up. */
+    /** The low-water mark: all smaller numbers have arrived or count as lost. */
     private long complete;
 
     private long next;
@@ -19,10 +18,10 @@ public final class SequenceCheck {
     private long repeated;
     private long reordered;
     private long givenUp;
-    /** Of numbers from {@code complete} on that came, while one is missing. */
+    /** Bit i is set if the number {@code complete + i} has arrived. */
     private BitSet ahead = new BitSet();
 
-    /** @param first the number expected first; smaller ones are not counted */
+    /** Creates a check that expects the given number first. Smaller numbers count as repeated. */
     public SequenceCheck(long first) {
         complete = first;
         next = first;
@@ -63,8 +62,8 @@ public final class SequenceCheck {
 
     private void giveUpBelow(long begin) {
         long passed = begin - complete;
-        int came = ahead.get(0, (int) Math.min(passed, ahead.length())).cardinality();
-        givenUp += passed - came;
+        int arrived = ahead.get(0, (int) Math.min(passed, ahead.length())).cardinality();
+        givenUp += passed - arrived;
         ahead = ahead.get((int) Math.min(passed, ahead.length()), ahead.length());
         complete = begin;
         next = Math.max(next, complete);
@@ -78,32 +77,26 @@ public final class SequenceCheck {
         }
     }
 
-    /** The number after the greatest that came. */
+    /** Returns the highest received number plus one. */
     public long next() {
         return next;
     }
 
-    /** How many came, repetitions not counted. */
+    /** Returns the number of distinct messages. */
     public long received() {
         return received;
     }
 
-    /**
-     * How many did not come.
-     *
-     * @param end the number after the last that was sent
-     */
+    /** Returns the number of missing messages, given the last published number plus one. */
     public long lost(long end) {
         long missing = givenUp + Math.max(0, end - complete) - ahead.cardinality();
         return Math.max(0, missing);
     }
 
-    /** How many came again. */
     public long repeated() {
         return repeated;
     }
 
-    /** How many came after a greater one. */
     public long reordered() {
         return reordered;
     }

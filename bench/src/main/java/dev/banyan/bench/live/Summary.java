@@ -4,18 +4,13 @@ import java.util.Arrays;
 import java.util.Collection;
 
 /**
- * What repeated measurements of one thing say.
- *
- * @param median the middle one; of an even number, the mean of the two in the middle
- * @param min the smallest
- * @param max the largest
- * @param runs how many there were
+ * The median and range of repeated measurements. The median of an even number of runs is the mean of the middle two.
  */
 public record Summary(double median, double min, double max, int runs) {
     /**
      * Summarizes measurements.
      *
-     * @throws IllegalArgumentException if there are none, or one is no number
+     * @throws IllegalArgumentException if there are none, or one is not finite
      */
     public static Summary of(Collection<Double> values) {
         double[] sorted =
@@ -31,12 +26,12 @@ public record Summary(double median, double min, double max, int runs) {
         return new Summary(median, sorted[0], sorted[sorted.length - 1], sorted.length);
     }
 
-    /** With so many digits behind the point; for figures that are shown. */
+    /** Rounds the figures to a number of decimal places. */
     public Summary rounded(int digits) {
         return new Summary(round(median, digits), round(min, digits), round(max, digits), runs);
     }
 
-    /** A figure with so many digits behind the point. */
+    /** Rounds a value to a number of decimal places. */
     public static double round(double value, int digits) {
         double scale = Math.pow(10, digits);
         return Math.round(value * scale) / scale;

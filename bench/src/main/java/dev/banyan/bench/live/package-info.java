@@ -1,8 +1,6 @@
 /**
- * The harness of the benchmarks and the demo: child processes, temporary directories, their clean-up, and measurement.
- *
- * <p>Flows in: the parts and programs of a benchmark. Flows out: their readings of time, CPU and counters. Must not be
- * here: the logic of a single benchmark, or any measured system.
+ * Statistics and message accounting for the benchmarks that run real processes. Each subpackage is one benchmark on the
+ * {@link dev.banyan.bench.harness harness}.
  */
 @NullMarked
 package dev.banyan.bench.live;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.banyan.bench.chaos.history.FaultKind;
-import dev.banyan.bench.live.BenchException;
+import dev.banyan.bench.harness.BenchException;
 import dev.banyan.bench.options.Parsed;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

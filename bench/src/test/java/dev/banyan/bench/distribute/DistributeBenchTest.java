@@ -3,8 +3,8 @@ package dev.banyan.bench.distribute;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import dev.banyan.bench.live.Shell;
-import dev.banyan.bench.live.Watcher;
+import dev.banyan.bench.harness.Shell;
+import dev.banyan.bench.harness.Watcher;
 import dev.banyan.bench.options.Parsed;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -58,7 +58,7 @@ class DistributeBenchTest {
     @EnumSource(names = {"ARIA2", "LIBTORRENT", "INSTALLED"})
     @Tag("benchmark")
     void peersGetTheFileFromEachOther(Contestant contestant) {
-        assumeTrue(contestant.isStandalone() || SwarmPart.isInstalled(contestant), contestant + " is installed");
+        assumeTrue(contestant.isStandalone() || SwarmHost.isInstalled(contestant), contestant + " is installed");
         DistributeOptions options = Parsed.options(
                 DistributeOptions.class,
                 "--contestants " + contestant.label() + " --members 3 --runs 1 --warm-ups 0 --size " + 8 * BYTES);

@@ -4,17 +4,15 @@ import static dev.banyan.overlay.Patience.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.banyan.bench.live.PartFleet;
-import dev.banyan.bench.live.PartProcess;
-import dev.banyan.bench.live.Shell;
-import dev.banyan.bench.live.Wire;
+import dev.banyan.bench.harness.Harness;
+import dev.banyan.bench.harness.HostNetwork;
+import dev.banyan.bench.harness.RandomFile;
+import dev.banyan.bench.harness.Shell;
+import dev.banyan.bench.harness.Worker;
 import dev.banyan.tree.config.BitRate;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -36,38 +34,37 @@ class LinkCutTest {
     @Test
     void whoIsCutOffInMidTransferKeepsNobodyWaitingAndGetsTheRestWhenTheLinkIsHealed() {
         try (HostNetwork network = new HostNetwork(4, host -> RATE, Duration.ZERO);
-                PartFleet fleet = new PartFleet()) {
-            Path original = fleet.scratch().resolve("file");
+                Harness harness = new Harness()) {
+            Path original = harness.scratch().resolve("file");
             RandomFile.write(original, BYTES);
-            Crew crew = new GroupCrew(Contestant.BANYAN, GroupCrew.Shape.CHAIN, TestNetwork.quick(network), fleet)
-                    .started(3);
-            PartProcess cut = crew.hosts.get(CUT);
+            GroupCrew crew =
+                    new GroupCrew(Contestant.BANYAN, new Crew.Testbed(TestNetwork.quick(network), harness), true);
+            crew.start(3);
+            Worker<GroupHost> cut = crew.hosts.get(CUT);
             Path file = crew.nextName(original);
-            ObjectNode name = Wire.object().put("name", String.valueOf(file.getFileName()));
+            String name = String.valueOf(file.getFileName());
             long sentBefore = network.sentBytes(0);
 
             crew.send(file);
             await("a part of the file at the one to be cut off")
                     .pollInterval(Duration.ofMillis(20))
-                    .until(() -> ask(cut, "status", name).path("received").asLong() > BYTES / 8);
+                    .until(() -> progress(cut, name).receivedBytes() > BYTES / 8);
             setLink(network, "down");
             // They have all of it while the link is still cut.
-            PartFleet.askAll(List.of(crew.hosts.get(1), crew.hosts.get(3)), "received", name, SOON);
-            assertThat(ask(cut, "status", name).path("complete").asBoolean()).isFalse();
+            Worker.measureAll(
+                    List.of(crew.hosts.get(1), crew.hosts.get(3)), (GroupHost host) -> host.awaitFile(name), SOON);
+            assertThat(progress(cut, name).complete()).isFalse();
             await("the tree without the one that is cut off")
-                    .until(() -> !ask(crew.source(), "tree", Wire.object())
-                            .path("subtree")
-                            .findValuesAsText("name")
-                            .contains("host-" + CUT));
+                    .until(() -> !crew.tree(0).parents().containsKey("host-" + CUT));
             long sentUntilHealed = network.sentBytes(0);
             assertThat((double) (sentUntilHealed - sentBefore) / BYTES)
                     .as("copies that the source has sent, headers included")
                     .isBetween(1.0, 1.5);
-            long receivedBefore = ask(cut, "status", name).path("received").asLong();
+            long receivedBefore = progress(cut, name).receivedBytes();
             setLink(network, "up");
-            ask(cut, "received", name);
+            cut.measure(host -> host.awaitFile(name), SOON);
 
-            long resumedBytes = ask(cut, "status", name).path("received").asLong() - receivedBefore;
+            long resumedBytes = progress(cut, name).receivedBytes() - receivedBefore;
             assertThat(resumedBytes).as("bytes received after the cut").isBetween(1L, BYTES - 1L);
             // The chain is full, so the returning member may displace the child of the source.
             assertThat((double) (network.sentBytes(0) - sentUntilHealed) / resumedBytes)
@@ -81,12 +78,11 @@ class LinkCutTest {
         }
     }
 
-    private static JsonNode ask(PartProcess host, String order, ObjectNode details) {
-        return host.await(order, details, SOON).details();
+    private static GroupHost.Progress progress(Worker<GroupHost> worker, String name) {
+        return worker.call(host -> host.progress(name));
     }
 
     private static void setLink(HostNetwork network, String state) {
-        Shell.run(Stream.concat(network.on(CUT).stream(), Stream.of("ip", "link", "set", "dev", "eth0", state))
-                .toArray(String[]::new));
+        Shell.run(network.on(CUT), "ip", "link", "set", "dev", "eth0", state);
     }
 }

@@ -3,7 +3,8 @@ package dev.banyan.bench.distribute;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.banyan.bench.live.PartFleet;
+import dev.banyan.bench.harness.Harness;
+import dev.banyan.bench.harness.HostNetwork;
 import dev.banyan.server.CommandProcess;
 import dev.banyan.sim.NetworkShape;
 import java.io.IOException;
@@ -42,11 +43,11 @@ class NetworksCommandTest {
         TestNetwork.assumeItCanBeMade();
         NetworkShape shape = NetworkShape.random(1, 2);
         try (HostNetwork underlay = new HostNetwork(2);
-                PartFleet fleet = new PartFleet()) {
-            Path original = Files.writeString(fleet.scratch().resolve("file"), "right");
-            Path copy = Files.writeString(fleet.scratch().resolve("copy"), "wrong");
+                Harness harness = new Harness()) {
+            Path original = Files.writeString(harness.scratch().resolve("file"), "right");
+            Path copy = Files.writeString(harness.scratch().resolve("copy"), "wrong");
             TimedTransfer transfer =
-                    new TimedTransfer(shape, new ShapedNetwork(shape, underlay, fleet), new Distributor() {
+                    new TimedTransfer(shape, new ShapedNetwork(shape, underlay, harness), new Distributor() {
                         @Override
                         public long send(Path file) {
                             return System.nanoTime();

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import dev.banyan.bench.live.Programs;
+import dev.banyan.bench.harness.Programs;
 import dev.banyan.server.CommandProcess;
 import java.io.IOException;
 import org.junit.jupiter.api.Assumptions;

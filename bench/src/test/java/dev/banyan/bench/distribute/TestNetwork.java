@@ -1,6 +1,8 @@
 package dev.banyan.bench.distribute;
 
-import dev.banyan.bench.live.BenchException;
+import dev.banyan.bench.harness.BenchException;
+import dev.banyan.bench.harness.BenchHosts;
+import dev.banyan.bench.harness.HostNetwork;
 import dev.banyan.tree.config.BitRate;
 import java.time.Duration;
 import java.util.List;

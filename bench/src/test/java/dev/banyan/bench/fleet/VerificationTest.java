@@ -3,6 +3,9 @@ package dev.banyan.bench.fleet;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.banyan.bench.harness.MessageCheck;
+import dev.banyan.bench.harness.NodeHandle;
+import dev.banyan.bench.harness.RandomFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,14 +24,14 @@ class VerificationTest {
     private static NodeSample root(String name, String... roster) {
         return new NodeSample(
                 name,
-                new FleetNode.Position(true, name, roster.length, List.of(roster)),
-                FleetNode.Sockets.NONE,
+                new NodeHandle.Position(true, name, roster.length, List.of(roster)),
+                NodeHandle.Sockets.NONE,
                 0,
                 "");
     }
 
     private static NodeSample below(String root, String name) {
-        return new NodeSample(name, new FleetNode.Position(true, root, 0, null), FleetNode.Sockets.NONE, 0, "");
+        return new NodeSample(name, new NodeHandle.Position(true, root, 0, null), NodeHandle.Sockets.NONE, 0, "");
     }
 
     private static Optional<String> lack(NodeSample... samples) {
@@ -74,7 +77,7 @@ class VerificationTest {
                 .mapToObj(MessageCheck::message)
                 .forEach(check::received);
         Snapshot snapshot = Snapshot.of(List.of(new NodeSample(
-                "b", FleetNode.Position.UNKNOWN, FleetNode.Sockets.NONE, check.count(), check.violation())));
+                "b", NodeHandle.Position.UNKNOWN, NodeHandle.Sockets.NONE, check.count(), check.violation())));
 
         assertThatThrownBy(() -> FeaturePhases.lackOfMessages(snapshot, List.of("b")))
                 .hasMessage("b " + violation);
@@ -85,7 +88,8 @@ class VerificationTest {
         Path original = Files.writeString(directory.resolve("original"), "abcd");
         Path copy = Files.writeString(directory.resolve("copy"), "abXd");
 
-        assertThatThrownBy(() -> FileDelivery.requireIdentical(original, List.of(original, copy)))
+        RandomFile.requireIdentical(original, original);
+        assertThatThrownBy(() -> RandomFile.requireIdentical(original, copy))
                 .hasMessage(copy + " differs from the original at byte 2");
     }
 

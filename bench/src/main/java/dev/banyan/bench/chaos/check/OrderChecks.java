@@ -22,14 +22,14 @@ final class OrderChecks {
     /** A publisher leaves out a store that is silent for this long, which a busy machine can cause without a fault. */
     private static final long FENCE_MILLIS = 1_000;
 
-    /** How long a store can stay left out, or lack a message that others have acknowledged. */
+    /** The longest time for which a store can stay left out, or lack a message that others have acknowledged. */
     private static final long LAG_MILLIS = 3_000;
 
     /**
      * The messages that were acknowledged by some time.
      *
-     * @param position that of the one which a subscription delivered last; {@link Integer#MAX_VALUE} if one is missing
-     * @param batch of that message
+     * @param position the delivery position of the one that the subscription delivered last; {@link Integer#MAX_VALUE} if one is missing
+     * @param batch the batch of that last message
      */
     private record Earlier(long count, int position, Event<Published> batch) {}
 

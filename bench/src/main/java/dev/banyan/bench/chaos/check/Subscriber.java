@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/** All that one subscription saw. */
+/** The events of one subscription. */
 final class Subscriber {
     /** Identifies a message by its content. */
     record Message(long batch, int index) {}

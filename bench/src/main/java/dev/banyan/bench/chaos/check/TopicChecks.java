@@ -240,7 +240,10 @@ final class TopicChecks {
                         named.get(named.size() - 1).opened()));
     }
 
-    /** If nobody has received a message of the batch, its publisher is one of its node's that nobody has heard. */
+    /**
+     * Matches the ID of a batch's publisher. If none of its messages was delivered, the ID is unknown, so any publisher on its node
+     * can match; for a batch that starts at number 1, only one without a delivered message.
+     */
     private Predicate<String> publisherOf(Event<Published> batch) {
         String known = publishers.get(batch.fact().batch());
         return known != null

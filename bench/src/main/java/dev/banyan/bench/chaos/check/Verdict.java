@@ -9,6 +9,6 @@ import java.util.List;
  * @param pending whether a violation could still disappear, because it is a lack of convergence
  */
 public record Verdict(List<Violation> violations, List<Tally> promises, boolean pending) {
-    /** How often a promise was put to the test, and how often it failed. */
+    /** The number of checks of a promise, and of its violations. */
     public record Tally(Promise id, String text, long checks, long violations) {}
 }

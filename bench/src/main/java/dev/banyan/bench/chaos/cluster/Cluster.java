@@ -2,10 +2,11 @@ package dev.banyan.bench.chaos.cluster;
 
 import dev.banyan.bench.chaos.history.Operation.Published;
 import dev.banyan.bench.chaos.history.Recorder;
-import dev.banyan.bench.live.BenchException;
-import dev.banyan.bench.live.LogExcerpt;
-import dev.banyan.bench.live.Shell;
-import dev.banyan.bench.live.Wire;
+import dev.banyan.bench.harness.BenchException;
+import dev.banyan.bench.harness.JsonTrees;
+import dev.banyan.bench.harness.LogExcerpt;
+import dev.banyan.bench.harness.Parallel;
+import dev.banyan.bench.harness.Shell;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -207,7 +208,7 @@ public final class Cluster {
 
     private void install(Node node, List<String> command) throws IOException {
         require(node, command.get(0), enrol(node, command, List.of(ALL, stage(node))));
-        Files.writeString(node.config(), settings(node), StandardOpenOption.APPEND);
+        Files.writeString(node.launcher().config(), settings(node), StandardOpenOption.APPEND);
         node.disk().sync();
         node.start();
         if (!node.serving()) {
@@ -233,15 +234,13 @@ public final class Cluster {
 
     private Reply enrol(Node node, List<String> command, List<String> labels) {
         Host host = node.host();
-        List<String> words = new ArrayList<>(command);
-        words.addAll(
-                List.of("--name", node.name(), "--directory", node.directory().toString()));
-        words.addAll(List.of("--address", host.address() + ":" + host.linkPort()));
+        List<String> all = new ArrayList<>();
         if (!branch.contains(node)) {
-            words.addAll(List.of("--label", "site=site-" + siteOf(hosts().indexOf(host))));
+            all.add("site=site-" + siteOf(hosts().indexOf(host)));
         }
-        labels.forEach(label -> words.addAll(List.of("--label", label)));
-        return node.localCommand(SETUP_TIMEOUT, words);
+        all.addAll(labels);
+        return node.run(
+                node.launcher().enrolCommand(command, host.address() + ":" + host.linkPort(), all), SETUP_TIMEOUT);
     }
 
     private String settings(Node node) {
@@ -253,13 +252,13 @@ public final class Cluster {
                 "banyan.bulk.retain-sent = " + CACHE_BYTES,
                 "banyan.mirror.port = " + node.host().mirrorPort(),
                 "banyan.receive.hook-from = "
-                        + Wire.tree(writers().stream().map(Node::name).toList())));
+                        + JsonTrees.tree(writers().stream().map(Node::name).toList())));
         lines.addAll(hooks.settings(node));
         if (smallTables) {
             lines.addAll(SMALL_TABLES);
         }
         if (writers().contains(node)) {
-            lines.add("banyan.topic.durable = " + Wire.tree(List.of(DURABLE_TOPIC, Published.LEDGER_PATTERN)));
+            lines.add("banyan.topic.durable = " + JsonTrees.tree(List.of(DURABLE_TOPIC, Published.LEDGER_PATTERN)));
         }
         return String.join("\n", lines) + "\n";
     }
@@ -277,11 +276,11 @@ public final class Cluster {
 
     private static String rule(String setting, String pattern, List<Node> listed) {
         return "banyan.topic." + setting + "." + quoted(pattern) + " = "
-                + Wire.tree(listed.stream().map(Node::name).toList());
+                + JsonTrees.tree(listed.stream().map(Node::name).toList());
     }
 
     private static String quoted(String text) {
-        return Wire.tree(text).toString();
+        return JsonTrees.tree(text).toString();
     }
 
     /** Creates a machine on the spare host. The previous guest must have been dismissed. */
@@ -300,7 +299,7 @@ public final class Cluster {
         Reply joined = enrol(node, List.of("join", token.output().strip(), "--timeout", "20s"), List.of("role=guest"));
         if (joined.result().succeeded()) {
             Files.writeString(
-                    node.config(),
+                    node.launcher().config(),
                     "banyan.admin.port = " + node.host().adminPort() + "\n" + String.join("\n", topicRules) + "\n",
                     StandardOpenOption.APPEND);
         }

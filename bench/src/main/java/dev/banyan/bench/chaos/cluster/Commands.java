@@ -1,8 +1,8 @@
 package dev.banyan.bench.chaos.cluster;
 
 import dev.banyan.bench.chaos.history.Result;
-import dev.banyan.bench.live.BenchException;
-import dev.banyan.bench.live.ChildProcess;
+import dev.banyan.bench.harness.BenchException;
+import dev.banyan.bench.harness.ChildProcess;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -24,15 +24,6 @@ final class Commands {
         this.scratch = scratch;
     }
 
-    /** Prepares a process that ends with this JVM, and that the user's proxies and credentials do not affect. */
-    static ProcessBuilder builder(List<String> command, Path directory) {
-        ProcessBuilder builder =
-                ChildProcess.withoutProxies(ChildProcess.tethered(command)).directory(directory.toFile());
-        builder.environment().keySet().removeAll(Set.of("BANYAN_JOIN_TOKEN", "NOTIFY_SOCKET"));
-        builder.environment().put("NETRC", "/dev/null");
-        return builder;
-    }
-
     /** Runs a command to its end, or kills it after the timeout. */
     Reply run(List<String> command, Duration timeout) {
         try {
@@ -40,7 +31,10 @@ final class Commands {
             Path err = Files.createTempFile(scratch, "stderr", "");
             ChildProcess process = new ChildProcess(
                     command.get(0),
-                    builder(command, scratch).redirectOutput(out.toFile()).redirectError(err.toFile()));
+                    ChildProcess.isolated(command)
+                            .directory(scratch.toFile())
+                            .redirectOutput(out.toFile())
+                            .redirectError(err.toFile()));
             running.add(process);
             try {
                 if (!process.awaitExit(timeout)) {

@@ -1,7 +1,7 @@
 package dev.banyan.bench.chaos.cluster;
 
-import dev.banyan.bench.live.BenchException;
-import dev.banyan.bench.live.Shell;
+import dev.banyan.bench.harness.BenchException;
+import dev.banyan.bench.harness.Shell;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;

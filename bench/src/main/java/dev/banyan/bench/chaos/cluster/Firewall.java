@@ -1,6 +1,6 @@
 package dev.banyan.bench.chaos.cluster;
 
-import dev.banyan.bench.live.Shell;
+import dev.banyan.bench.harness.Shell;
 import java.util.List;
 import java.util.stream.Collectors;
 
@@ -90,6 +90,6 @@ public final class Firewall {
         if (host.enter().isEmpty()) {
             throw new IllegalStateException("the host " + host.address() + " is not in a namespace of its own");
         }
-        Shell.run(host.run(List.of(command)).toArray(String[]::new));
+        Shell.run(host.enter(), List.of(command));
     }
 }

@@ -1,6 +1,6 @@
 package dev.banyan.bench.chaos.cluster;
 
-import dev.banyan.bench.live.Wire;
+import dev.banyan.bench.harness.JsonTrees;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,7 +31,7 @@ record HookScript(Path file, Path stepLog) {
     List<String> settings(Node node) {
         return Stream.of("hook", "health-check", "after-healthy")
                 .map(program -> "banyan.receive." + program + " = "
-                        + Wire.tree(List.of(
+                        + JsonTrees.tree(List.of(
                                 "/bin/sh",
                                 file.toString(),
                                 program,

@@ -3,15 +3,18 @@ package dev.banyan.bench.chaos.cluster;
 import dev.banyan.bench.chaos.history.Incident;
 import dev.banyan.bench.chaos.history.Incident.Cause;
 import dev.banyan.bench.chaos.history.Recorder;
-import dev.banyan.bench.live.BenchException;
-import dev.banyan.bench.live.ChildProcess;
+import dev.banyan.bench.chaos.history.Result;
+import dev.banyan.bench.harness.AdminClient;
+import dev.banyan.bench.harness.BenchException;
+import dev.banyan.bench.harness.ChildProcess;
+import dev.banyan.bench.harness.NodeLauncher;
 import java.io.IOException;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -59,7 +62,7 @@ public final class Node {
         this.disk = disk;
         this.build = build;
         this.environment = environment;
-        admin = new AdminClient(host);
+        admin = AdminClient.forwarded(launcher(), host.address() + ":" + host.adminPort());
         commands = new Commands(environment.scratch());
     }
 
@@ -89,11 +92,11 @@ public final class Node {
     }
 
     public Path received() {
-        return directory().resolve("received");
+        return launcher().received();
     }
 
-    Path config() {
-        return directory().resolve("node.conf");
+    NodeLauncher launcher() {
+        return new NodeLauncher(name, build.installation(), host.enter(), directory());
     }
 
     /** Returns the file to which the node's hook appends a line for each run. */
@@ -117,13 +120,33 @@ public final class Node {
 
     /** Runs a command that talks to this node. It is killed after the timeout. */
     public Reply command(Duration timeout, String... arguments) {
-        List<String> words = new ArrayList<>(List.of(arguments));
-        words.addAll(List.of("--node", config().toString()));
-        return localCommand(timeout, words);
+        return run(launcher().command(List.of(arguments)), timeout);
     }
 
-    Reply localCommand(Duration timeout, List<String> arguments) {
-        return commands.run(host.run(build.command(arguments)), timeout);
+    Reply run(List<String> command, Duration timeout) {
+        return commands.run(command, timeout);
+    }
+
+    public Reply get(String path) {
+        return request(path, null);
+    }
+
+    public Reply post(String path, Map<String, ?> body) {
+        return request(path, body);
+    }
+
+    private Reply request(String path, @Nullable Map<String, ?> body) {
+        try {
+            HttpResponse<String> response =
+                    admin.send(path, body, HttpResponse.BodyHandlers.ofString(StandardCharsets.UTF_8));
+            return new Reply(
+                    response.statusCode() / 100 == 2
+                            ? Result.SUCCESS
+                            : Result.failure("status " + response.statusCode() + ": " + response.body()),
+                    response.body());
+        } catch (IOException e) {
+            return Reply.unknown(String.valueOf(e.getMessage()));
+        }
     }
 
     /** Starts the process unless it runs, and waits until it serves requests. A failure is recorded in the history. */
@@ -134,31 +157,28 @@ public final class Node {
             }
             kill(Cause.UNEXPECTED);
         }
-        ProcessBuilder builder = Commands.builder(host.run(build.node(config())), environment.scratch());
+        ProcessBuilder builder = launcher()
+                .builder(build.nodeOptions())
+                .directory(environment.scratch().toFile());
         try {
             builder.environment().putAll(clockVariables());
-            ChildProcess started = ChildProcess.start(name, builder, log());
-            process.set(started);
-            started.awaitReady(START_TIMEOUT, POLL, this::responds);
+        } catch (IOException e) {
+            throw new BenchException("cannot start " + name + ": " + e, e);
+        }
+        ChildProcess started = ChildProcess.start(name, builder, log());
+        process.set(started);
+        try {
+            started.awaitReady(
+                    START_TIMEOUT,
+                    POLL,
+                    () -> admin.readCredentials() && get("/v1/limits").result().succeeded());
             serving = true;
         } catch (BenchException e) {
             if (Thread.currentThread().isInterrupted()) {
                 throw e;
             }
             kill(Cause.UNEXPECTED);
-        } catch (IOException e) {
-            throw new BenchException("cannot start " + name + ": " + e, e);
         }
-    }
-
-    private boolean responds() throws IOException {
-        try {
-            admin.token(
-                    Files.readString(directory().resolve("state/admin.token")).strip());
-        } catch (NoSuchFileException e) {
-            return false;
-        }
-        return admin.get("/v1/limits").result().succeeded();
     }
 
     /** Sends SIGTERM, and waits for the exit. */

@@ -1,6 +1,6 @@
 package dev.banyan.bench.chaos.cluster;
 
-import dev.banyan.bench.live.BenchException;
+import dev.banyan.bench.harness.BenchException;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -22,8 +22,7 @@ public final class Period {
         try {
             return !ended.await(time.toMillis(), TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new BenchException("interrupted", e);
+            throw BenchException.interrupted(e);
         }
     }
 }

@@ -35,7 +35,7 @@ final class Corruption {
     /** Smaller files count as metadata. */
     static final int CONTENT_BYTES_MIN = 64 << 10;
 
-    /** Of content and of metadata each. The newest files are the most likely to be read again. */
+    /** The number of files, of content and of metadata each, that count as new. These are the most likely to be read again. */
     private static final int CANDIDATES_MAX = 24;
 
     private static final int OLD_ONE_IN = 8;
@@ -120,7 +120,7 @@ final class Corruption {
         return count;
     }
 
-    /** Returns whether a node has stored so many bytes of a file that it is still receiving. */
+    /** Returns whether a node has stored at least this many bytes of a file that it is still receiving. */
     static boolean hasPartialCopy(Node node, long bytes) {
         File[] copies =
                 node.received().toFile().listFiles(file -> isPartialCopy(file.toPath()) && file.length() >= bytes);

@@ -4,11 +4,11 @@ import dev.banyan.bench.chaos.cluster.Cluster;
 import dev.banyan.bench.chaos.cluster.Firewall;
 import dev.banyan.bench.chaos.cluster.Host;
 import dev.banyan.bench.chaos.cluster.Node;
-import dev.banyan.bench.chaos.cluster.Parallel;
 import dev.banyan.bench.chaos.cluster.Period;
 import dev.banyan.bench.chaos.history.FaultKind;
 import dev.banyan.bench.chaos.history.Incident;
 import dev.banyan.bench.chaos.history.Recorder;
+import dev.banyan.bench.harness.Parallel;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -24,7 +24,7 @@ public final class FaultInjector {
     private static final List<Duration> CLOCK_OFFSETS =
             List.of(Duration.ofSeconds(10), Duration.ofMinutes(2), Duration.ofHours(1));
 
-    /** How long a corruption or a power loss waits for a transfer to be in progress. */
+    /** The longest wait of a corruption or a power loss for a transfer to be in progress. */
     private static final Duration TRANSFER_WAIT_MAX = Duration.ofSeconds(10);
 
     /** Recipients write the bytes beyond 16 MiB with direct I/O. */
@@ -55,7 +55,7 @@ public final class FaultInjector {
                 return;
             }
             List<Node> nodes = fault.nodes().stream().map(cluster.nodes()::get).toList();
-            // A full disk may restart its node, so that fault excludes those of its process.
+            // A full disk may restart its node, so that fault must not overlap with a fault of the process.
             boolean exclusive = !fault.kind().isNetwork()
                     && fault.kind() != FaultKind.SLOW_LINK
                     && fault.kind() != FaultKind.CLOCK_JUMP;
@@ -112,7 +112,7 @@ public final class FaultInjector {
         return new Corruption(recorder, random).damage(nodes, cluster.issuer());
     }
 
-    /** Returns whether one of the nodes has got a partial copy of this size in time. */
+    /** Returns whether one of the nodes has a partial copy of this size in time. */
     private boolean awaitPartialCopy(List<Node> nodes, long bytes) {
         long deadline = recorder.now() + TRANSFER_WAIT_MAX.toMillis();
         while (nodes.stream().noneMatch(node -> Corruption.hasPartialCopy(node, bytes))) {

@@ -24,10 +24,10 @@ public final class FaultPlan {
     private static final int SPARED_COUNT = 2;
     private static final int FAULTS_BEFORE_CORRUPTION = 3;
 
-    /** The timeouts of links are a few seconds. */
+    /** Exceeds the timeouts of links, which are a few seconds. */
     private static final int SHORT_SECONDS_MAX = 14;
 
-    /** One in so many pauses and partitions outlasts the minute after which the cluster removes a node. */
+    /** On average, one in this many pauses and partitions outlasts the minute after which the cluster removes a node. */
     private static final int LONG_ONE_IN = 8;
 
     private static final Duration LONG = Duration.ofSeconds(75);
@@ -85,7 +85,7 @@ public final class FaultPlan {
         return kind == FaultKind.POWER_LOSS || kind.isNetwork();
     }
 
-    /** Returns the indexes of the nodes that are never restarted: alternately the first and the last, so both roles. */
+    /** Returns the indexes of the nodes that are never restarted: alternately from the start and from the end, to cover both roles. */
     public static List<Integer> steadyNodes(int nodes, int steady) {
         return IntStream.range(0, steady)
                 .mapToObj(i -> i % 2 == 0 ? i / 2 : nodes - 1 - i / 2)
@@ -111,7 +111,7 @@ public final class FaultPlan {
                         .ifPresent(kind -> Collections.swap(round, 1, round.indexOf(kind)));
             }
             for (FaultKind kind : round) {
-                // The first round always has it, and later ones less often, because it takes long.
+                // A restart of all nodes is slow, so only the first round always has one.
                 if (kind == FaultKind.RESTART_ALL
                         && planned > 0
                         && (elapsed.multipliedBy(3).compareTo(duration) > 0 || random.nextInt(4) > 0)) {

@@ -13,7 +13,7 @@ public enum FaultKind {
     POWER_LOSS,
     /** All nodes stop at once, by a power loss if the run has those. */
     RESTART_ALL,
-    /** One bit of some stored files changes, and their sizes and times do not. */
+    /** One bit flips in each of some stored files. Their sizes and modification times stay the same. */
     CORRUPT,
     PARTITION,
     /** Some nodes receive nothing from the others, but can send to them. */

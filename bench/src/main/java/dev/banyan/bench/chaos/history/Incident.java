@@ -16,7 +16,7 @@ public sealed interface Incident extends Fact {
         }
     }
 
-    /** Why a process ended. */
+    /** The reason for a process's end. */
     enum Cause {
         SIGTERM,
         SIGKILL,

@@ -84,7 +84,7 @@ public sealed interface Observation extends Fact {
         long id();
     }
 
-    /** How a subscription starts. */
+    /** The position at which a subscription starts. */
     enum Start {
         LATEST,
         /** At the position of the node's durable name. */

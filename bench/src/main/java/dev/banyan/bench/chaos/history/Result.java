@@ -1,7 +1,7 @@
 package dev.banyan.bench.chaos.history;
 
 /**
- * How a command or request ended.
+ * The outcome of a command or request.
  *
  * @param code the exit code; for a request, 0 or 1; {@link #UNKNOWN} if the client gave up or was killed
  * @param message the error, if any

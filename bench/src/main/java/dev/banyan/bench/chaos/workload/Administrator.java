@@ -8,7 +8,7 @@ import dev.banyan.bench.chaos.cluster.Reply;
 import dev.banyan.bench.chaos.history.Feature;
 import dev.banyan.bench.chaos.history.Observation;
 import dev.banyan.bench.chaos.history.Operation;
-import dev.banyan.bench.live.Pause;
+import dev.banyan.bench.harness.Pause;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -87,9 +87,9 @@ final class Administrator implements Workload {
 
     /** Returns what a node reports about its cluster. */
     static Observation.View view(Cluster cluster, Node node) {
-        Reply health = node.admin().get("/health");
-        JsonNode status = node.admin().get("/v1/status").json();
-        JsonNode members = node.admin().get("/v1/members").json().path("members");
+        Reply health = node.get("/health");
+        JsonNode status = node.get("/v1/status").json();
+        JsonNode members = node.get("/v1/members").json().path("members");
         String problem = health.result().succeeded()
                 ? missingCores(cluster, node, status)
                 : health.result().toString();
@@ -98,7 +98,7 @@ final class Administrator implements Workload {
                 problem.isEmpty() ? NatView.problem(members, branch, Cluster.PUBLIC_ADDRESS) : problem,
                 status.path("place").path("root").asText(),
                 names(members),
-                names(node.admin().get("/v1/revocations").json()));
+                names(node.get("/v1/revocations").json()));
     }
 
     /** The tree can connect all nodes while their cluster is split. Returns an empty text if it is whole, or for an edge node. */

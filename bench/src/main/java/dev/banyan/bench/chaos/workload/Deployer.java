@@ -138,7 +138,7 @@ final class Deployer implements Workload {
     public void observe() throws IOException {
         for (Node node : clients.cluster().writers()) {
             long start = clients.recorder().now();
-            recordStatus(start, node, node.admin().get("/v1/deployments/" + NAME), false);
+            recordStatus(start, node, node.get("/v1/deployments/" + NAME), false);
         }
         clients.files().read(SHOP);
     }

@@ -6,6 +6,7 @@ import dev.banyan.bench.chaos.history.Copy;
 import dev.banyan.bench.chaos.history.Feature;
 import dev.banyan.bench.chaos.history.Operation;
 import dev.banyan.bench.chaos.history.Result;
+import dev.banyan.bench.harness.Digests;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
@@ -33,7 +34,7 @@ final class Downloader implements Workload {
     private final Origin origin;
     private final Map<Content, Integer> versions = new HashMap<>();
     /** The nodes that must have {@link #KEPT} in their caches. */
-    private final List<Node> keepers = new ArrayList<>();
+    private final List<Node> holders = new ArrayList<>();
 
     /** Starts the origin, and has every node cache one file. */
     Downloader(Clients clients) throws IOException {
@@ -43,11 +44,11 @@ final class Downloader implements Workload {
         change(KEPT);
         for (Node node : clients.cluster().nodes()) {
             if (fetch(node, KEPT, Optional.of(digest(KEPT)), false).succeeded()) {
-                keepers.add(node);
+                holders.add(node);
             }
         }
         // A power loss may drop the newest entries.
-        keepers.forEach(node -> node.disk().sync());
+        holders.forEach(node -> node.disk().sync());
     }
 
     @Override
@@ -106,7 +107,8 @@ final class Downloader implements Workload {
         Result result;
         Copy output = Copy.NONE;
         try {
-            HttpResponse<byte[]> response = node.admin().download("/v1/fetch", request);
+            HttpResponse<byte[]> response =
+                    node.admin().send("/v1/fetch", request, HttpResponse.BodyHandlers.ofByteArray());
             String from = response.headers().firstValue("Banyan-From").orElse("");
             if (response.statusCode() != 200) {
                 result = Result.failure(new String(response.body(), StandardCharsets.UTF_8));
@@ -143,7 +145,7 @@ final class Downloader implements Workload {
     @Override
     public void finish() throws IOException {
         for (Node node : clients.cluster().nodes()) {
-            if (keepers.contains(node) && !mayBeEvicted()) {
+            if (holders.contains(node) && !mayBeEvicted()) {
                 fetch(node, KEPT, Optional.of(digest(KEPT)), true);
             }
             fetch(node, FILES.get(0), Optional.empty(), false);

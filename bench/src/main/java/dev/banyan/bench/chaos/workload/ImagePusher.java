@@ -3,17 +3,17 @@ package dev.banyan.bench.chaos.workload;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.banyan.bench.chaos.cluster.Cluster;
 import dev.banyan.bench.chaos.cluster.Node;
-import dev.banyan.bench.chaos.cluster.Parallel;
 import dev.banyan.bench.chaos.cluster.Reply;
 import dev.banyan.bench.chaos.history.Copy;
 import dev.banyan.bench.chaos.history.Feature;
 import dev.banyan.bench.chaos.history.Observation;
 import dev.banyan.bench.chaos.history.Operation;
-import dev.banyan.bench.live.Wire;
+import dev.banyan.bench.harness.Digests;
+import dev.banyan.bench.harness.OciImage;
+import dev.banyan.bench.harness.Parallel;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -25,8 +25,7 @@ import java.util.concurrent.ConcurrentHashMap;
 /** Pushes new images under one tag, and pulls the tag from each node's mirror. */
 final class ImagePusher implements Workload {
     private static final String NAME = "image";
-    private static final String MANIFEST = "application/vnd.oci.image.manifest.v1+json";
-    private static final String LAYER = "application/vnd.oci.image.layer.v1.tar";
+
     private static final Content BASE = new Content("base-layer", 100 << 10, false);
     private static final Content TOP = new Content("top-layer", Content.PATCHED_BYTES, false);
 
@@ -60,7 +59,11 @@ final class ImagePusher implements Workload {
     }
 
     private void push(Node deployer) throws IOException {
-        Path layout = sources.add(writeLayout(++version));
+        version++;
+        Path layout = sources.directory().resolve(NAME + "-" + version);
+        OciImage image = OciImage.write(layout, List.of(BASE.file(1), TOP.file(version)), false);
+        versionsByDigest.put(OciImage.digest(image.manifest()), version);
+        sources.add(layout);
         long start = clients.recorder().now();
         Reply reply = clients.command(
                 deployer,
@@ -80,50 +83,6 @@ final class ImagePusher implements Workload {
         clients.recorder()
                 .add(start, deployer.name(), new Operation.Pushed(NAME, version, reply.result(), failed, ready));
         observe();
-    }
-
-    private Path writeLayout(int number) throws IOException {
-        Path layout = sources.directory().resolve(NAME + "-" + number);
-        Path blobs = Files.createDirectories(layout.resolve("blobs/sha256"));
-        List<Map<String, Object>> layers =
-                List.of(blob(blobs, LAYER, BASE.file(1)), blob(blobs, LAYER, TOP.file(number)));
-        List<String> layerDigests = layers.stream()
-                .map(layer -> String.valueOf(layer.get("digest")))
-                .toList();
-        byte[] config = json(Map.<String, Object>of(
-                "architecture",
-                "amd64",
-                "os",
-                "linux",
-                "rootfs",
-                Map.<String, Object>of("type", "layers", "diff_ids", layerDigests)));
-        byte[] manifest = json(Map.<String, Object>of(
-                "schemaVersion",
-                2,
-                "mediaType",
-                MANIFEST,
-                "config",
-                blob(blobs, "application/vnd.oci.image.config.v1+json", config),
-                "layers",
-                layers));
-        versionsByDigest.put(Digests.of(manifest), number);
-        Files.write(layout.resolve("oci-layout"), json(Map.<String, Object>of("imageLayoutVersion", "1.0.0")));
-        Files.write(
-                layout.resolve("index.json"),
-                json(Map.<String, Object>of(
-                        "schemaVersion", 2, "manifests", List.of(blob(blobs, MANIFEST, manifest)))));
-        return layout;
-    }
-
-    /** Writes a blob, and returns its descriptor. */
-    private static Map<String, Object> blob(Path blobs, String type, byte[] data) throws IOException {
-        String digest = Digests.of(data);
-        Files.write(blobs.resolve(digest.substring(Digests.PREFIX.length())), data);
-        return Map.<String, Object>of("mediaType", type, "digest", digest, "size", data.length);
-    }
-
-    private static byte[] json(Map<String, ?> value) {
-        return Wire.tree(value).toString().getBytes(StandardCharsets.UTF_8);
     }
 
     @Override
@@ -163,7 +122,9 @@ final class ImagePusher implements Workload {
 
     private static Optional<byte[]> get(Node node, String path) {
         try {
-            HttpResponse<byte[]> response = node.admin().pull("/v2/" + NAME + "/" + path, MANIFEST);
+            String mirror = node.host().address() + ":" + node.host().mirrorPort();
+            HttpResponse<byte[]> response =
+                    node.admin().pull(mirror, "/v2/" + NAME + "/" + path, OciImage.MANIFEST_TYPE);
             return response.statusCode() == 200 ? Optional.of(response.body()) : Optional.empty();
         } catch (IOException e) {
             return Optional.empty();

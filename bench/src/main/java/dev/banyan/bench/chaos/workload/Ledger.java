@@ -1,11 +1,11 @@
 package dev.banyan.bench.chaos.workload;
 
 import dev.banyan.bench.chaos.cluster.Node;
-import dev.banyan.bench.chaos.cluster.Parallel;
 import dev.banyan.bench.chaos.history.Feature;
 import dev.banyan.bench.chaos.history.Incident;
 import dev.banyan.bench.chaos.history.Operation.Published;
-import dev.banyan.bench.live.Pause;
+import dev.banyan.bench.harness.Parallel;
+import dev.banyan.bench.harness.Pause;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
 
 /** Stores one message after the other, from changing nodes on changing topics, and replays them all with a slow consumer. */
 final class Ledger implements Workload {
-    /** Between the clocks of two neighbouring nodes. */
+    /** The difference between the clocks of two neighbouring nodes. */
     private static final Duration SKEW = Duration.ofSeconds(10);
 
     private static final int SKEW_STEPS = 4;
@@ -82,7 +82,7 @@ final class Ledger implements Workload {
         }
     }
 
-    /** Replays all messages on a node, unless the faults have ended. Any thread. */
+    /** Replays all messages on a node, unless the faults have ended. Thread-safe. */
     void replaySlowly(Node node) {
         if (!clients.faults().ended()) {
             subscriptions.replay(

@@ -1,14 +1,14 @@
 package dev.banyan.bench.chaos.workload;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.banyan.bench.chaos.cluster.AdminClient;
 import dev.banyan.bench.chaos.cluster.Node;
 import dev.banyan.bench.chaos.cluster.Reply;
 import dev.banyan.bench.chaos.history.Feature;
 import dev.banyan.bench.chaos.history.Operation;
 import dev.banyan.bench.chaos.history.Operation.Ack;
 import dev.banyan.bench.chaos.history.Result;
-import dev.banyan.bench.live.Pause;
+import dev.banyan.bench.harness.AdminClient;
+import dev.banyan.bench.harness.Pause;
 import java.io.IOException;
 import java.net.http.WebSocket;
 import java.nio.ByteBuffer;
@@ -45,7 +45,7 @@ final class Publisher implements Workload {
     private final Style style;
     private final AtomicLong batches;
 
-    /** @param batches numbers the batches of all publishers */
+    /** @param batches the counter that gives the batches of all publishers unique numbers */
     Publisher(Clients clients, Style style, AtomicLong batches) {
         this.clients = clients;
         this.style = style;
@@ -87,7 +87,7 @@ final class Publisher implements Workload {
         record(node, start, batch, count, ack, receipts);
     }
 
-    /** Stores one message by POST. Any thread. */
+    /** Stores one message by POST. Thread-safe. */
     void post(Node node) {
         long batch = batches.incrementAndGet();
         long start = clients.recorder().now();
@@ -129,7 +129,7 @@ final class Publisher implements Workload {
 
     private Receipts byPost(Node node, long batch) {
         String text = Messages.text(batch, 0);
-        Reply reply = node.admin().post(path("batch", Ack.STORED), Map.of("messages", List.of(Map.of("value", text))));
+        Reply reply = node.post(path("batch", Ack.STORED), Map.of("messages", List.of(Map.of("value", text))));
         return new Receipts(
                 reply.result(),
                 reply.json().path("number").asLong(),

@@ -36,10 +36,7 @@ final class QueryClient implements Workload {
         Lines.follow(node, QUESTIONS + "?from=*", query -> {
             String question = query.path("question").asText();
             recorder.add(node.name(), new Observation.Responded(question));
-            node.admin()
-                    .post(
-                            "/v1/answers",
-                            Map.of("id", query.path("id").asText(), "answer", node.name() + " " + question));
+            node.post("/v1/answers", Map.of("id", query.path("id").asText(), "answer", node.name() + " " + question));
             return true;
         });
     }
@@ -71,8 +68,7 @@ final class QueryClient implements Workload {
         // A member can depart just before the query, and return while it waits for another one.
         CompletableFuture<Integer> during = CompletableFuture.supplyAsync(
                 () -> memberCount(node), CompletableFuture.delayedExecutor(RECOUNT_MILLIS, TimeUnit.MILLISECONDS));
-        Reply reply = node.admin()
-                .post(QUESTIONS, Map.<String, Object>of("question", question, "withinMillis", WITHIN_MILLIS));
+        Reply reply = node.post(QUESTIONS, Map.<String, Object>of("question", question, "withinMillis", WITHIN_MILLIS));
         JsonNode report = reply.json();
         Map<String, String> answers = new TreeMap<>();
         report.path("answers")
@@ -90,7 +86,7 @@ final class QueryClient implements Workload {
     }
 
     private static int memberCount(Node node) {
-        JsonNode byRole = node.admin().get("/v1/status").json().path("groupMembers");
+        JsonNode byRole = node.get("/v1/status").json().path("groupMembers");
         return byRole.path("core").asInt() + byRole.path("edge").asInt();
     }
 }

@@ -5,6 +5,7 @@ import dev.banyan.bench.chaos.cluster.Node;
 import dev.banyan.bench.chaos.history.Copy;
 import dev.banyan.bench.chaos.history.Observation;
 import dev.banyan.bench.chaos.history.Recorder;
+import dev.banyan.bench.harness.Digests;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;

@@ -67,10 +67,7 @@ abstract class Sender implements Workload {
         JsonNode report = reply.json();
         List<String> confirmed = report.has("id")
                 ? Clients.members(
-                                source.admin()
-                                        .get("/v1/transfers/"
-                                                + report.path("id").asText() + "/members"),
-                                "VERIFIED")
+                                source.get("/v1/transfers/" + report.path("id").asText() + "/members"), "VERIFIED")
                         .map(member -> member.path("member").asText())
                         .toList()
                 : List.of();
@@ -134,7 +131,7 @@ abstract class Sender implements Workload {
         private static final Content DIRECTORY = new Content("site", Content.PATCHED_BYTES / 3, true);
         private static final Content LARGE = new Content("model", 1_500 << 10, false);
         private static final int INBOX_BYTES = 1_000 << 10;
-        /** They are watched for as long as their transfers can be on offer. */
+        /** Inbox files are watched for as long as their transfers can be on offer. */
         private static final int INBOX_FILES_MAX = 40;
 
         private final Deque<Content> inbox = new ArrayDeque<>();

@@ -1,16 +1,16 @@
 package dev.banyan.bench.chaos.workload;
 
-import dev.banyan.bench.live.Shell;
+import dev.banyan.bench.harness.Shell;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
 
 /** The files and directories that a workload has given to nodes. Not thread-safe. */
 final class Sources {
-    /** A node reads a source for as long as it offers it. At the workloads' pace, these outlast any offer. */
+    /** A node reads a source for as long as it offers it. At the workloads' pace, this many outlast any offer. */
     private static final int KEPT_MAX = 300;
 
-    /** A later version has ended the offer of such a file. */
+    /** The limit for large files. A later version ends the offer of such a file, so fewer are needed. */
     private static final int KEPT_HUGE_MAX = 16;
 
     private final Path directory;

@@ -40,13 +40,13 @@ final class StateClient implements Workload {
 
     private void put(Node node) {
         long start = clients.recorder().now();
-        Reply reply = node.admin().post(TABLE, Map.of("value", Long.toString(++value)));
+        Reply reply = node.post(TABLE, Map.of("value", Long.toString(++value)));
         clients.recorder().add(start, node.name(), new Operation.Put(value, reply.result()));
     }
 
     private void read(Node node) {
         long start = clients.recorder().now();
-        Reply reply = node.admin().get(TABLE);
+        Reply reply = node.get(TABLE);
         if (reply.result().succeeded()) {
             Map<String, Long> values = new TreeMap<>();
             for (JsonNode entry : reply.json().path("values")) {

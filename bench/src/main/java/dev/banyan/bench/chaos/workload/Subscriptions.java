@@ -46,10 +46,9 @@ final class Subscriptions {
             record(node, id, line);
             work.run();
             if (line.hasNonNull("ack") && events.incrementAndGet() % ACK_EVERY == 0) {
-                node.admin()
-                        .post(
-                                path + "/ack?durable=" + DURABLE_NAME,
-                                Map.of("ack", line.path("ack").asText()));
+                node.post(
+                        path + "/ack?durable=" + DURABLE_NAME,
+                        Map.of("ack", line.path("ack").asText()));
             }
             return start != Start.EARLIEST || !line.path("type").asText().equals("replayed");
         });

@@ -6,7 +6,7 @@ import dev.banyan.bench.chaos.history.Feature;
 import dev.banyan.bench.chaos.history.Observation;
 import dev.banyan.bench.chaos.history.Observation.Resource;
 import dev.banyan.bench.chaos.history.Recorder;
-import dev.banyan.bench.live.BenchException;
+import dev.banyan.bench.harness.BenchException;
 import dev.banyan.bench.live.node.JvmTools;
 import java.io.File;
 import java.io.IOException;
@@ -20,7 +20,7 @@ import java.util.stream.Collectors;
 
 /** Records the resources of the nodes that are never restarted. */
 final class UsageSampler implements Workload {
-    /** The larger one counts: depending on the JDK, the JVM's pool includes the node's buffers or lacks them. */
+    /** The larger of these metrics counts: depending on the JDK, the JVM's pool includes the node's buffers or lacks them. */
     private static final List<String> DIRECT_MEMORY =
             List.of("banyan_buffer_memory_bytes", "jvm_buffer_pool_used_bytes{pool=\"direct\"");
 
@@ -64,8 +64,7 @@ final class UsageSampler implements Workload {
         long start = recorder.now();
         Map<Resource, Long> amounts = new EnumMap<>(Resource.class);
         liveHeapBytes(pid).ifPresent(bytes -> amounts.put(Resource.HEAP_BYTES, bytes));
-        node.admin()
-                .get("/metrics")
+        node.get("/metrics")
                 .output()
                 .lines()
                 .filter(line -> DIRECT_MEMORY.stream().anyMatch(line::startsWith))

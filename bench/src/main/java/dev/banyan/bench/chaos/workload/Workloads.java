@@ -2,7 +2,6 @@ package dev.banyan.bench.chaos.workload;
 
 import dev.banyan.bench.chaos.cluster.Cluster;
 import dev.banyan.bench.chaos.cluster.Node;
-import dev.banyan.bench.chaos.cluster.Parallel;
 import dev.banyan.bench.chaos.cluster.Period;
 import dev.banyan.bench.chaos.history.Feature;
 import dev.banyan.bench.chaos.history.Observation.Start;
@@ -10,7 +9,8 @@ import dev.banyan.bench.chaos.history.Observation.View;
 import dev.banyan.bench.chaos.history.Operation.Ack;
 import dev.banyan.bench.chaos.history.Operation.Published;
 import dev.banyan.bench.chaos.history.Recorder;
-import dev.banyan.bench.live.Pause;
+import dev.banyan.bench.harness.Parallel;
+import dev.banyan.bench.harness.Pause;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -24,10 +24,10 @@ import java.util.concurrent.atomic.AtomicLong;
 public final class Workloads {
     private static final int SHORT_BATCH_MAX = 3;
     private static final int LONG_BATCH_MAX = 80;
-    /** One in so many nodes only relays the plain topic. */
+    /** Every nth node relays the plain topic without subscribing. */
     private static final int RELAY_ONE_IN = 5;
 
-    /** How long a workload continues after the faults while it has yet to succeed, as on a busy machine. */
+    /** The extra time after the faults for a workload that has not yet succeeded, as can happen on a busy machine. */
     private static final Duration OVERTIME = Duration.ofMinutes(5);
 
     private static final Duration POLL = Duration.ofMillis(400);
@@ -43,7 +43,7 @@ public final class Workloads {
     private final List<CompletableFuture<Void>> followers = new ArrayList<>();
     private CompletableFuture<Void> replay = CompletableFuture.allOf();
 
-    /** @param period that of the faults; after it, only workloads that have yet to succeed start operations */
+    /** @param period the period of the faults; after it, only workloads that have yet to succeed start operations */
     public Workloads(Cluster cluster, Recorder recorder, Period period, long seed) {
         this.cluster = cluster;
         this.recorder = recorder;
@@ -164,7 +164,7 @@ public final class Workloads {
     /**
      * Checks the clients' threads.
      *
-     * @throws dev.banyan.bench.live.BenchException if one has failed for a reason of the run's own
+     * @throws dev.banyan.bench.harness.BenchException if one has failed for a reason of the run's own
      */
     public void requireRunning() {
         List<CompletableFuture<Void>> all = new ArrayList<>(steps);

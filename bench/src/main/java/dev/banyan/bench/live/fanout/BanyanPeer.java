@@ -1,15 +1,16 @@
 package dev.banyan.bench.live.fanout;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.banyan.bench.live.Wire;
-import dev.banyan.bench.live.member.BenchMember;
-import dev.banyan.bench.live.member.Outgoing;
+import dev.banyan.bench.harness.Await;
+import dev.banyan.bench.harness.EmbeddedNode;
+import dev.banyan.bench.harness.JsonTrees;
+import dev.banyan.bench.harness.NodeHandle;
+import dev.banyan.bench.live.LoadPublisher;
 import dev.banyan.overlay.Delivery;
 import dev.banyan.overlay.Publisher;
 import dev.banyan.overlay.SubscribeOptions;
 import dev.banyan.overlay.Topic;
 import java.nio.ByteBuffer;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -18,50 +19,41 @@ import org.jspecify.annotations.Nullable;
 
 /** A core node that publishes, or an edge node that subscribes. The tree forms itself. */
 public class BanyanPeer implements Peer {
-    private static final Duration AUDIENCE_TIME = Duration.ofSeconds(60);
 
-    private @Nullable BenchMember member;
-    private @Nullable Seat seat;
+    private @Nullable EmbeddedNode node;
+    private @Nullable Setup setup;
     private @Nullable Receiver receiver;
-    private @Nullable Publisher<byte[]> publisher;
-    private @Nullable Outgoing outgoing;
-
-    /** Made by name. */
-    public BanyanPeer() {}
+    private @Nullable LoadPublisher publisher;
 
     @Override
-    public JsonNode open(Seat seat, JsonNode publisher, Receiver receiver) {
-        this.seat = seat;
+    public JsonNode open(Setup setup, JsonNode publisher, Receiver receiver) {
+        this.setup = setup;
         this.receiver = receiver;
         Map<String, Object> settings = new HashMap<>(Map.of(
-                "banyan.tree.fan-out", seat.fanOut(),
-                "banyan.control.host", seat.host(),
-                "banyan.link.host", seat.host(),
+                "banyan.tree.fan-out", setup.fanOut(),
+                "banyan.control.host", setup.host(),
+                "banyan.link.host", setup.host(),
                 "banyan.security.insecure", true));
         settings.putAll(
-                seat.publishes()
-                        ? Map.of("banyan.tree.root-preference", 1, "banyan.link.port", seat.port())
-                        : Map.of(
-                                "banyan.role",
-                                "edge",
-                                "banyan.edge-seeds",
-                                List.of(seat.publisherHost() + ":" + seat.port())));
-        settings.putAll(settings(seat));
-        member = BenchMember.start(nameOf(seat.index()), List.of(), settings);
-        member.join();
-        return Wire.object();
+                setup.publishes()
+                        ? Map.of("banyan.tree.root-preference", 1, "banyan.link.port", setup.port())
+                        : NodeHandle.edgeSettings(setup.publisherHost() + ":" + setup.port()));
+        settings.putAll(setup.tlsSettings());
+        settings.putAll(settings(setup));
+        node = new EmbeddedNode(nameOf(setup.index()), settings);
+        node.join();
+        return JsonTrees.object();
     }
 
     @Override
     public void connect(List<JsonNode> all) {
-        BenchMember own = Objects.requireNonNull(member);
-        if (Objects.requireNonNull(seat).publishes()) {
-            publisher = publisher(own.topic());
-            BenchMember.await(publisher.awaitSubscribers(all.size() - 1, AUDIENCE_TIME), "waiting for subscribers");
-            outgoing = new Outgoing(publisher);
+        EmbeddedNode own = Objects.requireNonNull(node);
+        if (Objects.requireNonNull(setup).publishes()) {
+            publisher = new LoadPublisher(publisher(own.topic()));
+            publisher.awaitSubscribers(all.size() - 1);
         } else {
-            // As with JGroups, the library's receiving thread calls the receiver. That counts missing messages itself.
-            BenchMember.await(
+            // As with JGroups, the library's receiving thread calls the receiver, which detects gaps itself.
+            Await.result(
                     own.topic()
                             .onMessageInEventLoop(SubscribeOptions.latest(), this::received, gap -> {})
                             .ready(),
@@ -73,7 +65,7 @@ public class BanyanPeer implements Peer {
         return "node-" + index;
     }
 
-    Map<String, Object> settings(Seat own) {
+    Map<String, Object> settings(Setup own) {
         return Map.of();
     }
 
@@ -86,21 +78,15 @@ public class BanyanPeer implements Peer {
     }
 
     @Override
-    // The buffer is allocated here or by the benchmark, with an array of its own.
-    @SuppressWarnings("ByteBufferBackingArray")
+    @SuppressWarnings("ByteBufferBackingArray") // The benchmark allocates the buffer with an array of its own.
     public void publish(ByteBuffer message) throws Exception {
-        Objects.requireNonNull(outgoing).publish(message.array());
-    }
-
-    @Override
-    public void flush() {
-        // Messages leave by themselves.
+        Objects.requireNonNull(publisher).publish(message.array());
     }
 
     @Override
     public void close() {
-        if (member != null) {
-            member.close();
+        if (node != null) {
+            node.close();
         }
     }
 }

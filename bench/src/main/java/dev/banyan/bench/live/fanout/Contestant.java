@@ -1,14 +1,11 @@
 package dev.banyan.bench.live.fanout;
 
-import dev.banyan.bench.live.Programs;
-import java.util.Arrays;
-import java.util.List;
-import java.util.Locale;
+import dev.banyan.bench.harness.Contestants;
+import dev.banyan.bench.harness.Programs;
 import java.util.Optional;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** A system that takes part. */
+/** A measured system. Its {@link Peer} is loaded by name, because some are built only with the Maven profile {@code peers}. */
 public enum Contestant {
     /** Banyan's topics. */
     BANYAN("dev.banyan.bench.live.fanout.BanyanPeer", false, null),
@@ -18,11 +15,11 @@ public enum Contestant {
     BANYAN_TLS("dev.banyan.bench.live.fanout.TlsBanyanPeer", false, null),
     /** A topic of Banyan over TLS whose messages are signed. */
     BANYAN_SIGNED("dev.banyan.bench.live.fanout.SignedBanyanPeer", false, null),
-    /** A bare tree of sockets. */
+    /** A minimal tree of TCP sockets. */
     TCP_TREE("dev.banyan.bench.live.fanout.TcpTree", false, null),
     /** JGroups over TCP. */
     JGROUPS("dev.banyan.bench.live.peers.JGroupsPeer", true, null),
-    /** NATS: a server in the middle, which the publisher's process runs. */
+    /** NATS, with a server that the publisher's worker starts. */
     NATS("dev.banyan.bench.live.peers.NatsPeer", true, "nats-server"),
     /** NATS JetStream with one replica in a file store. */
     NATS_JETSTREAM("dev.banyan.bench.live.peers.JetStreamPeer", true, "nats-server"),
@@ -41,17 +38,17 @@ public enum Contestant {
         this.program = program;
     }
 
-    /** As it is written on the command line and in reports. */
+    /** Returns the name on the command line and in reports. */
     public String label() {
-        return name().toLowerCase(Locale.ROOT).replace('_', '-');
+        return Contestants.label(this);
     }
 
-    /** Whether it is a system of its own that is built only with the Maven profile {@code peers}. */
+    /** Returns whether it is a third-party system. */
     public boolean rival() {
         return rival;
     }
 
-    /** Whether members find each other in whatever order they start. */
+    /** Returns whether the subscribers can start before the publisher is open. */
     boolean startsTogether() {
         return this == BANYAN || this == BANYAN_DURABLE || needsCertificates();
     }
@@ -60,7 +57,7 @@ public enum Contestant {
         return this == BANYAN_TLS || this == BANYAN_SIGNED;
     }
 
-    /** When a stored message is acknowledged; empty for a system that stores none. */
+    /** Describes when a stored message is acknowledged; empty for a system that stores none. */
     Optional<String> syncPolicy() {
         return switch (this) {
             case BANYAN_DURABLE -> Optional.of("one copy, acknowledged after it is synced to disk");
@@ -74,32 +71,17 @@ public enum Contestant {
         return peerClass;
     }
 
-    /** What this machine or this build lacks for it, and how to get it; empty if it can take part. */
+    /** Returns why it cannot run, and the remedy; empty if it can. */
     Optional<String> obstacle() {
-        if (Contestant.class.getClassLoader().getResource(peerClass.replace('.', '/') + ".class") == null) {
-            return Optional.of("it is not built; run the benchmark with ./banyan, or build with mvn -Ppeers");
-        }
-        if (program != null && Programs.find(program).isEmpty()) {
-            return Optional.of(
-                    program + " is not on the PATH; install it (Debian, Ubuntu: apt-get install " + program + ")");
-        }
-        return Optional.empty();
+        return Contestants.missingClass(peerClass)
+                .or(() -> Optional.ofNullable(program)
+                        .filter(name -> Programs.find(name).isEmpty())
+                        .map(name -> name + " is not on the PATH; install it (Debian, Ubuntu: apt-get install " + name
+                                + ")"));
     }
 
-    /**
-     * Returns the system with this label.
-     *
-     * @throws IllegalArgumentException if there is none of that name
-     */
+    /** Returns the system with this label, or throws an {@link IllegalArgumentException}. */
     public static Contestant of(String label) {
-        return Arrays.stream(values())
-                .filter(contestant -> contestant.label().equals(label))
-                .findFirst()
-                .orElseThrow(() -> new IllegalArgumentException(
-                        "--contestants must be chosen from " + labels() + ", was " + label));
-    }
-
-    private static String labels() {
-        return List.of(values()).stream().map(Contestant::label).collect(Collectors.joining(", "));
+        return Contestants.parse(Contestant.class, label);
     }
 }

@@ -15,11 +15,8 @@ public final class DurableBanyanPeer extends BanyanPeer {
     private final AckWindow window = new AckWindow();
     private @Nullable Publisher<byte[]> stored;
 
-    /** Instantiated by name. */
-    public DurableBanyanPeer() {}
-
     @Override
-    Map<String, Object> settings(Seat own) {
+    Map<String, Object> settings(Setup own) {
         // The window limits the publisher, so the buffer must hold all of it.
         return own.publishes()
                 ? Map.of(

@@ -1,9 +1,9 @@
 package dev.banyan.bench.live.fanout;
 
-import dev.banyan.bench.distribute.BenchHosts;
-import dev.banyan.bench.distribute.HostNetwork;
-import dev.banyan.bench.live.BenchException;
-import dev.banyan.bench.live.Watcher;
+import dev.banyan.bench.harness.BenchException;
+import dev.banyan.bench.harness.BenchHosts;
+import dev.banyan.bench.harness.HostNetwork;
+import dev.banyan.bench.harness.Watcher;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -15,37 +15,35 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets several systems carry the same messages from one publisher to the same number of subscribers, in turn. A contestant whose turn fails starts
- * again with new processes at its next, unless it has failed twice in a row: a turn that fails may take minutes.
+ * Measures the contestants in alternation, each with one publisher and the same subscribers. After a failed turn, a contestant
+ * gets new processes. After two failures in a row it is skipped, because a failing turn can take minutes.
  */
 public final class FanoutBench {
     private static final int FAILURES_IN_A_ROW_MAX = 2;
 
     private final FanoutOptions options;
     private final Watcher watcher;
-    private final Map<Contestant, Crew> crews = new LinkedHashMap<>();
+    private final Map<Contestant, FanoutCrew> crews = new LinkedHashMap<>();
     private final Map<Contestant, List<@Nullable FanoutTurn>> turns = new LinkedHashMap<>();
     private final Map<Contestant, List<String>> failures = new LinkedHashMap<>();
 
-    /** @param watcher told of the progress, on the thread of {@link #run} */
     public FanoutBench(FanoutOptions options, Watcher watcher) {
         this.options = options;
         this.watcher = watcher;
     }
 
     /**
-     * Measures all.
+     * Measures all contestants.
      *
-     * @throws BenchException if no turn of anybody succeeded
+     * @throws BenchException if every turn failed
      */
     public FanoutReport run() {
         List<Contestant> present =
                 options.contestants().stream().filter(this::takesPart).toList();
         present.forEach(contestant ->
                 contestant.syncPolicy().ifPresent(policy -> watcher.note(contestant.label() + " stores " + policy)));
-        Optional<HostNetwork> network = options.conditions()
-                .linkRate()
-                .map(rate -> new HostNetwork(options.subscribers() + 1, host -> rate, Duration.ZERO));
+        Optional<HostNetwork> network =
+                options.linkRate().map(rate -> new HostNetwork(options.subscribers() + 1, host -> rate, Duration.ZERO));
         BenchHosts hosts = network.isPresent() ? network.get() : BenchHosts.LOOPBACK;
         try {
             for (int round = 1; round <= options.rounds(); round++) {
@@ -64,7 +62,7 @@ public final class FanoutBench {
                 }
             }
         } finally {
-            crews.values().forEach(Crew::close);
+            crews.values().forEach(FanoutCrew::close);
             network.ifPresent(HostNetwork::close);
         }
         if (turns.values().stream().flatMap(List::stream).allMatch(turn -> turn == null)) {
@@ -76,14 +74,14 @@ public final class FanoutBench {
         return FanoutReport.of(options, turns, failures);
     }
 
-    /** Whether a contestant with those turns is not tried again. */
+    /** Returns whether the last turns have all failed, which is shown by null. */
     static boolean isGivenUp(List<@Nullable FanoutTurn> turns) {
         int count = turns.size();
         return count >= FAILURES_IN_A_ROW_MAX
                 && turns.subList(count - FAILURES_IN_A_ROW_MAX, count).stream().allMatch(Objects::isNull);
     }
 
-    /** Tells what one lacks that cannot. */
+    /** Returns whether a contestant can run, and otherwise reports why not. */
     private boolean takesPart(Contestant contestant) {
         Optional<String> obstacle = contestant.obstacle();
         obstacle.ifPresent(what -> {
@@ -95,9 +93,9 @@ public final class FanoutBench {
 
     private @Nullable FanoutTurn turn(Contestant contestant, BenchHosts hosts) {
         try {
-            FanoutTurn turn = crews.computeIfAbsent(contestant, absent -> new Crew(absent, options, hosts))
+            FanoutTurn turn = crews.computeIfAbsent(contestant, absent -> new FanoutCrew(absent, options, hosts))
                     .turn();
-            if (options.conditions().restarts()) {
+            if (options.restart()) {
                 stop(contestant);
             }
             return turn;
@@ -113,7 +111,7 @@ public final class FanoutBench {
     }
 
     private void stop(Contestant contestant) {
-        Crew crew = crews.remove(contestant);
+        FanoutCrew crew = crews.remove(contestant);
         if (crew != null) {
             crew.close();
         }

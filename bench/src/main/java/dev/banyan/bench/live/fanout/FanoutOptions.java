@@ -191,10 +191,6 @@ public record FanoutOptions(
         return linkRateText.map(BitRate::parse);
     }
 
-    Conditions conditions() {
-        return new Conditions(tuned, restart, linkRate());
-    }
-
     @Override
     public Duration expectedTime() {
         double later = warmUps().later().toMillis() / 1e3;

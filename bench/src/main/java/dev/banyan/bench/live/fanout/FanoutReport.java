@@ -112,10 +112,10 @@ public record FanoutReport(
             Map<Contestant, List<String>> failures) {
         Map<String, Figures> contestants = new LinkedHashMap<>();
         for (Contestant contestant : options.contestants()) {
-            List<String> failed = failures.getOrDefault(contestant, List.of());
+            List<String> reasons = failures.getOrDefault(contestant, List.of());
             List<@Nullable FanoutTurn> own = turns.getOrDefault(contestant, List.of());
             contestants.put(
-                    contestant.label(), figures(own, failed, options.pace().timed()));
+                    contestant.label(), figures(own, reasons, options.pace().timed()));
         }
         return new FanoutReport(
                 options.pace().perSecond() > 0 ? "fixed-rate" : "closed-loop",

@@ -1,13 +1,13 @@
 package dev.banyan.bench.live.fanout;
 
 /**
- * How quickly the publisher publishes.
+ * The limits on the publisher's rate.
  *
- * @param perSecond messages per second; 0 = as fast as they are taken
- * @param aheadMax most messages that the publisher is ahead of the slowest subscriber; 0 = as many as the system takes
+ * @param perSecond messages per second; 0 for as fast as the system accepts them
+ * @param aheadMax the most messages by which the publisher may lead the slowest subscriber; 0 for no limit
  */
 public record Pace(long perSecond, int aheadMax) {
-    /** Whether delays tell about the system, not about how much it keeps while nobody bounds the publisher. */
+    /** Returns whether latency is measured. Without any limit, it would show only the size of the system's buffers. */
     public boolean timed() {
         return perSecond > 0 || aheadMax > 0;
     }

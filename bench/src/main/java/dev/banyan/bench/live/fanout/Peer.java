@@ -3,25 +3,25 @@ package dev.banyan.bench.live.fanout;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Map;
 
 /**
- * One member of a system that takes part, in a process of its own. Made by its constructor without arguments. All calls come from one thread, but
- * {@link #publish} and {@link #flush} from another.
+ * One member of a measured system. Implementations need a public constructor without arguments. One thread calls
+ * {@link #publish} and {@link #flush}, and another calls all other methods.
  */
 public interface Peer extends AutoCloseable {
     /**
-     * Where a member sits.
+     * The configuration of one member.
      *
-     * @param index 0 publishes, the others subscribe
-     * @param subscribers how many there are
-     * @param fanOut most children of a member, where the system has such
-     * @param sizeBytes of the messages
-     * @param directory for files that are mapped, of this member alone
+     * @param index 0 for the publisher; the subscribers follow
+     * @param fanOut the most children of a member, if the system has a tree
+     * @param sizeBytes the size of each message
+     * @param directory for this member's files
      * @param host the IP address of this member
-     * @param publisherHost the IP address of the publisher
      * @param port a free port for the publisher, which all members know before it has started
+     * @param tlsSettings Banyan's settings for this member's certificate; empty without TLS
      */
-    record Seat(
+    record Setup(
             int index,
             int subscribers,
             int fanOut,
@@ -29,53 +29,55 @@ public interface Peer extends AutoCloseable {
             String directory,
             String host,
             String publisherHost,
-            int port) {
-        /** Whether it is the publisher's. */
+            int port,
+            Map<String, Object> tlsSettings) {
         public boolean publishes() {
             return index == 0;
         }
     }
 
-    /** Takes what comes. */
+    /** Consumes the message that starts at an offset. Thread-safe. */
     @FunctionalInterface
     interface Receiver {
-        /** A message begins there; any thread, one at a time or several. */
         void received(ByteBuffer buffer, int offset);
     }
 
-    /**
-     * Opens the member.
-     *
-     * @param publisher what the publisher's member returned, which opens first; a missing node for the publisher itself, and for all if they
-     *     start together
-     * @return what the others need to know of it
-     */
-    JsonNode open(Seat seat, JsonNode publisher, Receiver receiver) throws Exception;
+    static Peer create(String className) throws ReflectiveOperationException {
+        return Class.forName(className)
+                .asSubclass(Peer.class)
+                .getDeclaredConstructor()
+                .newInstance();
+    }
 
     /**
-     * Connects it once all are open; returns when what is published from now on reaches it, or at the publisher, reaches all.
+     * Starts the member.
      *
-     * @param all what {@link #open} returned, by index
+     * @param publisher the result of the publisher's call, which comes first; a missing node for the publisher itself, and for all
+     *     members of a system whose members start together
+     * @return the contact details that the other members need
+     */
+    JsonNode open(Setup setup, JsonNode publisher, Receiver receiver) throws Exception;
+
+    /**
+     * Connects the member once all are open. When all calls have returned, new messages reach every subscriber.
+     *
+     * @param all the results of {@link #open}, by index
      */
     void connect(List<JsonNode> all) throws Exception;
 
-    /**
-     * Publishes a message; waits while there is no room.
-     *
-     * @param message from 0 to its capacity; it is reused afterwards
-     */
+    /** Publishes the whole buffer, which is reused afterwards. Blocks under back-pressure. */
     void publish(ByteBuffer message) throws Exception;
 
-    /** Sends what was gathered: no message is due now. */
-    void flush() throws Exception;
+    /** Sends any batched messages, because the publisher is about to pause. Most systems do that by themselves. */
+    default void flush() throws Exception {}
 
-    /** Processor time that processes of its own have taken; 0 without such. */
-    default long helpersCpuNanos() {
+    /** Returns the CPU time of the servers that this member has started. */
+    default long childCpuNanos() {
         return 0;
     }
 
-    /** Whether it takes much processor time while nothing is published: it is then closed while others have their turn. */
-    default boolean restless() {
+    /** Returns whether the member polls busily. It is then closed during the turns of other contestants. */
+    default boolean busyWhenIdle() {
         return false;
     }
 }

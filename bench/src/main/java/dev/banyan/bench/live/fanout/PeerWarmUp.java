@@ -2,13 +2,14 @@ package dev.banyan.bench.live.fanout;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
-import dev.banyan.bench.live.BenchException;
+import dev.banyan.bench.harness.BenchException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 
-/** Has each system that is compared with Banyan carry some messages in this JVM, so that an archive of classes holds theirs as well. */
+/** Sends messages through the rival systems in this JVM, so that the class archive includes their classes. */
 public final class PeerWarmUp {
     private static final List<Contestant> RIVALS = List.of(Contestant.JGROUPS, Contestant.NATS);
     private static final int MESSAGES = 1000;
@@ -17,7 +18,7 @@ public final class PeerWarmUp {
     private PeerWarmUp() {}
 
     /**
-     * Those that are built and installed. May wait for ever where a system does not work.
+     * Runs the rivals that are built and installed. Can block forever if one does not work.
      *
      * @param directory for the files of their servers
      * @throws BenchException if one fails
@@ -26,7 +27,7 @@ public final class PeerWarmUp {
         for (Contestant rival : RIVALS) {
             if (rival.obstacle().isEmpty()) {
                 try {
-                    carry(rival, directory);
+                    exercise(rival, directory);
                 } catch (Exception e) {
                     throw new BenchException(rival.label() + ": " + e, e);
                 }
@@ -34,14 +35,14 @@ public final class PeerWarmUp {
         }
     }
 
-    private static void carry(Contestant rival, Path directory) throws Exception {
-        try (Peer publisher = make(rival);
-                Peer subscriber = make(rival)) {
-            List<JsonNode> facts = new ArrayList<>();
-            facts.add(publisher.open(seat(0, directory), MissingNode.getInstance(), (buffer, offset) -> {}));
-            facts.add(subscriber.open(seat(1, directory), facts.get(0), (buffer, offset) -> {}));
-            subscriber.connect(facts);
-            publisher.connect(facts);
+    private static void exercise(Contestant rival, Path directory) throws Exception {
+        try (Peer publisher = Peer.create(rival.peerClass());
+                Peer subscriber = Peer.create(rival.peerClass())) {
+            List<JsonNode> contacts = new ArrayList<>();
+            contacts.add(publisher.open(setup(0, directory), MissingNode.getInstance(), (buffer, offset) -> {}));
+            contacts.add(subscriber.open(setup(1, directory), contacts.get(0), (buffer, offset) -> {}));
+            subscriber.connect(contacts);
+            publisher.connect(contacts);
             for (int i = 0; i < MESSAGES; i++) {
                 publisher.publish(ByteBuffer.allocate(MESSAGE_BYTES));
             }
@@ -49,14 +50,7 @@ public final class PeerWarmUp {
         }
     }
 
-    private static Peer make(Contestant rival) throws ReflectiveOperationException {
-        return Class.forName(rival.peerClass())
-                .asSubclass(Peer.class)
-                .getDeclaredConstructor()
-                .newInstance();
-    }
-
-    private static Peer.Seat seat(int index, Path directory) {
-        return new Peer.Seat(index, 1, 1, MESSAGE_BYTES, directory.toString(), "127.0.0.1", "127.0.0.1", 0);
+    private static Peer.Setup setup(int index, Path directory) {
+        return new Peer.Setup(index, 1, 1, MESSAGE_BYTES, directory.toString(), "127.0.0.1", "127.0.0.1", 0, Map.of());
     }
 }

@@ -10,11 +10,11 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
 /**
- * How far each subscriber is, in a file that the processes of a contestant share as memory. So the publisher can keep a window over any system, and
- * no message says so. Any thread.
+ * The progress of each subscriber, in a memory-mapped file. It gives the publisher a flow-control window over any system,
+ * without additional messages. Thread-safe.
  */
 final class Positions {
-    /** Of a processor's cache: subscribers do not take theirs from each other. */
+    /** Each subscriber has its own cache line, which avoids false sharing. */
     private static final int LINE_BYTES = 64;
 
     private static final VarHandle LONG = MethodHandles.byteBufferViewVarHandle(long[].class, ByteOrder.nativeOrder());
@@ -27,7 +27,7 @@ final class Positions {
         this.subscribers = subscribers;
     }
 
-    /** Opens the file, and makes it if there is none; all begin at 0. */
+    /** Maps the file. If it is new, all positions are 0. */
     static Positions open(Path file, int subscribers) throws IOException {
         try (FileChannel channel =
                 FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
@@ -36,17 +36,12 @@ final class Positions {
         }
     }
 
-    /**
-     * A subscriber has come that far.
-     *
-     * @param subscriber from 0 on
-     * @param next the number after the greatest that it has received
-     */
+    /** Sets the position of a subscriber, counted from 0, to its highest received number plus one. */
     void reached(int subscriber, long next) {
         LONG.setRelease(memory, subscriber * LINE_BYTES, next);
     }
 
-    /** Where the subscriber is that has received least. */
+    /** Returns the smallest position. */
     long slowest() {
         long least = Long.MAX_VALUE;
         for (int i = 0; i < subscribers; i++) {

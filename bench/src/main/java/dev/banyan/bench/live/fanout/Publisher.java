@@ -1,5 +1,6 @@
 package dev.banyan.bench.live.fanout;
 
+import dev.banyan.bench.harness.Parallel;
 import dev.banyan.bench.live.MessageLayout;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -8,12 +9,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
-/** Publishes numbered messages on a thread of its own: as fast as they are taken, or at a fixed rate. */
+/** Publishes numbered messages on its own thread, at a given {@link Pace}. */
 final class Publisher {
-    /** As short as Linux parks a thread unless told otherwise. */
+    /** Linux's default timer slack, and so the shortest effective sleep. */
     private static final long ROOM_CHECK_NANOS = 50_000;
-    /** A subscriber that gets nothing for so long, while messages wait for it, gets nothing more. */
-    private static final Duration STANDSTILL_MAX = Duration.ofSeconds(30);
+    /** If a subscriber makes no progress for this long, the messages in flight count as lost. */
+    private static final Duration STALL_TIMEOUT = Duration.ofSeconds(30);
 
     private final Peer peer;
     private final ByteBuffer message;
@@ -24,27 +25,23 @@ final class Publisher {
     private long number;
     private long slowest;
 
-    /** @param positions of the subscribers */
     Publisher(Peer peer, int sizeBytes, Positions positions) {
         this.peer = peer;
         this.positions = positions;
         message = ByteBuffer.allocate(sizeBytes);
     }
 
-    /** Begins to publish; every subscriber has told its position. */
+    /** Starts publishing. Every subscriber must have set its position. */
     void start(Pace pace) {
         stopped = false;
-        Thread started = new Thread(() -> run(pace), "publisher");
-        started.setDaemon(true);
-        thread = started;
-        started.start();
+        thread = Parallel.daemon("publisher", () -> run(pace));
     }
 
     private void run(Pace pace) {
         slowest = positions.slowest();
         try {
             if (pace.perSecond() == 0) {
-                publishAsTaken(pace.aheadMax());
+                publishUnpaced(pace.aheadMax());
             } else {
                 publishAtRate(pace);
             }
@@ -54,7 +51,7 @@ final class Publisher {
         }
     }
 
-    private void publishAsTaken(int aheadMax) throws Exception {
+    private void publishUnpaced(int aheadMax) throws Exception {
         while (!stopped) {
             if (awaitRoom(aheadMax)) {
                 publish(System.nanoTime());
@@ -62,7 +59,7 @@ final class Publisher {
         }
     }
 
-    /** The time of a message is when it was due, however late it is published. */
+    /** A message carries its scheduled time, however late it is published. This avoids coordinated omission. */
     private void publishAtRate(Pace pace) throws Exception {
         long begin = System.nanoTime();
         for (long count = 0; !stopped; ) {
@@ -84,11 +81,10 @@ final class Publisher {
     }
 
     /**
-     * Waits until the slowest subscriber is near enough.
+     * Waits until the slowest subscriber is within the window, and returns false if the publisher is stopped first.
      *
-     * @param aheadMax 0 = it never waits
-     * @return false if the publisher is to stop
-     * @throws IOException if a subscriber gets nothing more
+     * @param aheadMax the size of the window; 0 for no limit
+     * @throws IOException if a subscriber stalls
      */
     private boolean awaitRoom(int aheadMax) throws Exception {
         if (aheadMax == 0 || number - slowest < aheadMax) {
@@ -109,8 +105,8 @@ final class Publisher {
             }
             if (slowest > before) {
                 since = System.nanoTime();
-            } else if (System.nanoTime() - since > STANDSTILL_MAX.toNanos()) {
-                throw new IOException("a subscriber received nothing for " + STANDSTILL_MAX.toSeconds() + " s while "
+            } else if (System.nanoTime() - since > STALL_TIMEOUT.toNanos()) {
+                throw new IOException("a subscriber received nothing for " + STALL_TIMEOUT.toSeconds() + " s while "
                         + (number - slowest) + " messages were in flight; they were lost");
             }
         }
@@ -123,7 +119,7 @@ final class Publisher {
         peer.publish(message);
     }
 
-    /** @throws Exception what ended the publishing, if anything did */
+    /** Throws the exception that ended the publishing thread, if any. */
     void check() throws Exception {
         Exception failed = failure;
         if (failed != null) {
@@ -131,11 +127,7 @@ final class Publisher {
         }
     }
 
-    /**
-     * Stops publishing.
-     *
-     * @return the number after the last that was published
-     */
+    /** Stops publishing, and returns the last published number plus one. */
     long stop() throws Exception {
         stopped = true;
         Thread running = thread;

@@ -2,9 +2,6 @@ package dev.banyan.bench.live.fanout;
 
 /** As {@link TlsBanyanPeer}, but the subscribers accept only signed messages. */
 public final class SignedBanyanPeer extends TlsBanyanPeer {
-    /** Instantiated by name. */
-    public SignedBanyanPeer() {}
-
     @Override
     String restricted() {
         return ">";

@@ -9,61 +9,54 @@ import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 
 /**
- * What a subscriber counts. Any thread; the one that counts messages makes room for whoever asks, since it would else take the lock again and
- * again.
+ * The counters of one subscriber. Thread-safe. The receiving thread yields to other callers, which the unfair lock would
+ * otherwise starve.
  */
 final class Tally implements Peer.Receiver {
     private final Latencies latencies = new Latencies();
     private SequenceCheck sequence = new SequenceCheck(0);
-    private final AtomicInteger asking = new AtomicInteger();
+    private final AtomicInteger waiters = new AtomicInteger();
     private final LongConsumer progress;
     private boolean timed;
-    private long unmarked;
+    private long firstNumber;
     private boolean begun;
     private long firstAtNanos;
 
-    /** @param progress is told the number after the greatest that came, under the lock */
+    /** @param progress receives the highest received number plus one, under the lock */
     Tally(LongConsumer progress) {
         this.progress = progress;
     }
 
     /**
-     * What came.
+     * The counters at one moment.
      *
-     * @param received since the turn began
-     * @param next the number after the greatest that came
-     * @param latencies of the window, as {@link Latencies#encoded} writes them
-     * @param begun whether any message ever came
-     * @param firstAtNanos when the first one came, by {@link System#nanoTime}
+     * @param received the messages since the turn began
+     * @param next the highest received number plus one
+     * @param latencies those of the window, {@linkplain Latencies#encoded encoded}
+     * @param begun whether any message has ever arrived
+     * @param firstAtNanos the {@link System#nanoTime} of the first arrival
      */
     record State(long received, long next, String latencies, boolean begun, long firstAtNanos) {}
 
-    /**
-     * What was wrong.
-     *
-     * @param lost numbers of the turn that did not come
-     * @param repeated messages that came again
-     * @param reordered messages that came after later ones
-     */
-    record Flaws(long lost, long repeated, long reordered) {}
+    /** The counts of {@link SequenceCheck} for one turn. */
+    record Anomalies(long lost, long repeated, long reordered) {}
 
-    /** Begins a turn: the first message that counts has that number. */
+    /** Begins a turn whose first message has this number. */
     void expect(long first) {
-        ask(() -> {
+        locked(() -> {
             sequence = new SequenceCheck(first);
             timed = false;
             latencies.clear();
-            unmarked = first;
+            firstNumber = first;
             progress.accept(first);
             return first;
         });
     }
 
     @Override
-    // Lets a reader take the lock, which this thread would otherwise monopolize.
-    @SuppressWarnings("ThreadPriorityCheck")
+    @SuppressWarnings("ThreadPriorityCheck") // see the class comment
     public void received(ByteBuffer buffer, int offset) {
-        while (asking.get() > 0) {
+        while (waiters.get() > 0) {
             Thread.yield();
         }
         count(buffer, offset);
@@ -71,7 +64,7 @@ final class Tally implements Peer.Receiver {
 
     private synchronized void count(ByteBuffer buffer, int offset) {
         long number = MessageLayout.number(buffer, offset);
-        if (number < unmarked) {
+        if (number < firstNumber) {
             return; // of an earlier turn
         }
         if (!begun) {
@@ -86,7 +79,7 @@ final class Tally implements Peer.Receiver {
 
     /** Begins the window. */
     State begin(boolean withLatencies) {
-        return ask(() -> {
+        return locked(() -> {
             timed = withLatencies;
             latencies.clear();
             return state("");
@@ -95,33 +88,33 @@ final class Tally implements Peer.Receiver {
 
     /** Ends the window. */
     State end() {
-        return ask(() -> {
+        return locked(() -> {
             timed = false;
             return state(latencies.encoded());
         });
     }
 
-    private State state(String delays) {
-        return new State(sequence.received(), sequence.next(), delays, begun, firstAtNanos);
+    private State state(String encodedLatencies) {
+        return new State(sequence.received(), sequence.next(), encodedLatencies, begun, firstAtNanos);
     }
 
-    /** Whether all up to a number came, or one that is greater. */
+    /** Returns whether the message before {@code end}, or a later one, has arrived. */
     boolean reached(long end) {
-        return ask(() -> sequence.next() >= end);
+        return locked(() -> sequence.next() >= end);
     }
 
-    Flaws flaws(long end) {
-        return ask(() -> new Flaws(sequence.lost(end), sequence.repeated(), sequence.reordered()));
+    Anomalies anomalies(long end) {
+        return locked(() -> new Anomalies(sequence.lost(end), sequence.repeated(), sequence.reordered()));
     }
 
-    private <T> T ask(Supplier<T> question) {
-        asking.incrementAndGet();
+    private <T> T locked(Supplier<T> action) {
+        waiters.incrementAndGet();
         try {
             synchronized (this) {
-                return question.get();
+                return action.get();
             }
         } finally {
-            asking.decrementAndGet();
+            waiters.decrementAndGet();
         }
     }
 }

@@ -1,8 +1,9 @@
 package dev.banyan.bench.live.fanout;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.banyan.bench.live.Loopback;
-import dev.banyan.bench.live.Wire;
+import dev.banyan.bench.harness.JsonTrees;
+import dev.banyan.bench.harness.Loopback;
+import dev.banyan.bench.harness.Parallel;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.StandardSocketOptions;
@@ -11,40 +12,38 @@ import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The bare thing: a fixed tree of blocking sockets, messages behind their length. Each member passes on what it reads as it is and then counts the
- * messages in it. No repair, no receipts; who is slow stops all.
+ * The baseline: a fixed tree of blocking sockets with length-prefixed messages. Each member forwards the bytes that it reads,
+ * and then counts the messages in them. There is no repair or acknowledgement, and one slow member stalls all.
  */
 public final class TcpTree implements Peer {
     private static final int BUFFER_BYTES = 256 * 1024;
-    private static final int GATHERED_BYTES = 64 * 1024;
+    private static final int BATCH_BYTES = 64 * 1024;
     private static final int LENGTH_BYTES = Integer.BYTES;
 
     private final List<SocketChannel> children = new ArrayList<>();
-    private ByteBuffer gathered = ByteBuffer.allocateDirect(0);
+    private ByteBuffer batch = ByteBuffer.allocateDirect(0);
     private @Nullable ServerSocketChannel server;
     private @Nullable SocketChannel parent;
-    private @Nullable Seat seat;
+    private @Nullable Setup setup;
     private @Nullable Receiver receiver;
 
-    /** Made by name. */
-    public TcpTree() {}
-
     @Override
-    public JsonNode open(Seat seat, JsonNode publisher, Receiver receiver) throws IOException {
-        this.seat = seat;
+    public JsonNode open(Setup setup, JsonNode publisher, Receiver receiver) throws IOException {
+        this.setup = setup;
         this.receiver = receiver;
-        gathered = ByteBuffer.allocateDirect(Math.max(GATHERED_BYTES, LENGTH_BYTES + seat.sizeBytes()));
-        server = ServerSocketChannel.open().bind(new InetSocketAddress(seat.host(), 0));
-        return Wire.object().put("host", seat.host()).put("port", Loopback.port(server));
+        batch = ByteBuffer.allocateDirect(Math.max(BATCH_BYTES, LENGTH_BYTES + setup.sizeBytes()));
+        server = ServerSocketChannel.open().bind(new InetSocketAddress(setup.host(), 0));
+        return JsonTrees.object().put("host", setup.host()).put("port", Loopback.port(server));
     }
 
     @Override
     public void connect(List<JsonNode> all) throws IOException {
-        Seat own = java.util.Objects.requireNonNull(seat);
-        ServerSocketChannel listening = java.util.Objects.requireNonNull(server);
+        Setup own = Objects.requireNonNull(setup);
+        ServerSocketChannel listening = Objects.requireNonNull(server);
         if (!own.publishes()) {
             JsonNode above = all.get((own.index() - 1) / own.fanOut());
             parent = SocketChannel.open(new InetSocketAddress(
@@ -57,23 +56,23 @@ public final class TcpTree implements Peer {
         }
         if (parent != null) {
             SocketChannel from = parent;
-            Loopback.daemon("relay", () -> relay(from));
+            Parallel.daemon("relay", () -> relay(from));
         }
     }
 
     private void relay(SocketChannel from) throws IOException {
-        Receiver to = java.util.Objects.requireNonNull(receiver);
-        ByteBuffer buffer = ByteBuffer.allocateDirect(BUFFER_BYTES + gathered.capacity());
-        int old = 0; // bytes that were passed on: the begin of a message whose end has not come
+        Receiver to = Objects.requireNonNull(receiver);
+        ByteBuffer buffer = ByteBuffer.allocateDirect(BUFFER_BYTES + batch.capacity());
+        int forwardedBytes = 0; // the start of an incomplete message, which has already been forwarded
         while (from.read(buffer) >= 0) {
             buffer.flip();
             for (SocketChannel child : children) {
-                buffer.position(old);
+                buffer.position(forwardedBytes);
                 writeAll(child, buffer);
             }
             buffer.position(0);
             count(buffer, to);
-            old = buffer.remaining();
+            forwardedBytes = buffer.remaining();
             buffer.compact();
         }
     }
@@ -91,20 +90,20 @@ public final class TcpTree implements Peer {
 
     @Override
     public void publish(ByteBuffer message) throws IOException {
-        if (gathered.remaining() < LENGTH_BYTES + message.remaining()) {
+        if (batch.remaining() < LENGTH_BYTES + message.remaining()) {
             flush();
         }
-        gathered.putInt(message.remaining()).put(message);
+        batch.putInt(message.remaining()).put(message);
     }
 
     @Override
     public void flush() throws IOException {
-        gathered.flip();
+        batch.flip();
         for (SocketChannel child : children) {
-            gathered.rewind();
-            writeAll(child, gathered);
+            batch.rewind();
+            writeAll(child, batch);
         }
-        gathered.clear();
+        batch.clear();
     }
 
     private static void writeAll(SocketChannel to, ByteBuffer buffer) throws IOException {

@@ -1,9 +1,7 @@
 /**
- * {@code bench fanout}: one publisher and many subscribers, each a process, over Banyan and over other systems in turn, with the same messages
- * and the same counting.
+ * {@code bench fanout}: throughput, latency and CPU time of one publisher and many subscribers, with Banyan and with other systems.
  *
- * <p>Flows in: who takes part, size and rate of messages. Flows out: rates, delays, CPU per delivery, and what was lost. Must not be here: systems
- * that need libraries of their own; they are built by the Maven profile {@code peers}.
+ * <p>Must not be here: systems that need libraries of their own. The Maven profile {@code peers} builds those.
  */
 @NullMarked
 package dev.banyan.bench.live.fanout;

@@ -1,7 +1,8 @@
 package dev.banyan.bench.live.fetch;
 
-import dev.banyan.bench.live.Loopback;
-import dev.banyan.bench.live.Pause;
+import dev.banyan.bench.harness.Loopback;
+import dev.banyan.bench.harness.Parallel;
+import dev.banyan.bench.harness.Pause;
 import java.io.IOException;
 import java.net.StandardSocketOptions;
 import java.nio.ByteBuffer;
@@ -16,14 +17,14 @@ final class DelayingProxy implements AutoCloseable {
     private final ServerSocketChannel listening = Loopback.listen();
 
     DelayingProxy(int targetPort, Duration roundTrip) throws IOException {
-        Loopback.daemon(
+        Parallel.daemon(
                 "proxy",
                 () -> untilClosed(() -> {
                     while (listening.isOpen()) {
                         SocketChannel client = listening.accept().setOption(StandardSocketOptions.TCP_NODELAY, true);
                         SocketChannel server = Loopback.connect(targetPort);
-                        Loopback.daemon("requests", () -> untilClosed(() -> copy(client, server, roundTrip)));
-                        Loopback.daemon("responses", () -> untilClosed(() -> copy(server, client, Duration.ZERO)));
+                        Parallel.daemon("requests", () -> untilClosed(() -> copy(client, server, roundTrip)));
+                        Parallel.daemon("responses", () -> untilClosed(() -> copy(server, client, Duration.ZERO)));
                     }
                 }));
     }
@@ -32,7 +33,7 @@ final class DelayingProxy implements AutoCloseable {
         return Loopback.port(listening);
     }
 
-    private static void untilClosed(Loopback.Work work) {
+    private static void untilClosed(Parallel.Task work) {
         try {
             work.run();
         } catch (IOException e) {

@@ -1,9 +1,9 @@
 package dev.banyan.bench.live.fetch;
 
-import dev.banyan.bench.live.BenchException;
+import dev.banyan.bench.harness.BenchException;
+import dev.banyan.bench.harness.Installation;
+import dev.banyan.bench.harness.Watcher;
 import dev.banyan.bench.live.Machine;
-import dev.banyan.bench.live.Watcher;
-import dev.banyan.bench.live.node.Installation;
 import java.io.IOException;
 import java.util.stream.Collectors;
 
@@ -19,7 +19,7 @@ public final class FetchBench {
     public static FetchReport run(FetchBenchOptions options, Watcher watcher) {
         Rounds rounds = new Rounds(options.rounds(), watcher);
         try {
-            Installation installation = Installation.present();
+            Installation installation = Installation.current();
             for (FetchBenchOptions.Case one : options.cases()) {
                 if (one.missingPrograms().isEmpty()) {
                     measure(one, options, installation, rounds);

@@ -1,6 +1,6 @@
 package dev.banyan.bench.live.fetch;
 
-import dev.banyan.bench.live.Programs;
+import dev.banyan.bench.harness.Programs;
 import dev.banyan.bench.options.BenchOptions;
 import dev.banyan.bench.options.FileSizeConverter;
 import dev.banyan.bench.options.Require;

@@ -1,17 +1,15 @@
 package dev.banyan.bench.live.fetch;
 
-import dev.banyan.bench.live.Loopback;
-import dev.banyan.bench.live.PartProcess;
-import dev.banyan.bench.live.node.CommandMember;
+import dev.banyan.bench.harness.Loopback;
+import dev.banyan.bench.harness.Parallel;
+import dev.banyan.bench.harness.StandaloneNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** Measures {@code banyan get} against nginx, which serves one file under every path. */
@@ -37,7 +35,7 @@ final class GetCases {
     /** One node, first from the origin and then from its cache. */
     void unlimited() throws IOException {
         startOrigin(0);
-        CommandMember node = node(0);
+        StandaloneNode node = node(0);
         rounds.run("get", round -> {
             double start = testbed.time(node, "status");
             double curl = verified(Rounds.time(
@@ -59,7 +57,7 @@ final class GetCases {
     /** An origin that limits each connection: one node against curl, then several nodes together. */
     void limited() throws IOException {
         startOrigin(CONNECTION_BYTES_PER_SECOND);
-        List<CommandMember> nodes = new ArrayList<>();
+        List<StandaloneNode> nodes = new ArrayList<>();
         for (int index = 0; index < SHARING_NODES; index++) {
             nodes.add(node(index));
         }
@@ -78,19 +76,12 @@ final class GetCases {
         });
     }
 
-    private void getTogether(List<CommandMember> nodes, String name) throws IOException {
-        Map<Path, CompletableFuture<Double>> running = new LinkedHashMap<>();
-        for (CommandMember node : nodes) {
-            Path copy = testbed.path("output-" + node.pid());
-            running.put(
-                    copy,
-                    CompletableFuture.supplyAsync(
-                            () -> testbed.time(node, "get", url(name), "-o", copy),
-                            task -> Loopback.daemon("get", task::run)));
-        }
-        for (Map.Entry<Path, CompletableFuture<Double>> get : running.entrySet()) {
-            PartProcess.join(get.getValue(), "get", Duration.ofHours(1));
-            Rounds.verifyAndDelete(file, get.getKey());
+    private void getTogether(List<StandaloneNode> nodes, String name) throws IOException {
+        Function<StandaloneNode, Path> copy =
+                node -> testbed.path("output-" + node.launcher().name());
+        Parallel.forEach(nodes, node -> testbed.time(node, "get", url(name), "-o", copy.apply(node)));
+        for (StandaloneNode node : nodes) {
+            Rounds.verifyAndDelete(file, copy.apply(node));
         }
     }
 
@@ -105,8 +96,8 @@ final class GetCases {
     }
 
     /** The cache holds one file, which bounds the memory that the benchmark needs. */
-    private CommandMember node(int index) throws IOException {
-        return testbed.node("node-" + index, "origin.limit = " + (bytes + bytes / 2));
+    private StandaloneNode node(int index) {
+        return testbed.node("node-" + index, Map.of("banyan.origin.limit", bytes + bytes / 2));
     }
 
     private double verified(double seconds) throws IOException {

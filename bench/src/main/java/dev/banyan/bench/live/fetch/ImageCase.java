@@ -1,9 +1,7 @@
 package dev.banyan.bench.live.fetch;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
-import dev.banyan.bench.live.Loopback;
-import dev.banyan.overlay.base.digest.Sha256;
-import java.io.ByteArrayOutputStream;
+import dev.banyan.bench.harness.Loopback;
+import dev.banyan.bench.harness.OciImage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,7 +10,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import java.util.zip.GZIPOutputStream;
 
 /** Compares pulls of an image with many small layers through the mirror with direct pulls. skopeo verifies every digest. */
 record ImageCase(Testbed testbed, Rounds rounds, int layers) {
@@ -53,12 +50,14 @@ record ImageCase(Testbed testbed, Rounds rounds, int layers) {
         return port;
     }
 
-    private Endpoints mirror(String name, Endpoints registry, String reuse) throws IOException {
+    private Endpoints mirror(String name, Endpoints registry, String reuse) {
         Endpoints mirror = new Endpoints(Loopback.freePort(), Loopback.freePort());
-        testbed.node(name, """
-                mirror.ports { "%d" = "http://127.0.0.1:%d", "%d" = "http://127.0.0.1:%d" }
-                origin.reuse-authorization = %s
-                """.formatted(mirror.near(), registry.near(), mirror.far(), registry.far(), reuse));
+        Map<String, String> ports = Map.of(
+                Integer.toString(mirror.near()),
+                "http://127.0.0.1:" + registry.near(),
+                Integer.toString(mirror.far()),
+                "http://127.0.0.1:" + registry.far());
+        testbed.node(name, Map.of("banyan.mirror.ports", ports, "banyan.origin.reuse-authorization", reuse));
         return mirror;
     }
 
@@ -82,54 +81,23 @@ record ImageCase(Testbed testbed, Rounds rounds, int layers) {
     /** Pushes an image whose layers no other seed has, and returns its name. */
     private String push(int port, int seed) throws IOException {
         String name = "image-" + seed;
-        Path directory = Files.createDirectory(testbed.path(name));
+
         Random random = new Random(seed);
-        List<Map<String, Object>> descriptors = new ArrayList<>();
-        List<String> digests = new ArrayList<>();
+        List<byte[]> contents = new ArrayList<>();
         for (int index = 0; index < layers; index++) {
             byte[] content = new byte[LAYER_BYTES];
             random.nextBytes(content);
-            digests.add(Sha256.text(Sha256.create().digest(content)));
-            ByteArrayOutputStream compressed = new ByteArrayOutputStream();
-            try (GZIPOutputStream out = new GZIPOutputStream(compressed)) {
-                out.write(content);
-            }
-            descriptors.add(blob(directory, "layer.v1.tar+gzip", compressed.toByteArray()));
+            contents.add(content);
         }
-        ObjectMapper json = new ObjectMapper();
-        byte[] config = json.writeValueAsBytes(Map.<String, Object>of(
-                "architecture",
-                "amd64",
-                "os",
-                "linux",
-                "rootfs",
-                Map.<String, Object>of("type", "layers", "diff_ids", digests)));
-        json.writeValue(
-                directory.resolve("manifest.json").toFile(),
-                Map.<String, Object>of(
-                        "schemaVersion",
-                        2,
-                        "mediaType",
-                        "application/vnd.oci.image.manifest.v1+json",
-                        "config",
-                        blob(directory, "config.v1+json", config),
-                        "layers",
-                        descriptors));
+        Path layout = OciImage.write(testbed.path(name), contents, true).layout();
         Rounds.time(
                 "skopeo",
                 "--insecure-policy",
                 "copy",
                 "-q",
                 "--dest-tls-verify=false",
-                "dir:" + directory,
+                "oci:" + layout,
                 reference(port, name));
         return name;
-    }
-
-    private static Map<String, Object> blob(Path directory, String type, byte[] content) throws IOException {
-        String digest = Sha256.text(Sha256.create().digest(content));
-        Files.write(directory.resolve(digest.substring(Sha256.PREFIX.length())), content);
-        return Map.<String, Object>of(
-                "mediaType", "application/vnd.oci.image." + type, "digest", digest, "size", content.length);
     }
 }

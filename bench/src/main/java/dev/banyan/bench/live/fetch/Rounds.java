@@ -1,8 +1,8 @@
 package dev.banyan.bench.live.fetch;
 
-import dev.banyan.bench.live.Shell;
+import dev.banyan.bench.harness.Shell;
+import dev.banyan.bench.harness.Watcher;
 import dev.banyan.bench.live.Summary;
-import dev.banyan.bench.live.Watcher;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,7 +12,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
-import java.util.stream.Stream;
 
 /** Runs one warm-up and the measured rounds, and collects their values. Not thread-safe. */
 final class Rounds {
@@ -68,7 +67,7 @@ final class Rounds {
     /** Runs a command, and returns its wall-clock time in seconds. */
     static double time(Object... command) {
         long startNanos = System.nanoTime();
-        Shell.run(COMMAND_TIMEOUT, Stream.of(command).map(String::valueOf).toArray(String[]::new));
+        Shell.run(COMMAND_TIMEOUT, Shell.words(command));
         return (System.nanoTime() - startNanos) / 1e9;
     }
 

@@ -1,17 +1,20 @@
 package dev.banyan.bench.live.fetch;
 
-import dev.banyan.bench.distribute.CopyPart;
-import dev.banyan.bench.live.PartProcess;
-import dev.banyan.bench.live.Reading;
-import dev.banyan.bench.live.node.CommandMember;
-import dev.banyan.bench.live.relay.SharedCertificate;
+import dev.banyan.bench.distribute.SocketCopy;
+import dev.banyan.bench.harness.Certificates;
+import dev.banyan.bench.harness.Jvm;
+import dev.banyan.bench.harness.Reading;
+import dev.banyan.bench.harness.StandaloneNode;
+import dev.banyan.bench.harness.Worker;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
+import java.util.TreeMap;
+import java.util.function.Function;
 
 /** Compares the CPU time of {@code banyan send} to one member with a socket copy that computes SHA-256 at both ends. */
 record SendCase(Testbed testbed, Rounds rounds, long bytes) {
@@ -23,11 +26,14 @@ record SendCase(Testbed testbed, Rounds rounds, long bytes) {
     void run(boolean tls) throws IOException {
         Path file = testbed.randomFile(bytes);
         Path received = Files.createDirectory(testbed.path("received"));
-        String security = tls ? tlsSettings() : "";
-        CommandMember source = testbed.node("source", security);
-        testbed.node("member", security + "bulk.receive-directory = \"" + received + '"');
-        PartProcess sender = testbed.fleet().start("sender", CopyPart.class, List.of());
-        PartProcess receiver = testbed.fleet().start("receiver", CopyPart.class, List.of());
+        Certificates authority = new Certificates(testbed.path("certificates"));
+        Function<String, Map<String, Object>> security = node -> tls ? authority.issue(node) : Map.of();
+        StandaloneNode source = testbed.node("source", security.apply("source"));
+        Map<String, Object> settings = new TreeMap<>(security.apply("member"));
+        settings.put("banyan.bulk.receive-directory", received.toString());
+        testbed.node("member", settings);
+        Worker<SocketCopy> sender = testbed.harness().startWorker("sender", Jvm.tuned(), SocketCopy::new);
+        Worker<SocketCopy> receiver = testbed.harness().startWorker("receiver", Jvm.tuned(), SocketCopy::new);
         String name = tls ? "send with TLS" : "send";
         rounds.run(name, round -> {
             double baseline = socketCopy(sender, receiver, file);
@@ -41,26 +47,16 @@ record SendCase(Testbed testbed, Rounds rounds, long bytes) {
         });
     }
 
-    private String tlsSettings() {
-        return SharedCertificate.make(testbed.path(""), List.of("source", "member")).entrySet().stream()
-                .map(setting -> setting.getKey().substring("banyan.".length()) + " = \"" + setting.getValue() + "\"\n")
-                .collect(Collectors.joining());
-    }
-
-    private double socketCopy(PartProcess sender, PartProcess receiver, Path file) throws IOException {
+    private double socketCopy(Worker<SocketCopy> sender, Worker<SocketCopy> receiver, Path file) throws IOException {
         Path copy = testbed.path("copy");
-        Reading listening = receiver.await(
-                "listen",
-                Map.<String, Object>of("address", "127.0.0.1", "path", copy.toString(), "bytes", bytes, "digest", true),
-                TIMEOUT);
-        Reading idle = sender.reading(TIMEOUT);
-        sender.await(
-                "send",
-                Map.<String, Object>of(
-                        "path", file.toString(), "targets", List.of(listening.details()), "digest", true),
-                TIMEOUT);
-        double seconds = receiver.await("received", Map.of(), TIMEOUT).cpuSecondsSince(listening)
-                + sender.reading(TIMEOUT).cpuSecondsSince(idle);
+        SocketCopy.Expected expected = new SocketCopy.Expected(copy, bytes, true);
+        Reading<InetSocketAddress> listening =
+                receiver.measure(host -> host.listen("127.0.0.1", expected, null), TIMEOUT);
+        Reading<?> idle = sender.reading();
+        sender.call(host -> host.send(file, List.of(listening.value()), true));
+        double seconds =
+                receiver.measure(host -> host.awaitFile("copy"), TIMEOUT).cpuSecondsSince(listening)
+                        + sender.reading().cpuSecondsSince(idle);
         Rounds.verifyAndDelete(file, copy);
         return Math.max(TICK_SECONDS, seconds);
     }

@@ -1,19 +1,22 @@
 package dev.banyan.bench.live.fetch;
 
-import dev.banyan.bench.distribute.RandomFile;
-import dev.banyan.bench.live.BenchException;
-import dev.banyan.bench.live.ChildProcess;
-import dev.banyan.bench.live.Loopback;
-import dev.banyan.bench.live.PartFleet;
-import dev.banyan.bench.live.Programs;
-import dev.banyan.bench.live.node.CommandMember;
-import dev.banyan.bench.live.node.Installation;
-import java.io.IOException;
+import dev.banyan.bench.harness.BenchException;
+import dev.banyan.bench.harness.ChildProcess;
+import dev.banyan.bench.harness.Harness;
+import dev.banyan.bench.harness.Installation;
+import dev.banyan.bench.harness.Loopback;
+import dev.banyan.bench.harness.NodeLauncher;
+import dev.banyan.bench.harness.Programs;
+import dev.banyan.bench.harness.RandomFile;
+import dev.banyan.bench.harness.Shell;
+import dev.banyan.bench.harness.StandaloneNode;
 import java.net.ConnectException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 
 /** The standalone nodes, servers and files of one case. Closing it removes them all. */
 final class Testbed implements AutoCloseable {
@@ -21,46 +24,44 @@ final class Testbed implements AutoCloseable {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
     private final Installation installation;
-    private final PartFleet fleet = new PartFleet();
-    private final List<CommandMember> nodes = new ArrayList<>();
-    private String seed = "";
+    private final Harness harness = new Harness();
+    private final List<StandaloneNode> nodes = new ArrayList<>();
+    private List<String> seeds = List.of();
 
     Testbed(Installation installation) {
         this.installation = installation;
     }
 
-    PartFleet fleet() {
-        return fleet;
+    Harness harness() {
+        return harness;
     }
 
     /** Returns a path on a memory file system, if there is one. */
     Path path(String name) {
-        return fleet.scratch().resolve(name);
+        return harness.scratch().resolve(name);
     }
 
     Path randomFile(long bytes) {
-        RandomFile.write(path("file"), bytes, 1);
+        RandomFile.write(path("file"), bytes);
         return path("file");
     }
 
     /** Starts a node, and waits until it is in the tree of the others. */
-    CommandMember node(String name, String settings) throws IOException {
-        CommandMember node = CommandMember.start(
-                name, "seed-nodes = [" + seed + "], origin.proxy = none\n" + settings, installation, fleet.scratch());
-        fleet.adopt(node.process());
+    StandaloneNode node(String name, Map<String, Object> moreSettings) {
+        Map<String, Object> settings = new TreeMap<>(moreSettings);
+        settings.putAll(Map.of("banyan.seed-nodes", seeds, "banyan.origin.proxy", "none", "banyan.admin.port", 0));
+        StandaloneNode node =
+                harness.startNode(new NodeLauncher(name, installation, List.of(), path(name)).configure(settings));
         nodes.add(node);
-        seed = '"' + node.awaitMember().address() + '"';
+        seeds = List.of(node.process().await("did not join", START_TIMEOUT, POLL_INTERVAL, node::controlAddress));
         node.process()
                 .awaitReady(START_TIMEOUT, POLL_INTERVAL, () -> nodes.get(0).treeSize() >= nodes.size());
         return node;
     }
 
     /** Runs a Banyan command at a node, and returns its wall-clock time in seconds. */
-    double time(CommandMember node, Object... arguments) {
-        List<Object> command = new ArrayList<>(installation.banyan());
-        command.addAll(List.of(arguments));
-        command.addAll(List.of("--node", node.configFile()));
-        return Rounds.time(command.toArray());
+    double time(StandaloneNode node, Object... arguments) {
+        return Rounds.time(node.launcher().command(arguments));
     }
 
     /** Returns the CPU time that all nodes have used, in seconds. */
@@ -68,18 +69,17 @@ final class Testbed implements AutoCloseable {
         return nodes.stream()
                 .mapToDouble(node -> node.process()
                                 .cpuTime()
-                                .orElseThrow(
-                                        () -> new BenchException("cannot read the CPU time of process " + node.pid()))
+                                .orElseThrow(() -> new BenchException("cannot read the CPU time of process "
+                                        + node.process().pid()))
                                 .toNanos()
                         / 1e9)
                 .sum();
     }
 
     /** Starts a server, and waits until it accepts connections on the port. */
-    void server(int port, String program, String... arguments) throws IOException {
-        List<String> command = new ArrayList<>(List.of(arguments));
-        command.add(0, Programs.find(program).orElseThrow().toString());
-        ChildProcess server = fleet.adopt(ChildProcess.start(program, command, path(program + ".log")));
+    void server(int port, String program, String... arguments) {
+        ChildProcess server =
+                harness.start(program, Shell.words(Programs.find(program).orElseThrow(), List.of(arguments)));
         server.awaitReady(START_TIMEOUT, POLL_INTERVAL, () -> {
             try {
                 Loopback.connect(port).close();
@@ -92,6 +92,6 @@ final class Testbed implements AutoCloseable {
 
     @Override
     public void close() {
-        fleet.close();
+        harness.close();
     }
 }

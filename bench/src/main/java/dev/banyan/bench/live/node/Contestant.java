@@ -1,11 +1,9 @@
 package dev.banyan.bench.live.node;
 
-import java.util.Arrays;
-import java.util.Locale;
+import dev.banyan.bench.harness.Contestants;
 import java.util.Optional;
-import java.util.stream.Collectors;
 
-/** Whose members are measured. */
+/** A system whose members are measured. */
 public enum Contestant {
     /** A core node as {@code banyan node} runs it, with its admin API. */
     BANYAN(""),
@@ -13,9 +11,9 @@ public enum Contestant {
     EDGE(""),
     /** A Banyan node in an application that does nothing else. */
     EMBEDDED("dev.banyan.bench.live.node.EmbeddedMain"),
-    /** A JGroups channel with the tcp.xml it comes with. */
+    /** A JGroups channel with the bundled tcp.xml. */
     JGROUPS("dev.banyan.bench.live.peers.JGroupsMain"),
-    /** A node of a Pekko cluster on which nothing runs. */
+    /** An idle Pekko Cluster node. */
     PEKKO("dev.banyan.bench.live.node.PekkoMain");
 
     private final String mainClass;
@@ -24,36 +22,23 @@ public enum Contestant {
         this.mainClass = mainClass;
     }
 
-    /** As it is written on the command line and in reports. */
+    /** Returns the name on the command line and in reports. */
     public String label() {
-        return name().toLowerCase(Locale.ROOT);
+        return Contestants.label(this);
     }
 
-    /** What is run with a name and, but for the first member, the address of the first one; empty for Banyan's own command. */
+    /** Returns the main class of a {@link LibraryMember}; empty for a standalone node. */
     String mainClass() {
         return mainClass;
     }
 
-    /** What this build lacks for it, and how to get it; empty if it can take part. */
+    /** Returns why it cannot run, and the remedy; empty if it can. */
     Optional<String> obstacle() {
-        boolean built = mainClass.isEmpty()
-                || Contestant.class.getClassLoader().getResource(mainClass.replace('.', '/') + ".class") != null;
-        return built
-                ? Optional.empty()
-                : Optional.of("it is not built; run the benchmark with ./banyan, or build with mvn -Ppeers");
+        return mainClass.isEmpty() ? Optional.empty() : Contestants.missingClass(mainClass);
     }
 
-    /**
-     * Returns the system with this label.
-     *
-     * @throws IllegalArgumentException naming those there are
-     */
+    /** Returns the system with this label, or throws an {@link IllegalArgumentException}. */
     public static Contestant of(String label) {
-        return Arrays.stream(values())
-                .filter(contestant -> contestant.label().equals(label))
-                .findFirst()
-                .orElseThrow(() -> new IllegalArgumentException("--contestants must be chosen from "
-                        + Arrays.stream(values()).map(Contestant::label).collect(Collectors.joining(", ")) + ", was "
-                        + label));
+        return Contestants.parse(Contestant.class, label);
     }
 }

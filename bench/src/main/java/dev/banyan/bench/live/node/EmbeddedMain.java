@@ -12,13 +12,13 @@ public final class EmbeddedMain {
     /**
      * Runs an embedded node until the process is stopped.
      *
-     * @param args the node's name and, but for the first node, the control address of the first one
+     * @param args the node's name and, except for the first node, the control address of the first one
      */
     public static void main(String[] args) throws InterruptedException {
         LogLevel.warn.apply();
         Overlay node = Overlay.start(
                 OverlaySettings.load().withName(args[0]).withSeeds(List.of(args).subList(1, args.length)));
         node.join("main").toCompletableFuture().join();
-        LibraryMember.stay(node.controlAddress());
+        LibraryMember.announceAndIdle(node.controlAddress());
     }
 }

@@ -9,10 +9,10 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 
 /**
- * What the threads of an idle process did in a window.
+ * The activity of an idle process during a measurement window.
  *
- * @param seconds its length
- * @param threads by the numbers that the system gave them
+ * @param seconds the length of the window
+ * @param threads by the operating system's thread ID
  */
 record IdleWindow(double seconds, Map<Long, ThreadWork> threads) {
     private static final int SHOWN_THREADS = 12;
@@ -41,11 +41,7 @@ record IdleWindow(double seconds, Map<Long, ThreadWork> threads) {
         return total().wakeUps() / seconds;
     }
 
-    /**
-     * The kinds of threads that were woken most often.
-     *
-     * @param names of threads, as far as they are known
-     */
+    /** Returns the thread pools that woke most often, given the known thread names by ID. */
     List<NodeCosts.Threads> busiest(Map<Long, String> names) {
         Map<String, List<ThreadWork>> kinds = new TreeMap<>();
         threads.forEach((thread, work) -> kinds.computeIfAbsent(
@@ -68,7 +64,7 @@ record IdleWindow(double seconds, Map<Long, ThreadWork> threads) {
                 Summary.round(cpuPercent(work), DIGITS));
     }
 
-    /** Threads of a pool have the same name but for the last number in it. */
+    /** Removes the last number from a thread's name, which leaves the name of its pool. */
     static String kind(String name) {
         return NUMBERS.matcher(name).replaceFirst("");
     }

@@ -1,8 +1,8 @@
 package dev.banyan.bench.live.node;
 
-import dev.banyan.bench.live.BenchException;
-import dev.banyan.bench.live.Programs;
-import dev.banyan.bench.live.Shell;
+import dev.banyan.bench.harness.BenchException;
+import dev.banyan.bench.harness.Programs;
+import dev.banyan.bench.harness.Shell;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -11,14 +11,14 @@ import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** What the JDK's {@code jcmd} tells of another JVM. It makes that one work, so it comes after everything else. */
+/** Inspects another JVM with {@code jcmd}. That puts load on the JVM, so other measurements must come first. */
 public final class JvmTools {
     private static final Pattern TOTAL = Pattern.compile("(?m)^Total\\s+\\d+\\s+(\\d+)");
     private static final Pattern CLASSES =
             Pattern.compile("(?m)^java\\.cls\\.(loadedClasses|sharedLoadedClasses)=(\\d+)");
     private static final Pattern UNLOADED =
             Pattern.compile("(?m)^java\\.cls\\.(unloadedClasses|sharedUnloadedClasses)=(\\d+)");
-    /** As JDK 17 writes it, in hexadecimal, and as later ones do. */
+    /** A thread's name and ID. JDK 17 prints the ID in hexadecimal, and later versions in decimal. */
     private static final Pattern THREAD = Pattern.compile("(?m)^\"(.*)\" .*\\bnid=(0x[0-9a-f]+|\\d+)");
 
     /** A line of {@code VM.class_hierarchy}. */
@@ -27,10 +27,10 @@ public final class JvmTools {
 
     private final Path jcmd = Programs.ofJdk("jcmd");
 
-    /** Bytes of the objects that are in use; collects garbage first. Empty without a {@code jcmd}. */
+    /** Forces a garbage collection, and returns the size of the live objects. Empty without a {@code jcmd}. */
     public Optional<Long> liveHeapBytes(long pid) {
-        return ask(pid, "GC.class_histogram").map(told -> {
-            Matcher total = TOTAL.matcher(told);
+        return runJcmd(pid, "GC.class_histogram").map(output -> {
+            Matcher total = TOTAL.matcher(output);
             if (!total.find()) {
                 throw new BenchException("jcmd reported no heap total for process " + pid);
             }
@@ -40,12 +40,12 @@ public final class JvmTools {
 
     /** Classes that are loaded. Empty without a {@code jcmd}. */
     Optional<Long> loadedClasses(long pid) {
-        return ask(pid, "PerfCounter.print").map(told -> sum(CLASSES, told) - sum(UNLOADED, told));
+        return runJcmd(pid, "PerfCounter.print").map(output -> sum(CLASSES, output) - sum(UNLOADED, output));
     }
 
     /** Loaded classes of Pekko Remote and Pekko Cluster. Empty without a {@code jcmd}. */
     Optional<Long> clusterClasses(long pid) {
-        return ask(pid, "VM.class_hierarchy").map(JvmTools::countClusterClasses);
+        return runJcmd(pid, "VM.class_hierarchy").map(JvmTools::countClusterClasses);
     }
 
     /** @throws BenchException if the text is not a class hierarchy, in which no class could be found */
@@ -56,16 +56,16 @@ public final class JvmTools {
         return CLUSTER_CLASS.matcher(hierarchy).results().count();
     }
 
-    private static long sum(Pattern counters, String told) {
-        return counters.matcher(told)
+    private static long sum(Pattern counters, String output) {
+        return counters.matcher(output)
                 .results()
                 .mapToLong(counter -> Long.parseLong(counter.group(2)))
                 .sum();
     }
 
-    /** Names of threads by the numbers that the system gave them; empty without a {@code jcmd}. */
+    /** Thread names by the operating system's thread ID. Empty without a {@code jcmd}. */
     Map<Long, String> threadNames(long pid) {
-        return ask(pid, "Thread.print").map(JvmTools::names).orElse(Map.of());
+        return runJcmd(pid, "Thread.print").map(JvmTools::names).orElse(Map.of());
     }
 
     static Map<Long, String> names(String threads) {
@@ -74,9 +74,9 @@ public final class JvmTools {
         return names;
     }
 
-    private Optional<String> ask(long pid, String question) {
+    private Optional<String> runJcmd(long pid, String command) {
         return Files.isExecutable(jcmd)
-                ? Optional.of(Shell.run(jcmd.toString(), Long.toString(pid), question))
+                ? Optional.of(Shell.run(jcmd.toString(), Long.toString(pid), command))
                 : Optional.empty();
     }
 }

@@ -1,39 +1,37 @@
 package dev.banyan.bench.live.node;
 
-import dev.banyan.bench.live.BenchException;
+import dev.banyan.bench.harness.BenchException;
+import dev.banyan.bench.harness.Installation;
+import dev.banyan.bench.harness.Watcher;
 import dev.banyan.bench.live.Machine;
-import dev.banyan.bench.live.Watcher;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
-/** Measures what a node costs, one contestant after the other. */
+/** Measures the footprint of a node, one contestant after the other. */
 public final class NodeBench {
     private final NodeBenchOptions options;
     private final Watcher watcher;
     private final Map<String, NodeCosts> contestants = new LinkedHashMap<>();
     private final Map<String, CommandCost> commands = new LinkedHashMap<>();
 
-    /** @param watcher told of the progress, on the thread of {@link #run} */
     public NodeBench(NodeBenchOptions options, Watcher watcher) {
         this.options = options;
         this.watcher = watcher;
     }
 
     /**
-     * Measures all.
+     * Measures all contestants.
      *
      * @throws BenchException if every contestant failed
      */
     public NodeReport run() {
-        try {
-            Installation installation = Installation.present();
-            options.contestants().forEach(contestant -> measure(contestant, installation));
-        } catch (IOException e) {
-            throw new BenchException("cannot run the launcher: " + e, e);
-        }
+        Installation installation = Installation.current();
+        options.contestants().forEach(contestant -> measure(contestant, installation));
+
         if (contestants.values().stream()
                 .noneMatch(figures -> figures.failures().isEmpty())) {
             throw new BenchException("all systems failed: " + failures());
@@ -61,7 +59,7 @@ public final class NodeBench {
                 installation,
                 what -> watcher.doing(done, options.contestants().size(), contestant.label() + ", " + what))) {
             contestants.put(contestant.label(), turn.measure());
-            ask(turn);
+            measureCommands(turn);
         } catch (BenchException | IOException e) {
             if (Thread.currentThread().isInterrupted()) {
                 throw new BenchException("interrupted", e);
@@ -72,9 +70,9 @@ public final class NodeBench {
         }
     }
 
-    /** What is known of the members stays if nobody can ask them. */
-    private void ask(NodeTurn turn) throws IOException {
-        for (Map.Entry<String, List<String>> command : turn.questions().entrySet()) {
+    /** A command that fails is skipped, so that the figures of the members remain. */
+    private void measureCommands(NodeTurn turn) throws IOException {
+        for (Map.Entry<String, List<String>> command : turn.commands().entrySet()) {
             try {
                 commands.put(command.getKey(), CommandCost.of(options.commands(), command.getValue()));
             } catch (BenchException e) {
@@ -87,11 +85,9 @@ public final class NodeBench {
     }
 
     private String failures() {
-        StringBuilder all = new StringBuilder();
-        contestants.forEach((name, figures) -> all.append(all.isEmpty() ? "" : "; ")
-                .append(name)
-                .append(": ")
-                .append(String.join("; ", figures.failures())));
-        return all.toString();
+        return contestants.entrySet().stream()
+                .map(each ->
+                        each.getKey() + ": " + String.join("; ", each.getValue().failures()))
+                .collect(Collectors.joining("; "));
     }
 }

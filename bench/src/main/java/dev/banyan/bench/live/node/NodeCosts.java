@@ -6,20 +6,17 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the members of one contestant cost. Figures are null if it failed, and where this system or this JVM does not tell them.
+ * The footprint of one contestant's members. A figure is null if the contestant failed, or if the system or JVM does not report it.
  *
  * @param firstStartSeconds from the start of the first process until it was a member; null for edge nodes, which all join
- * @param startSeconds the same of the processes that joined; null if there is none
- * @param startCpuSeconds processor time of each process until it was a member
- * @param idleCpuPercent of one processor, that an idle member takes
- * @param wakeUpsPerSecond how often its threads had to be woken
- * @param residentBytes memory of its process
- * @param liveHeapBytes objects in use, without garbage
- * @param loadedClasses classes that its JVM has loaded
- * @param clusterClasses those of them that belong to Pekko Remote or Pekko Cluster
- * @param threads that its process has
- * @param busiestThreads those of the member that joined last, the most often woken first
- * @param failures why it failed, or why it did not take part
+ * @param startSeconds the same for the processes that joined; null if there are none
+ * @param startCpuSeconds the CPU time of a process until it was a member
+ * @param idleCpuPercent in percent of one CPU
+ * @param wakeUpsPerSecond voluntary context switches of all threads of an idle member
+ * @param liveHeapBytes the heap in use after a garbage collection
+ * @param clusterClasses the loaded classes of Pekko Remote and Pekko Cluster
+ * @param busiestThreads the thread pools of the last member, by descending wake-ups
+ * @param failures why the contestant failed or was skipped
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record NodeCosts(
@@ -40,12 +37,7 @@ public record NodeCosts(
         failures = List.copyOf(failures);
     }
 
-    /**
-     * Threads of the same kind.
-     *
-     * @param name without their numbers
-     * @param count how many there are
-     */
+    /** The threads of one pool, whose names differ only in a number. */
     public record Threads(String name, int count, double wakeUpsPerSecond, double cpuPercent) {}
 
     static NodeCosts failed(String why) {

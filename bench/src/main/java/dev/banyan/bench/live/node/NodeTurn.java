@@ -1,34 +1,67 @@
 package dev.banyan.bench.live.node;
 
-import dev.banyan.bench.live.BenchException;
-import dev.banyan.bench.live.PartFleet;
-import dev.banyan.bench.live.Pause;
+import dev.banyan.bench.harness.BenchException;
+import dev.banyan.bench.harness.ChildProcess;
+import dev.banyan.bench.harness.Harness;
+import dev.banyan.bench.harness.Installation;
+import dev.banyan.bench.harness.NodeHandle;
+import dev.banyan.bench.harness.NodeLauncher;
+import dev.banyan.bench.harness.Pause;
+import dev.banyan.bench.harness.ProcessUsage;
+import dev.banyan.bench.harness.Shell;
+import dev.banyan.bench.harness.StandaloneNode;
 import dev.banyan.bench.live.Summary;
 import java.io.IOException;
-import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The members of one contestant, alone on the machine: started one after the other, left alone, and then looked at. */
+/** Starts one contestant's members in sequence, lets them idle, and measures them. */
 final class NodeTurn implements AutoCloseable {
     private static final int DIGITS = 3;
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
+    private static final Duration JOIN_TIMEOUT = Duration.ofMinutes(2);
+
+    /**
+     * A process that has joined.
+     *
+     * @param address the seed for later members
+     * @param startSeconds from the start of the process until it had joined
+     * @param startCpuSeconds its CPU time until then; NaN if the system does not report it
+     */
+    private record Member(ChildProcess process, String address, double startSeconds, double startCpuSeconds) {
+        static Member await(ChildProcess process, ChildProcess.Probe<Optional<String>> probe) {
+            String address = process.await("did not join", JOIN_TIMEOUT, POLL_INTERVAL, probe);
+            return new Member(
+                    process,
+                    address,
+                    process.secondsSinceStart(),
+                    ProcessWork.of(process.pid())
+                            .map(work -> work.total().cpuNanos() / 1e9)
+                            .orElse(Double.NaN));
+        }
+
+        long pid() {
+            return process.pid();
+        }
+    }
 
     private final Contestant contestant;
     private final NodeBenchOptions options;
     private final Installation installation;
-    private final PartFleet fleet = new PartFleet();
-    private final Path directory = fleet.logs();
+    private final Harness harness = new Harness();
     private final Consumer<String> progress;
     private final JvmTools tools = new JvmTools();
-    private final List<MemberProcess> members = new ArrayList<>();
-    private final List<MemberProcess.Start> starts = new ArrayList<>();
-    /** The core node that edge nodes join through; null for other contestants. */
-    private @Nullable CommandMember seed;
+    private final List<Member> members = new ArrayList<>();
+
+    /** All standalone nodes. For edge nodes, the first is their seed, which is not measured. */
+    private final List<StandaloneNode> nodes = new ArrayList<>();
 
     /** @param progress receives a description of each step */
     NodeTurn(Contestant contestant, NodeBenchOptions options, Installation installation, Consumer<String> progress) {
@@ -39,41 +72,51 @@ final class NodeTurn implements AutoCloseable {
     }
 
     /** @throws BenchException if a member fails */
-    NodeCosts measure() throws IOException {
+    NodeCosts measure() {
         if (contestant == Contestant.EDGE) {
             progress.accept("starting the core node");
-            seed = CommandMember.core("core", "", installation, directory);
-            fleet.adopt(seed.process());
-            seed.awaitMember();
+            startNode("core", Map.of());
         }
         for (int i = 1; i <= options.nodes(); i++) {
             progress.accept("starting node " + i + " of " + options.nodes());
-            MemberProcess member =
-                    start("node-" + i, starts.isEmpty() ? "" : starts.get(0).address());
-            fleet.adopt(member.process());
-            members.add(member);
-            starts.add(member.awaitMember());
+            members.add(start("node-" + i));
         }
         progress.accept("idle");
         List<IdleWindow> idle = watchIdle();
         members.forEach(member -> member.process().requireAlive());
-        if (seed != null) {
-            seed.process().requireAlive();
-        }
+        nodes.forEach(node -> node.process().requireAlive());
         progress.accept("measuring memory");
         return figures(idle);
     }
 
-    private MemberProcess start(String name, String first) throws IOException {
-        if (seed != null) {
-            return CommandMember.edge(name, seed.linkAddress(), installation, directory);
+    private Member start(String name) {
+        List<String> seeds = members.stream().limit(1).map(Member::address).toList();
+        if (contestant == Contestant.EDGE) {
+            return startNode(
+                    name,
+                    NodeHandle.edgeSettings(nodes.get(0)
+                            .admin()
+                            .json("/v1/status")
+                            .path("dataAddress")
+                            .asText()));
         }
-        return contestant.mainClass().isEmpty()
-                ? CommandMember.core(name, first, installation, directory)
-                : new LibraryMember(name, contestant.mainClass(), first, directory);
+        if (contestant.mainClass().isEmpty()) {
+            return startNode(name, Map.of("banyan.seed-nodes", seeds));
+        }
+        ChildProcess process = harness.start(name, Shell.words(Installation.java(contestant.mainClass()), name, seeds));
+        return Member.await(process, () -> LibraryMember.address(harness.log(name)));
     }
 
-    /** @return one per member; none where the system does not show threads */
+    private Member startNode(String name, Map<String, Object> role) {
+        Map<String, Object> settings = new TreeMap<>(role);
+        settings.put("banyan.admin.port", 0);
+        StandaloneNode node = harness.startNode(
+                new NodeLauncher(name, installation, List.of(), harness.logs().resolve(name)).configure(settings));
+        nodes.add(node);
+        return Member.await(node.process(), node::controlAddress);
+    }
+
+    /** Returns one window for each member; none if the system does not report threads. */
     private List<IdleWindow> watchIdle() {
         Pause.of(options.settling());
         List<Optional<ProcessWork>> begin =
@@ -90,20 +133,20 @@ final class NodeTurn implements AutoCloseable {
     }
 
     private NodeCosts figures(List<IdleWindow> idle) {
-        List<Long> pids = members.stream().map(MemberProcess::pid).toList();
+        List<Long> pids = members.stream().map(Member::pid).toList();
         // Before jcmd makes the members work.
         List<Long> resident = pids.stream()
-                .flatMap(pid -> ProcessWork.residentBytes(pid).stream())
+                .flatMap(pid -> ProcessUsage.residentBytes(pid).stream())
                 .toList();
         long last = pids.get(pids.size() - 1);
-        boolean founded = seed == null;
+        boolean founded = contestant != Contestant.EDGE;
         return new NodeCosts(
-                founded ? Summary.round(starts.get(0).seconds(), DIGITS) : null,
-                summary(starts.subList(founded ? 1 : 0, starts.size()).stream()
-                        .map(MemberProcess.Start::seconds)
+                founded ? Summary.round(members.get(0).startSeconds(), DIGITS) : null,
+                summary(members.subList(founded ? 1 : 0, members.size()).stream()
+                        .map(Member::startSeconds)
                         .toList()),
-                summary(starts.stream()
-                        .map(MemberProcess.Start::cpuSeconds)
+                summary(members.stream()
+                        .map(Member::startCpuSeconds)
                         .filter(Double::isFinite)
                         .toList()),
                 summary(idle.stream().map(IdleWindow::cpuPercent).toList()),
@@ -129,19 +172,20 @@ final class NodeTurn implements AutoCloseable {
                 : Summary.of(values.stream().map(Number::doubleValue).toList()).rounded(DIGITS);
     }
 
-    /** The commands that ask the last member how it stands, by name; only for the contestant {@code banyan}. */
-    Map<String, List<String>> questions() throws IOException {
-        Map<String, List<String>> questions = new LinkedHashMap<>();
-        if (contestant == Contestant.BANYAN && members.get(members.size() - 1) instanceof CommandMember asked) {
+    /** Returns the commands that request the status of the last member, by name; only for the contestant {@code banyan}. */
+    Map<String, List<String>> commands() throws IOException {
+        Map<String, List<String>> commands = new LinkedHashMap<>();
+        if (contestant == Contestant.BANYAN) {
+            StandaloneNode node = nodes.get(nodes.size() - 1);
             progress.accept("measuring status requests");
-            questions.put("banyan status", asked.statusCommand(installation));
-            questions.put("curl", asked.curlCommand());
+            commands.put("banyan status", node.launcher().command("status"));
+            commands.put("curl", Shell.words(node.admin().curl("/v1/status"), "--fail"));
         }
-        return questions;
+        return commands;
     }
 
     @Override
     public void close() {
-        fleet.close();
+        harness.close();
     }
 }

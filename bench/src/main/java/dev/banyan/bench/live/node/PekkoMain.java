@@ -13,14 +13,14 @@ import org.apache.pekko.cluster.typed.JoinSeedNodes;
 import org.apache.pekko.cluster.typed.SelfUp;
 import org.apache.pekko.cluster.typed.Subscribe;
 
-/** A node of a Pekko cluster on which nothing runs, with Pekko's own settings. */
+/** An idle Pekko Cluster node with Pekko's default settings. */
 public final class PekkoMain {
     private PekkoMain() {}
 
     /**
      * Runs a Pekko Cluster node until the process is stopped.
      *
-     * @param args a name and, but for the first node, the address of the first one
+     * @param args a name and, except for the first node, the address of the first one
      */
     public static void main(String[] args) throws InterruptedException {
         LogLevel.warn.apply();
@@ -45,6 +45,6 @@ public final class PekkoMain {
         String own = cluster.selfMember().address().toString();
         cluster.manager().tell(new JoinSeedNodes(List.of(AddressFromURIString.parse(args.length > 1 ? args[1] : own))));
         up.await();
-        LibraryMember.stay(own);
+        LibraryMember.announceAndIdle(own);
     }
 }

@@ -1,5 +1,6 @@
 package dev.banyan.bench.live.node;
 
+import dev.banyan.bench.harness.ProcessUsage;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -10,17 +11,15 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * What the threads of a process have done, as Linux tells it in {@code /proc}. The process does not notice that somebody looks.
+ * The counters of a process's threads, read from {@code /proc} without disturbing it.
  *
- * @param atNanos {@link System#nanoTime} when they were looked at
- * @param threads by the numbers that the system gave them
+ * @param atNanos the {@link System#nanoTime} of the reading
+ * @param threads by the operating system's thread ID
  */
-public record ProcessWork(long atNanos, Map<Long, ThreadWork> threads) {
+record ProcessWork(long atNanos, Map<Long, ThreadWork> threads) {
     private static final String WAKE_UPS = "voluntary_ctxt_switches:";
-    private static final String RESIDENT = "VmRSS:";
-    private static final int KILOBYTE = 1024;
 
-    /** Looks at a process; empty where the system does not show its threads. */
+    /** Reads the counters; empty if the process has exited or the system does not report threads. */
     static Optional<ProcessWork> of(long pid) {
         Path tasks = Path.of("/proc", Long.toString(pid), "task");
         if (!Files.isReadable(tasks.resolve(Long.toString(pid)).resolve("schedstat"))) {
@@ -40,38 +39,20 @@ public record ProcessWork(long atNanos, Map<Long, ThreadWork> threads) {
     private static Optional<ThreadWork> read(Path thread) {
         try {
             String times = Files.readString(thread.resolve("schedstat"));
-            return Optional.of(new ThreadWork(
-                    Long.parseLong(times.substring(0, times.indexOf(' '))), field(thread.resolve("status"), WAKE_UPS)));
+            long cpuNanos = Long.parseLong(times.substring(0, times.indexOf(' ')));
+            return ProcessUsage.procField(thread.resolve("status"), WAKE_UPS)
+                    .map(wakeUps -> new ThreadWork(cpuNanos, wakeUps));
         } catch (IOException e) {
             return Optional.empty(); // it has ended
         }
     }
 
-    private static long field(Path status, String name) throws IOException {
-        try (Stream<String> lines = Files.lines(status)) {
-            return lines.filter(line -> line.startsWith(name))
-                    .mapToLong(line -> Long.parseLong(
-                            line.substring(name.length()).replace("kB", "").strip()))
-                    .findFirst()
-                    .orElse(0);
-        }
-    }
-
-    /** Bytes of memory that a process has at the moment; empty where the system does not tell. */
-    public static Optional<Long> residentBytes(long pid) {
-        try {
-            return Optional.of(KILOBYTE * field(Path.of("/proc", Long.toString(pid), "status"), RESIDENT));
-        } catch (IOException e) {
-            return Optional.empty();
-        }
-    }
-
-    /** All threads together; those that have ended count no more. */
+    /** Returns the sum over the threads that are still alive. */
     ThreadWork total() {
         return threads.values().stream().reduce(ThreadWork.NONE, ThreadWork::plus);
     }
 
-    /** What each thread did since an earlier look. */
+    /** Returns the growth of each thread's counters since an earlier reading. */
     Map<Long, ThreadWork> since(ProcessWork earlier) {
         Map<Long, ThreadWork> done = new TreeMap<>();
         threads.forEach(

@@ -1,10 +1,9 @@
 package dev.banyan.bench.live.node;
 
 /**
- * What a thread has done since it began.
+ * The counters of one thread.
  *
- * @param cpuNanos processor time
- * @param wakeUps how often it gave up its processor by itself, and so had to be woken later
+ * @param wakeUps voluntary context switches, each of which requires a later wake-up
  */
 record ThreadWork(long cpuNanos, long wakeUps) {
     static final ThreadWork NONE = new ThreadWork(0, 0);

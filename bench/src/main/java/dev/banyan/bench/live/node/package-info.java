@@ -1,9 +1,6 @@
 /**
- * {@code bench node}: what a node costs the machine it runs on, beside members of other systems: its start, its idle time, its memory, and a command
- * that asks it.
- *
- * <p>Flows in: who takes part, how many processes, for how long. Flows out: figures as the operating system and the JVM tell them. Must not be here:
- * anything in the measured processes that measures.
+ * {@code bench node}: the start-up time, idle CPU use, memory and command latency of a node, compared with members of other
+ * systems. All figures are read from outside, so that the measured processes contain no measuring code.
  */
 @NullMarked
 package dev.banyan.bench.live.node;

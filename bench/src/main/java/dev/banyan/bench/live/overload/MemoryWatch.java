@@ -1,5 +1,6 @@
 package dev.banyan.bench.live.overload;
 
+import dev.banyan.bench.harness.Parallel;
 import io.netty.util.internal.PlatformDependent;
 import java.lang.management.BufferPoolMXBean;
 import java.lang.management.ManagementFactory;
@@ -11,15 +12,12 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
-/** Looks at the memory of this process every few milliseconds. */
-final class MemoryWatch implements AutoCloseable {
-    private static final long LOOK_MILLIS = 20;
+/** Samples the memory use of this process until it exits. */
+final class MemoryWatch {
+    private static final long INTERVAL_MILLIS = 20;
 
-    private final ScheduledExecutorService looks = Executors.newSingleThreadScheduledExecutor(task -> {
-        Thread thread = new Thread(task, "memory-watch");
-        thread.setDaemon(true);
-        return thread;
-    });
+    private final ScheduledExecutorService timer =
+            Executors.newSingleThreadScheduledExecutor(task -> Parallel.newThread("memory-watch", task));
     private final List<MemoryPoolMXBean> heapPools = ManagementFactory.getMemoryPoolMXBeans().stream()
             .filter(pool -> pool.getType() == MemoryType.HEAP)
             .toList();
@@ -29,20 +27,20 @@ final class MemoryWatch implements AutoCloseable {
     private long directMax;
 
     /**
-     * The most there was.
+     * The highest sampled values.
      *
-     * @param heapBytes garbage included
-     * @param keptBytes of the heap, after a collection
-     * @param directBytes outside the heap, of the JDK and of Netty
+     * @param heapBytes including garbage
+     * @param keptBytes the heap in use after a collection
+     * @param directBytes the direct memory of the JDK and of Netty
      */
     record Peak(long heapBytes, long keptBytes, long directBytes) {}
 
-    @SuppressWarnings("FutureReturnValueIgnored") // the periodic task ends with its executor
+    @SuppressWarnings("FutureReturnValueIgnored") // the periodic task ends with the process
     MemoryWatch() {
-        looks.scheduleWithFixedDelay(this::look, 0, LOOK_MILLIS, TimeUnit.MILLISECONDS);
+        timer.scheduleWithFixedDelay(this::sample, 0, INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
     }
 
-    private synchronized void look() {
+    private synchronized void sample() {
         heapMax = Math.max(
                 heapMax,
                 ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed());
@@ -58,18 +56,13 @@ final class MemoryWatch implements AutoCloseable {
         return usage == null ? 0 : usage.getUsed();
     }
 
-    /** The most since the last call. */
+    /** Returns the peaks since the previous call. */
     synchronized Peak peak() {
-        look();
+        sample();
         Peak peak = new Peak(heapMax, keptMax, directMax);
         heapMax = 0;
         keptMax = 0;
         directMax = 0;
         return peak;
-    }
-
-    @Override
-    public void close() {
-        looks.shutdownNow();
     }
 }

@@ -1,29 +1,26 @@
 package dev.banyan.bench.live.overload;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import dev.banyan.bench.live.BenchException;
+import dev.banyan.bench.harness.BenchException;
+import dev.banyan.bench.harness.Harness;
+import dev.banyan.bench.harness.Jvm;
+import dev.banyan.bench.harness.Pause;
+import dev.banyan.bench.harness.Reading;
+import dev.banyan.bench.harness.Watcher;
+import dev.banyan.bench.harness.Worker;
 import dev.banyan.bench.live.Machine;
-import dev.banyan.bench.live.PartFleet;
-import dev.banyan.bench.live.PartProcess;
-import dev.banyan.bench.live.Pause;
-import dev.banyan.bench.live.Reading;
 import dev.banyan.bench.live.Summary;
-import dev.banyan.bench.live.Watcher;
-import dev.banyan.bench.live.Wire;
-import dev.banyan.bench.live.member.MemberPart;
+import dev.banyan.overlay.SlowPolicy;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
+import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ToLongFunction;
 
-/**
- * Floods one node whose children read fast, then slowly, then not at all (their processes are frozen), then fast again, and looks at its memory.
- */
+/** Measures the memory of a publishing node while its children are fast, slow, frozen, and fast again. */
 public final class OverloadBench {
-    private static final Duration PATIENCE = Duration.ofMinutes(5);
-    private static final int CROWDS = 2;
+    private static final Duration START_TIMEOUT = Duration.ofMinutes(5);
+    private static final int SUBSCRIBER_JVMS = 2;
     private static final long SLOW_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
     private static final long MEGABYTE = 1L << 20;
 
@@ -31,60 +28,44 @@ public final class OverloadBench {
     private final Watcher watcher;
     private final List<OverloadReport.Phase> phases = new ArrayList<>();
 
-    /** @param watcher told of the progress, on the thread of {@link #run} */
     public OverloadBench(OverloadOptions options, Watcher watcher) {
         this.options = options;
         this.watcher = watcher;
     }
 
-    /**
-     * Does the test.
-     *
-     * @throws BenchException if it cannot be done
-     */
+    /** Runs all phases, or throws a {@link BenchException}. An exit of the publisher is a result. */
     public OverloadReport run() {
-        try (PartFleet fleet = new PartFleet()) {
-            watcher.doing(0, Step.values().length, "starting " + options.children() + " children");
-            PartProcess publisher = fleet.start(
+        try (Harness harness = new Harness()) {
+            int children = options.children();
+            int sizeBytes = options.sizeBytes();
+            watcher.doing(0, Step.values().length, "starting " + children + " children");
+            Worker<OverloadedNode> publisher = harness.startWorker(
                     "publisher",
-                    OverloadPublisherPart.class,
-                    List.of("-Xmx" + options.heapMegabytes() + "m", "-XX:+ExitOnOutOfMemoryError"));
-            List<PartProcess> crowds = new ArrayList<>();
-            for (int i = 0; i < Math.min(CROWDS, options.children()); i++) {
-                crowds.add(fleet.start("crowd-" + i, CrowdPart.class, List.of("-Xmx2g", PartFleet.COMPILE_QUICKLY)));
-            }
-            form(publisher, crowds);
-            boolean survived = flood(publisher, crowds);
-            return report(survived);
+                    Jvm.tuned("-Xmx" + options.heapMegabytes() + "m", "-XX:+ExitOnOutOfMemoryError"),
+                    () -> new OverloadedNode(children));
+            List<Worker<Subscribers>> crowds = startChildren(
+                    harness, publisher.call(host -> host.node.overlay().controlAddress()));
+            publisher.run(host -> host.flood(children, sizeBytes));
+            return report(survives(publisher, crowds));
         }
     }
 
-    private void form(PartProcess publisher, List<PartProcess> crowds) {
-        String seed = MemberPart.start(
-                publisher,
-                "publisher",
-                List.of(),
-                Map.of("banyan.tree.fan-out", options.children(), "banyan.tree.root-preference", 1),
-                PATIENCE);
-        publisher.await("join", Wire.object(), PATIENCE);
-        // One crowd after the other: so many nodes that start at once run into each other's time-outs.
-        for (int i = 0; i < crowds.size(); i++) {
-            int count = (options.children() + crowds.size() - 1 - i) / crowds.size();
-            crowds.get(i)
-                    .await(
-                            "gather",
-                            Wire.object()
-                                    .put("prefix", "child-" + i)
-                                    .put("count", count)
-                                    .put("seed", seed)
-                                    .put("policy", options.policy().name()),
-                            PATIENCE);
+    /** Fills one JVM after the other, because nodes time out if too many start at once. */
+    private List<Worker<Subscribers>> startChildren(Harness harness, String seed) {
+        List<Worker<Subscribers>> crowds = new ArrayList<>();
+        int jvms = Math.min(SUBSCRIBER_JVMS, options.children());
+        SlowPolicy policy = options.policy();
+        for (int i = 0; i < jvms; i++) {
+            int count = (options.children() + jvms - 1 - i) / jvms;
+            String prefix = "child-" + i;
+            Worker.Command<Subscribers> start = crowd -> crowd.start(prefix, count, seed, policy);
+            crowds.add(harness.startWorker("crowd-" + i, Jvm.tuned("-Xmx2g", Jvm.C1_ONLY), Subscribers::new));
+            crowds.get(i).measure(start.asQuery(), START_TIMEOUT);
         }
-        publisher.await(
-                "flood", Wire.object().put("size", options.sizeBytes()).put("audience", options.children()), PATIENCE);
+        return crowds;
     }
 
-    /** What the children do. */
+    /** The behaviour of the children in a phase. */
     private enum Step {
         FAST,
         SLOW,
@@ -93,20 +74,20 @@ public final class OverloadBench {
     }
 
     @SuppressWarnings("EnumOrdinal") // the steps run in declaration order
-    private boolean flood(PartProcess publisher, List<PartProcess> crowds) {
+    private boolean survives(Worker<OverloadedNode> publisher, List<Worker<Subscribers>> crowds) {
         try {
             for (Step step : Step.values()) {
                 watcher.doing(
                         step.ordinal(),
                         Step.values().length,
-                        "children " + step.name().toLowerCase(java.util.Locale.ROOT));
+                        "children " + step.name().toLowerCase(Locale.ROOT));
                 prepare(step, crowds);
                 phases.add(phase(step, publisher));
             }
-            publisher.await("halt", Wire.object(), PATIENCE);
+
             return true;
         } catch (BenchException e) {
-            if (publisher.alive()) {
+            if (publisher.process().isAlive()) {
                 throw e;
             }
             watcher.note(String.valueOf(e.getMessage()));
@@ -114,32 +95,31 @@ public final class OverloadBench {
         }
     }
 
-    private static void prepare(Step step, List<PartProcess> crowds) {
+    private static void prepare(Step step, List<Worker<Subscribers>> crowds) {
         switch (step) {
-            case FAST -> pace(crowds, 0);
-            case SLOW -> pace(crowds, SLOW_NANOS);
-            case FROZEN -> crowds.forEach(PartProcess::freeze);
+            case FAST -> setDelay(crowds, 0);
+            case SLOW -> setDelay(crowds, SLOW_NANOS);
+            case FROZEN -> crowds.forEach(crowd -> crowd.process().freeze());
             case THAWED -> {
-                crowds.forEach(PartProcess::thaw);
-                pace(crowds, 0);
+                crowds.forEach(crowd -> crowd.process().thaw());
+                setDelay(crowds, 0);
             }
         }
     }
 
-    private static void pace(List<PartProcess> crowds, long nanos) {
-        PartFleet.askAll(crowds, "pace", Wire.object().put("nanos", nanos), PATIENCE);
+    private static void setDelay(List<Worker<Subscribers>> crowds, long nanos) {
+        Worker.runAll(crowds, crowd -> crowd.setDelay(nanos));
     }
 
-    private OverloadReport.Phase phase(Step step, PartProcess publisher) {
-        Reading begin = publisher.await("look", Wire.object(), PATIENCE);
+    private OverloadReport.Phase phase(Step step, Worker<OverloadedNode> publisher) {
+        Reading<OverloadedNode.Sample> begin = publisher.measure(OverloadedNode::sample, Worker.TIMEOUT);
         Pause.of(options.phase());
-        Reading end = publisher.await("look", Wire.object(), PATIENCE);
-        JsonNode tree = publisher.await("tree", Wire.object(), PATIENCE).details();
-        MemoryWatch.Peak peak = Wire.as(end.details().path("peak"), MemoryWatch.Peak.class);
+        Reading<OverloadedNode.Sample> end = publisher.measure(OverloadedNode::sample, Worker.TIMEOUT);
+        MemoryWatch.Peak peak = end.value().peak();
         return new OverloadReport.Phase(
-                step.name().toLowerCase(java.util.Locale.ROOT),
-                Summary.round(end.grownSince(begin, "published") / end.secondsSince(begin), 0),
-                tree.path("children").asInt(),
+                step.name().toLowerCase(Locale.ROOT),
+                Summary.round((end.value().published() - begin.value().published()) / end.secondsSince(begin), 0),
+                publisher.call(host -> host.node.tree().children()),
                 peak.heapBytes(),
                 peak.keptBytes(),
                 peak.directBytes());
@@ -148,18 +128,18 @@ public final class OverloadBench {
     private OverloadReport report(boolean survived) {
         return new OverloadReport(
                 survived,
-                most(OverloadReport.Phase::heapBytesMax),
-                most(OverloadReport.Phase::keptBytesMax),
-                most(OverloadReport.Phase::directBytesMax),
+                max(OverloadReport.Phase::heapBytesMax),
+                max(OverloadReport.Phase::keptBytesMax),
+                max(OverloadReport.Phase::directBytesMax),
                 options.heapMegabytes() * MEGABYTE,
                 options.children(),
                 options.sizeBytes(),
-                options.policy().name().toLowerCase(java.util.Locale.ROOT),
+                options.policy().name().toLowerCase(Locale.ROOT),
                 phases,
                 Machine.current());
     }
 
-    private long most(ToLongFunction<OverloadReport.Phase> figure) {
+    private long max(ToLongFunction<OverloadReport.Phase> figure) {
         return phases.stream().mapToLong(figure).max().orElse(0);
     }
 }

@@ -1,8 +1,5 @@
 /**
- * {@code bench overload}: what a publisher's node holds in memory when all its children are slow, and when all of them are frozen.
- *
- * <p>Flows in: how many children, how much heap. Flows out: the most heap and direct memory, rates, who was waited for no longer. Must not be here:
- * anything but the public API of nodes.
+ * {@code bench overload}: the memory use of a publisher's node whose children are slow or frozen.
  */
 @NullMarked
 package dev.banyan.bench.live.overload;

@@ -1,101 +1,118 @@
 package dev.banyan.bench.live.relay;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import dev.banyan.bench.live.BenchException;
-import dev.banyan.bench.live.PartFleet;
-import dev.banyan.bench.live.PartProcess;
-import dev.banyan.bench.live.Pause;
-import dev.banyan.bench.live.Wire;
-import dev.banyan.bench.live.member.MemberPart;
+import dev.banyan.bench.harness.Await;
+import dev.banyan.bench.harness.Certificates;
+import dev.banyan.bench.harness.EmbeddedNode;
+import dev.banyan.bench.harness.Harness;
+import dev.banyan.bench.harness.Jvm;
+import dev.banyan.bench.harness.Worker;
+import dev.banyan.bench.live.LoadPublisher;
+import dev.banyan.overlay.Delivery;
+import dev.banyan.overlay.SubscribeOptions;
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
- * A chain of nodes. What each has room for leaves one tree: the source is the root and takes one child, the relay takes the others, the leaves take
- * none. The relay does not subscribe.
+ * A chain of nodes. Their fan-outs allow only one tree: the source is the root with one child, the relay adopts all others,
+ * and the leaves adopt none. The relay does not subscribe.
  */
 final class BanyanChain {
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
-    private static final Duration SHAPE_TIME = Duration.ofSeconds(60);
-    private static final Duration LOOK_EVERY = Duration.ofMillis(100);
-    private static final List<String> RELAY_OPTIONS = List.of("-Xmx192m");
-    private static final List<String> OTHER_OPTIONS = List.of("-Xmx192m", PartFleet.COMPILE_QUICKLY);
+    private static final Duration TREE_TIMEOUT = Duration.ofSeconds(60);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
+    private static final Jvm MEASURED = Jvm.tuned("-Xmx192m");
+    private static final Jvm UNMEASURED = Jvm.tuned("-Xmx192m", Jvm.C1_ONLY);
     private static final String SOURCE = "source";
-    private static final String RELAY = "relay";
 
-    private BanyanChain() {}
+    private final Harness harness;
+    private final String contestant;
+    private final @Nullable Certificates authority;
+    private List<String> seeds = List.of();
 
-    /**
-     * Starts its processes and forms the tree; who is reached subscribes.
-     *
-     * @param name of the contestant
-     */
-    static Chain start(PartFleet fleet, String name, int fanOut) {
-        return start(fleet, name, fanOut, Map.of());
+    BanyanChain(Harness harness, String contestant, boolean tls) {
+        this.harness = harness;
+        this.contestant = contestant;
+        authority = tls ? new Certificates(harness.scratch()) : null;
     }
 
-    /** The same with encrypted links. */
-    static Chain startWithTls(PartFleet fleet, String name, int fanOut) {
-        List<String> nodes = Stream.concat(
-                        Stream.of(SOURCE, RELAY), IntStream.range(0, fanOut).mapToObj(BanyanChain::leaf))
+    /** Starts the workers, and waits for the tree. A leaf subscribes when it is activated. */
+    Chain start(int fanOut) {
+        Worker<ChainNode> source = join(SOURCE, UNMEASURED, 1);
+        seeds = List.of(source.<String>call(host -> host.node.overlay().controlAddress()));
+        Worker<ChainNode> relay = join("relay", MEASURED, fanOut);
+        awaitChildren(relay, 0); // first, so that no leaf takes the source's only slot
+        List<Worker<ChainNode>> leaves = IntStream.range(0, fanOut)
+                .mapToObj(i -> join("leaf-" + i, UNMEASURED, 0))
                 .toList();
-        return start(fleet, name, fanOut, SharedCertificate.make(fleet.scratch(), nodes));
-    }
-
-    private static String leaf(int index) {
-        return "leaf-" + index;
-    }
-
-    private static Chain start(PartFleet fleet, String name, int fanOut, Map<String, Object> security) {
-        PartProcess source = fleet.start(name + "-source", MemberPart.class, OTHER_OPTIONS);
-        PartProcess relay = fleet.start(name + "-relay", MemberPart.class, RELAY_OPTIONS);
-        List<PartProcess> leaves = IntStream.range(0, fanOut)
-                .mapToObj(i -> fleet.start(name + "-" + leaf(i), MemberPart.class, OTHER_OPTIONS))
-                .toList();
-        String seed = MemberPart.start(source, SOURCE, List.of(), settings(1, 1, security), PATIENCE);
-        MemberPart.start(relay, RELAY, List.of(seed), settings(fanOut, 0, security), PATIENCE);
-        for (int i = 0; i < fanOut; i++) {
-            MemberPart.start(leaves.get(i), leaf(i), List.of(seed), settings(0, 0, security), PATIENCE);
-        }
-        source.await("join", Wire.object(), PATIENCE);
-        relay.await("join", Wire.object(), PATIENCE);
-        awaitChildren(relay, 0); // first, so that no leaf takes the place below the source
-        PartFleet.askAll(leaves, "join", Wire.object(), PATIENCE);
         awaitChildren(relay, fanOut);
         return new Chain(source, relay, leaves, leaf -> {
-            leaves.get(leaf).await("subscribe", Wire.object(), PATIENCE);
-            source.await("audience", Wire.object().put("count", leaf + 1), PATIENCE);
+            leaves.get(leaf).run(ChainNode::subscribe);
+            source.run(host -> host.publisher().awaitSubscribers(leaf + 1));
         });
     }
 
-    private static Map<String, Object> settings(int slots, int rootPreference, Map<String, Object> security) {
-        Map<String, Object> settings = new LinkedHashMap<>(security);
-        settings.put("banyan.tree.fan-out", slots);
-        settings.put("banyan.tree.root-preference", rootPreference);
-        return settings;
+    private Worker<ChainNode> join(String name, Jvm jvm, int fanOut) {
+        Map<String, Object> settings = new TreeMap<>(authority == null ? Map.of() : authority.issue(name));
+        settings.put("banyan.seed-nodes", seeds);
+        settings.put("banyan.tree.fan-out", fanOut);
+        settings.put("banyan.tree.root-preference", name.equals(SOURCE) ? 1 : 0);
+        Worker<ChainNode> worker = harness.startWorker(
+                contestant + "-" + name, jvm, () -> new ChainNode(new EmbeddedNode(name, settings)));
+        worker.run(host -> host.node.join());
+        return worker;
     }
 
-    /** Waits until the relay is below the source and has so many children. */
-    private static void awaitChildren(PartProcess relay, int count) {
-        long deadline = System.nanoTime() + SHAPE_TIME.toNanos();
-        for (JsonNode place = place(relay); !isRelay(place, count); place = place(relay)) {
-            if (System.nanoTime() > deadline) {
-                throw new BenchException("the nodes did not form a chain; the relay reports " + place);
-            }
-            Pause.of(LOOK_EVERY);
+    /** Waits until the relay is the source's child, and has this many children. */
+    private static void awaitChildren(Worker<ChainNode> relay, int count) {
+        Await.<EmbeddedNode.TreeView>value(
+                TREE_TIMEOUT,
+                POLL_INTERVAL,
+                () -> relay.call(host -> host.node.tree()),
+                tree -> tree.parent().equals(SOURCE) && tree.children() == count,
+                tree -> "the nodes did not form a chain; the relay reports " + tree);
+    }
+
+    private static final class ChainNode implements Chain.Source, Chain.Leaf {
+        final EmbeddedNode node;
+        private @Nullable LoadPublisher publisher;
+        private volatile long bytes;
+
+        ChainNode(EmbeddedNode node) {
+            this.node = node;
         }
-    }
 
-    private static JsonNode place(PartProcess relay) {
-        return relay.await("tree", Wire.object(), PATIENCE).details();
-    }
+        LoadPublisher publisher() {
+            if (publisher == null) {
+                publisher = new LoadPublisher(node.topic().publisher());
+            }
+            return publisher;
+        }
 
-    private static boolean isRelay(JsonNode place, int children) {
-        return place.path("parent").asText().equals(SOURCE)
-                && place.path("children").asInt() == children;
+        @SuppressWarnings("NonAtomicVolatileUpdate") // only one thread writes; volatile publishes the count
+        void subscribe() {
+            node.listen(SubscribeOptions.latest(), delivery -> {
+                if (delivery instanceof Delivery.Message<byte[]> message) {
+                    bytes += message.value().length;
+                }
+            });
+        }
+
+        @Override
+        public void send(int sizeBytes) {
+            publisher().flood(sizeBytes);
+        }
+
+        @Override
+        public void stop() throws InterruptedException {
+            publisher().stop();
+        }
+
+        @Override
+        public long bytes() {
+            return bytes;
+        }
     }
 }

@@ -1,60 +1,65 @@
 package dev.banyan.bench.live.relay;
 
-import dev.banyan.bench.live.PartProcess;
-import dev.banyan.bench.live.Wire;
-import java.time.Duration;
+import dev.banyan.bench.harness.Reading;
+import dev.banyan.bench.harness.Worker;
 import java.util.List;
 import java.util.function.IntConsumer;
 
-/** A source, a relay and its leaves, each in a process of its own, made of one contestant. */
+/** The workers of one contestant: a source, the measured relay, and its leaves. */
 final class Chain {
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    /** Sends messages as fast as the relay accepts them. */
+    interface Source {
+        void send(int sizeBytes);
 
-    private final PartProcess source;
-    private final PartProcess relay;
-    private final List<PartProcess> leaves;
-    private final IntConsumer reach;
-    private int reached;
-
-    /**
-     * Processes that are connected, but that nothing is sent to any leaf yet.
-     *
-     * @param source obeys {@code send(size)}, to send as fast as the relay takes it, and {@code stop}
-     * @param relay whose processor time is compared
-     * @param leaves answer {@code count} with {@code bytes} of messages that came so far
-     * @param reach lets what is sent reach the leaf of that index too
-     */
-    Chain(PartProcess source, PartProcess relay, List<PartProcess> leaves, IntConsumer reach) {
-        this.source = source;
-        this.relay = relay;
-        this.leaves = List.copyOf(leaves);
-        this.reach = reach;
+        void stop() throws InterruptedException;
     }
 
-    /** What is sent reaches so many leaves from now on; never fewer than before. */
-    void reach(int fanOut) {
-        while (reached < fanOut) {
-            reach.accept(reached);
-            reached++;
+    interface Leaf {
+        /** Returns the message bytes that have arrived so far. */
+        long bytes();
+    }
+
+    private final Worker<? extends Source> source;
+    private final Worker<?> relay;
+    private final List<? extends Worker<? extends Leaf>> leaves;
+    private final IntConsumer activate;
+    private int active;
+
+    /** @param activate makes the leaf with this index receive messages; initially, none does */
+    Chain(
+            Worker<? extends Source> source,
+            Worker<?> relay,
+            List<? extends Worker<? extends Leaf>> leaves,
+            IntConsumer activate) {
+        this.source = source;
+        this.relay = relay;
+        this.leaves = leaves;
+        this.activate = activate;
+    }
+
+    /** Activates leaves until there are this many. The fan-out cannot shrink. */
+    void growTo(int fanOut) {
+        while (active < fanOut) {
+            activate.accept(active++);
         }
     }
 
-    /** Starts to send messages of that size. */
-    void send(int sizeBytes) {
-        source.await("send", Wire.object().put("size", sizeBytes), PATIENCE);
+    /** Runs an action while the source sends messages. */
+    void whileSending(int sizeBytes, Runnable action) {
+        source.run(host -> host.send(sizeBytes));
+        try {
+            action.run();
+        } finally {
+            source.run(host -> host.stop());
+        }
     }
 
-    /** Ends sending. */
-    void stop() {
-        source.await("stop", Wire.object(), PATIENCE);
-    }
-
-    PartProcess relay() {
+    Worker<?> relay() {
         return relay;
     }
 
-    /** Those that are reached. */
-    List<PartProcess> leaves() {
-        return leaves.subList(0, reached);
+    /** Returns the {@link Leaf#bytes} of the active leaves. */
+    List<Reading<Long>> readLeaves() {
+        return Worker.<Leaf, Long>measureAll(leaves.subList(0, active), Leaf::bytes, Worker.TIMEOUT);
     }
 }

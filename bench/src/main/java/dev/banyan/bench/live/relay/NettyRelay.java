@@ -1,8 +1,5 @@
 package dev.banyan.bench.live.relay;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import dev.banyan.bench.live.Part;
-import dev.banyan.bench.live.Wire;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.ByteBuf;
@@ -28,35 +25,26 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A plain relay on Netty: one event loop, received buffers are written to every child as they are, reading pauses while a child has much unsent.
- * Orders as {@link NioRelay}.
+ * A minimal relay on one Netty event loop. It writes received buffers to every child without copying, and pauses reading while
+ * a child's write buffer is above its high-water mark.
  */
-public final class NettyRelay implements Part {
+final class NettyRelay implements SocketChain.Relay {
     private static final int READ_BYTES_MIN = 16 * 1024;
     private static final int READ_BYTES_MAX = 256 * 1024;
-    private static final WriteBufferWaterMark UNSENT = new WriteBufferWaterMark(READ_BYTES_MAX, 2 * READ_BYTES_MAX);
+    private static final WriteBufferWaterMark WATER_MARKS =
+            new WriteBufferWaterMark(READ_BYTES_MAX, 2 * READ_BYTES_MAX);
 
     private final boolean epoll = Epoll.isAvailable();
     private final EventLoopGroup loop =
             new MultiThreadIoEventLoopGroup(1, epoll ? EpollIoHandler.newFactory() : NioIoHandler.newFactory());
     private final List<Channel> children = new CopyOnWriteArrayList<>();
-    /** On the event loop. */
+    private final Channel server;
+
+    /** Confined to the event loop. */
     private @Nullable Channel parent;
 
-    /** Made by the process it runs in. */
-    public NettyRelay() {}
-
-    @Override
-    public Object obey(String order, JsonNode details) throws InterruptedException {
-        return switch (order) {
-            case "listen" -> listen();
-            case "connect" -> connect(details.path("port").asInt());
-            default -> throw new IllegalArgumentException("unknown command " + order);
-        };
-    }
-
-    private Object listen() throws InterruptedException {
-        Channel server = new ServerBootstrap()
+    NettyRelay() throws InterruptedException {
+        server = new ServerBootstrap()
                 .group(loop)
                 .channel(epoll ? EpollServerSocketChannel.class : NioServerSocketChannel.class)
                 .childOption(
@@ -66,23 +54,27 @@ public final class NettyRelay implements Part {
                 .bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
                 .sync()
                 .channel();
-        return Wire.object().put("port", ((InetSocketAddress) server.localAddress()).getPort());
     }
 
-    private Object connect(int port) throws InterruptedException {
+    @Override
+    public int port() {
+        return ((InetSocketAddress) server.localAddress()).getPort();
+    }
+
+    @Override
+    public void connect(int port) throws InterruptedException {
         children.add(new Bootstrap()
                 .group(loop)
                 .channel(epoll ? EpollSocketChannel.class : NioSocketChannel.class)
                 .option(ChannelOption.TCP_NODELAY, true)
-                .option(ChannelOption.WRITE_BUFFER_WATER_MARK, UNSENT)
+                .option(ChannelOption.WRITE_BUFFER_WATER_MARK, WATER_MARKS)
                 .handler(new ToChild())
                 .connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port))
                 .sync()
                 .channel());
-        return Wire.object();
     }
 
-    private void readWhileAllCanTake() {
+    private void updateAutoRead() {
         if (parent != null) {
             parent.config().setAutoRead(children.stream().allMatch(Channel::isWritable));
         }
@@ -107,14 +99,14 @@ public final class NettyRelay implements Part {
         @Override
         public void channelReadComplete(ChannelHandlerContext context) {
             children.forEach(Channel::flush);
-            readWhileAllCanTake();
+            updateAutoRead();
         }
     }
 
     private final class ToChild extends ChannelInboundHandlerAdapter {
         @Override
         public void channelWritabilityChanged(ChannelHandlerContext context) {
-            readWhileAllCanTake();
+            updateAutoRead();
         }
     }
 

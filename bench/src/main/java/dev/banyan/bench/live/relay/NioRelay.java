@@ -1,53 +1,37 @@
 package dev.banyan.bench.live.relay;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import dev.banyan.bench.live.Loopback;
-import dev.banyan.bench.live.Part;
-import dev.banyan.bench.live.Wire;
+import dev.banyan.bench.harness.Loopback;
+import dev.banyan.bench.harness.Parallel;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
-import org.jspecify.annotations.Nullable;
 
-/**
- * The cheapest relay there is on the JVM: one thread, blocking channels, one direct buffer, no framing. Orders: {@code listen},
- * answered by its port, and {@code connect(port)} to a child while nothing comes.
- */
-public final class NioRelay implements Part {
+/** The cheapest relay on the JVM: one thread, blocking channels, one direct buffer and no framing. */
+final class NioRelay implements SocketChain.Relay {
     private static final int BUFFER_BYTES = 256 * 1024;
 
-    private @Nullable ServerSocketChannel server;
+    private final ServerSocketChannel server = Loopback.listen();
     private final List<SocketChannel> children = new CopyOnWriteArrayList<>();
 
-    /** Made by the process it runs in. */
-    public NioRelay() {}
+    NioRelay() throws IOException {
+        Parallel.daemon("relay", this::relay);
+    }
 
     @Override
-    public Object obey(String order, JsonNode details) throws IOException {
-        return switch (order) {
-            case "listen" -> listen();
-            case "connect" -> connect(details.path("port").asInt());
-            default -> throw new IllegalArgumentException("unknown command " + order);
-        };
+    public int port() throws IOException {
+        return Loopback.port(server);
     }
 
-    private Object connect(int port) throws IOException {
+    @Override
+    public void connect(int port) throws IOException {
         children.add(Loopback.connect(port));
-        return Wire.object();
     }
 
-    private Object listen() throws IOException {
-        ServerSocketChannel listening = Loopback.listen();
-        server = listening;
-        Loopback.daemon("relay", () -> relay(listening));
-        return Wire.object().put("port", Loopback.port(listening));
-    }
-
-    private void relay(ServerSocketChannel listening) throws IOException {
-        try (SocketChannel parent = listening.accept()) {
+    private void relay() throws IOException {
+        try (SocketChannel parent = server.accept()) {
             ByteBuffer buffer = ByteBuffer.allocateDirect(BUFFER_BYTES);
             while (parent.read(buffer) >= 0) {
                 buffer.flip();
@@ -64,9 +48,7 @@ public final class NioRelay implements Part {
 
     @Override
     public void close() throws IOException {
-        if (server != null) {
-            server.close();
-        }
+        server.close();
         for (SocketChannel child : children) {
             child.close();
         }

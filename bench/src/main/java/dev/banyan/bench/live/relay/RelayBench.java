@@ -1,11 +1,11 @@
 package dev.banyan.bench.live.relay;
 
-import dev.banyan.bench.live.PartFleet;
-import dev.banyan.bench.live.Pause;
-import dev.banyan.bench.live.Reading;
-import dev.banyan.bench.live.WarmUp;
-import dev.banyan.bench.live.Watcher;
-import dev.banyan.bench.live.Wire;
+import dev.banyan.bench.harness.BenchException;
+import dev.banyan.bench.harness.Harness;
+import dev.banyan.bench.harness.Pause;
+import dev.banyan.bench.harness.Reading;
+import dev.banyan.bench.harness.WarmUp;
+import dev.banyan.bench.harness.Watcher;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -14,44 +14,39 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Measures what passing bytes on costs the process in the middle. The contestants take turns, all in processes that live through all
- * rounds of all combinations, so that each is compared with its neighbours in time and none with its first second.
+ * Measures the CPU cost of a relay. The contestants alternate, and their processes last for all rounds and cells. Each turn is
+ * therefore compared with turns at about the same time, and none with a cold JVM.
  */
 public final class RelayBench {
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
-    /** Before the first round of the first cell; compilers are busy with a Banyan node for so long. */
+
+    /** The longest wait for JIT compilation before the first cell. A Banyan node can need all of it. */
     private static final Duration FIRST_WARM_UP_MAX = Duration.ofSeconds(100);
-    /** Before the first round of another cell. */
+    /** The same before each later cell. */
     private static final Duration NEXT_WARM_UP_MAX = Duration.ofSeconds(14);
-    /** Before each window: buffers fill, the rate settles. */
+    /** The load before each window, during which the buffers fill and the rate settles. */
     private static final Duration WARM_UP = Duration.ofMillis(700);
 
     private final RelayOptions options;
     private final Watcher watcher;
     private int done;
 
-    /** @param watcher told of the progress, on the thread of {@link #run} */
     public RelayBench(RelayOptions options, Watcher watcher) {
         this.options = options;
         this.watcher = watcher;
     }
 
-    /**
-     * Measures all.
-     *
-     * @throws dev.banyan.bench.live.BenchException if it cannot be done
-     */
+    /** Measures all cells, or throws a {@link BenchException}. */
     public RelayReport run() {
         Map<RelayOptions.CellKey, Map<String, List<RelayTurn>>> turns = new LinkedHashMap<>();
-        int most = options.cells().stream()
+        int fanOutMax = options.cells().stream()
                 .mapToInt(RelayOptions.CellKey::fanOut)
                 .max()
                 .orElse(1);
-        try (PartFleet fleet = new PartFleet()) {
+        try (Harness harness = new Harness()) {
             Map<String, Chain> chains = new LinkedHashMap<>();
             for (String contestant : options.contestants()) {
-                tell("starting " + contestant);
-                chains.put(contestant, chain(fleet, contestant, most));
+                progress("starting " + contestant);
+                chains.put(contestant, chain(harness, contestant, fanOutMax));
             }
             options.cells().stream()
                     .sorted(Comparator.comparingInt(RelayOptions.CellKey::fanOut))
@@ -60,12 +55,12 @@ public final class RelayBench {
         return RelayReport.of(options, turns);
     }
 
-    private static Chain chain(PartFleet fleet, String contestant, int fanOut) {
+    private static Chain chain(Harness harness, String contestant, int fanOut) {
         return switch (contestant) {
-            case RelayOptions.NIO -> SocketChain.start(fleet, contestant, NioRelay.class, fanOut);
-            case RelayOptions.NETTY -> SocketChain.start(fleet, contestant, NettyRelay.class, fanOut);
-            case RelayOptions.BANYAN -> BanyanChain.start(fleet, contestant, fanOut);
-            case RelayOptions.BANYAN_TLS -> BanyanChain.startWithTls(fleet, contestant, fanOut);
+            case RelayOptions.NIO -> SocketChain.start(harness, contestant, NioRelay::new, fanOut);
+            case RelayOptions.NETTY -> SocketChain.start(harness, contestant, NettyRelay::new, fanOut);
+            case RelayOptions.BANYAN -> new BanyanChain(harness, contestant, false).start(fanOut);
+            case RelayOptions.BANYAN_TLS -> new BanyanChain(harness, contestant, true).start(fanOut);
             default -> throw new IllegalArgumentException("unknown system: " + contestant);
         };
     }
@@ -74,45 +69,34 @@ public final class RelayBench {
         Map<String, List<RelayTurn>> turns = new LinkedHashMap<>();
         Duration warmUp = done == 0 ? FIRST_WARM_UP_MAX : NEXT_WARM_UP_MAX;
         for (Map.Entry<String, Chain> each : chains.entrySet()) {
-            tell("warming up " + each.getKey());
-            each.getValue().reach(key.fanOut());
-            sending(
-                    each.getValue(),
-                    key.sizeBytes(),
-                    () -> WarmUp.untilCompilersRest(List.of(each.getValue().relay()), warmUp));
+            progress("warming up " + each.getKey());
+            Chain chain = each.getValue();
+            chain.growTo(key.fanOut());
+            chain.whileSending(key.sizeBytes(), () -> WarmUp.awaitSettled(List.of(chain.relay()), warmUp));
         }
         for (int round = 1; round <= options.rounds(); round++) {
             for (Map.Entry<String, Chain> each : chains.entrySet()) {
-                tell(each.getKey() + ", " + key.sizeBytes() + " bytes to " + key.fanOut() + ", round " + round);
+                progress(each.getKey() + ", " + key.sizeBytes() + " bytes to " + key.fanOut() + ", round " + round);
                 Chain chain = each.getValue();
                 List<RelayTurn> own = turns.computeIfAbsent(each.getKey(), any -> new ArrayList<>());
-                sending(chain, key.sizeBytes(), () -> own.add(window(chain)));
+                chain.whileSending(key.sizeBytes(), () -> own.add(window(chain)));
                 done++;
             }
         }
         return turns;
     }
 
-    private static void sending(Chain chain, int sizeBytes, Runnable meanwhile) {
-        chain.send(sizeBytes);
-        try {
-            meanwhile.run();
-        } finally {
-            chain.stop();
-        }
-    }
-
     private RelayTurn window(Chain chain) {
         Pause.of(WARM_UP);
-        List<Reading> leavesBegin = PartFleet.askAll(chain.leaves(), "count", Wire.object(), PATIENCE);
-        Reading relayBegin = chain.relay().reading(PATIENCE);
+        List<Reading<Long>> leavesBegin = chain.readLeaves();
+        Reading<?> relayBegin = chain.relay().reading();
         Pause.of(options.window());
-        List<Reading> leavesEnd = PartFleet.askAll(chain.leaves(), "count", Wire.object(), PATIENCE);
-        Reading relayEnd = chain.relay().reading(PATIENCE);
+        List<Reading<Long>> leavesEnd = chain.readLeaves();
+        Reading<?> relayEnd = chain.relay().reading();
         return RelayTurn.between(relayBegin, relayEnd, leavesBegin, leavesEnd);
     }
 
-    private void tell(String what) {
+    private void progress(String what) {
         watcher.doing(done, options.cells().size() * options.contestants().size() * options.rounds(), what);
     }
 }

@@ -1,31 +1,35 @@
 package dev.banyan.bench.live.relay;
 
-import dev.banyan.bench.live.BenchException;
-import dev.banyan.bench.live.Reading;
+import dev.banyan.bench.harness.BenchException;
+import dev.banyan.bench.harness.Reading;
 import java.util.List;
 
 /**
- * What one contestant did in one window.
+ * The figures of one contestant in one window.
  *
- * @param cpuSecondsPerGb of the relay's process, per GB of messages that came to it
- * @param megabytesPerSecond of messages that came to it
+ * @param cpuSecondsPerGb the CPU time of the relay's process, per GB of messages that it received
+ * @param megabytesPerSecond the rate at which it received them
  */
 record RelayTurn(double cpuSecondsPerGb, double megabytesPerSecond) {
     private static final double BYTES_PER_GB = 1e9;
     private static final double BYTES_PER_MB = 1e6;
 
     /**
-     * From readings at the begin and at the end; each process has a window of its own, and the source sends before and after all of them. What
-     * came to the relay is what came to its leaves, in the mean.
+     * Computes the figures from the readings at both ends of the window. The source sends throughout, so the windows of the
+     * processes need not coincide. The relay's input is taken to be the mean of its leaves'.
      *
-     * @throws BenchException if nothing came
+     * @throws BenchException if the leaves received nothing
      */
-    static RelayTurn between(Reading relayBegin, Reading relayEnd, List<Reading> leavesBegin, List<Reading> leavesEnd) {
+    static RelayTurn between(
+            Reading<?> relayBegin,
+            Reading<?> relayEnd,
+            List<Reading<Long>> leavesBegin,
+            List<Reading<Long>> leavesEnd) {
         double bytesPerSecond = 0;
         for (int i = 0; i < leavesBegin.size(); i++) {
-            Reading begin = leavesBegin.get(i);
-            Reading end = leavesEnd.get(i);
-            bytesPerSecond += end.grownSince(begin, "bytes") / end.secondsSince(begin) / leavesBegin.size();
+            Reading<Long> begin = leavesBegin.get(i);
+            Reading<Long> end = leavesEnd.get(i);
+            bytesPerSecond += (end.value() - begin.value()) / end.secondsSince(begin) / leavesBegin.size();
         }
         if (bytesPerSecond <= 0) {
             throw new BenchException("the leaves received nothing during a measurement");

@@ -1,40 +1,40 @@
 package dev.banyan.bench.live.relay;
 
-import dev.banyan.bench.live.Part;
-import dev.banyan.bench.live.PartFleet;
-import dev.banyan.bench.live.PartProcess;
-import dev.banyan.bench.live.Reading;
-import dev.banyan.bench.live.Wire;
-import java.time.Duration;
+import dev.banyan.bench.harness.Harness;
+import dev.banyan.bench.harness.Jvm;
+import dev.banyan.bench.harness.Worker;
+import java.io.IOException;
 import java.util.List;
 import java.util.stream.IntStream;
 
 /** A chain over plain sockets. */
 final class SocketChain {
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
-    private static final List<String> RELAY_OPTIONS = List.of("-Xmx64m");
-    private static final List<String> OTHER_OPTIONS = List.of("-Xmx64m", PartFleet.COMPILE_QUICKLY);
+    private static final Jvm MEASURED = Jvm.tuned("-Xmx64m");
+    private static final Jvm UNMEASURED = Jvm.tuned("-Xmx64m", Jvm.C1_ONLY);
+
+    /** Forwards the bytes of one incoming connection to all its children. */
+    interface Relay extends AutoCloseable {
+        /** Returns the loopback port for the source. */
+        int port() throws IOException;
+
+        /** Adds the child on a loopback port. No data may be flowing. */
+        void connect(int port) throws Exception;
+    }
 
     private SocketChain() {}
 
-    /**
-     * Starts its processes and connects them; the relay connects to who is reached.
-     *
-     * @param name of the contestant
-     * @param relayPart takes {@code listen} and {@code connect(port)}, as {@link NioRelay}
-     */
-    static Chain start(PartFleet fleet, String name, Class<? extends Part> relayPart, int fanOut) {
-        List<PartProcess> leaves = IntStream.range(0, fanOut)
-                .mapToObj(i -> fleet.start(name + "-leaf-" + i, SocketLeaf.class, OTHER_OPTIONS))
+    /** Starts the workers, and connects the source. The relay connects to a leaf when that leaf is activated. */
+    static Chain start(Harness harness, String contestant, Worker.Factory<Relay> factory, int fanOut) {
+        List<Worker<SocketLeaf>> leaves = IntStream.range(0, fanOut)
+                .mapToObj(i -> harness.startWorker(contestant + "-leaf-" + i, UNMEASURED, SocketLeaf::new))
                 .toList();
-        PartProcess relay = fleet.start(name + "-relay", relayPart, RELAY_OPTIONS);
-        PartProcess source = fleet.start(name + "-source", SocketSource.class, OTHER_OPTIONS);
-        List<Reading> ports = PartFleet.askAll(leaves, "listen", Wire.object(), PATIENCE);
-        source.await("connect", relay.await("listen", Wire.object(), PATIENCE).details(), PATIENCE);
-        return new Chain(
-                source,
-                relay,
-                leaves,
-                leaf -> relay.await("connect", ports.get(leaf).details(), PATIENCE));
+        Worker<Relay> relay = harness.startWorker(contestant + "-relay", MEASURED, factory);
+        int relayPort = relay.call(Relay::port);
+        Worker<SocketSource> source =
+                harness.startWorker(contestant + "-source", UNMEASURED, () -> new SocketSource(relayPort));
+        return new Chain(source, relay, leaves, leaf -> {
+            int port = leaves.get(leaf).call(SocketLeaf::port);
+            relay.run(host -> host.connect(port));
+        });
     }
 }

@@ -1,9 +1,5 @@
 /**
- * {@code bench relay}: what it costs the process in the middle to pass bytes on, Banyan's relay beside a bare one of the JDK's channels and one
- * of Netty.
- *
- * <p>Flows in: sizes and fan-outs. Flows out: CPU seconds per GB at the relay, and their ratios. Must not be here: how processes are started
- * and asked.
+ * {@code bench relay}: the CPU seconds per GB that a relay needs, compared with minimal relays on JDK channels and on Netty.
  */
 @NullMarked
 package dev.banyan.bench.live.relay;

@@ -5,15 +5,15 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** When which message of a run came to a subscriber. Any thread. */
+/** The arrival times of the messages of one run at one subscriber. Thread-safe. */
 final class Arrivals {
     private static final int CAPACITY_FIRST = 1 << 16;
-    /** Some ten minutes at the usual rate; what comes beyond is counted, but not known by its time. */
+    /** About ten minutes at the default rate. Later messages are counted, but their times are not recorded. */
     private static final int CAPACITY_MAX = 1 << 24;
 
     private long first;
     private SequenceCheck sequence = new SequenceCheck(0);
-    /** By number from {@code first} on; 0 = has not come. */
+    /** Arrival times, indexed by the number minus {@code first}; 0 if the message has not arrived. */
     private long[] nanos = new long[CAPACITY_FIRST];
 
     private boolean armed;
@@ -22,19 +22,18 @@ final class Arrivals {
     private long gaps;
 
     /**
-     * How a run went for a subscriber.
+     * A subscriber's counts for one run.
      *
-     * @param longestStallMillis longest time without a message since {@link #arm}
+     * @param longestStallMillis the longest time without a message between {@link #arm} and {@link #disarm}
      */
     record State(
             long received, long next, long lost, long repeated, long reordered, long gaps, double longestStallMillis) {}
 
     /**
-     * A receipt.
+     * A receipt, which claims that all members have a message.
      *
-     * @param number of the message that all were said to have
-     * @param atNanos when it was said
-     * @param departed whom it names as those that did not count any more
+     * @param atNanos when the publisher received it
+     * @param departed the members that it exempts from the claim
      */
     record Confirmed(long number, long atNanos, List<String> departed) {
         Confirmed {
@@ -52,7 +51,7 @@ final class Arrivals {
         gaps = 0;
     }
 
-    /** Watches for stalls from now on. */
+    /** Starts measuring stalls. */
     synchronized void arm(long nowNanos) {
         armed = true;
         lastNanos = nowNanos;
@@ -68,11 +67,11 @@ final class Arrivals {
             lastNanos = nowNanos;
         }
         if (sequence.accept(number) && number - first < CAPACITY_MAX) {
-            int place = (int) (number - first);
-            if (place >= nanos.length) {
-                nanos = Arrays.copyOf(nanos, Math.min(CAPACITY_MAX, Math.max(2 * nanos.length, place + 1)));
+            int index = (int) (number - first);
+            if (index >= nanos.length) {
+                nanos = Arrays.copyOf(nanos, Math.min(CAPACITY_MAX, Math.max(2 * nanos.length, index + 1)));
             }
-            nanos[place] = nowNanos;
+            nanos[index] = nowNanos;
         }
     }
 
@@ -80,7 +79,7 @@ final class Arrivals {
         gaps++;
     }
 
-    /** Ends the watch for stalls: what follows is the end of the messages. */
+    /** Stops measuring stalls, so that the end of the messages does not count as one. */
     synchronized void disarm(long nowNanos) {
         if (armed) {
             longestNanos = Math.max(longestNanos, nowNanos - lastNanos);
@@ -92,7 +91,7 @@ final class Arrivals {
         return sequence.next() >= end;
     }
 
-    /** @param end the number after the last that was published */
+    /** @param end the last published number plus one */
     synchronized State state(long end) {
         return new State(
                 sequence.received(),
@@ -105,39 +104,39 @@ final class Arrivals {
     }
 
     /**
-     * How many of these were not true: the message never came, or nothing came for longer than that between the receipt and the message. An
-     * application works off what its node has without such a pause, so the node cannot have had it.
+     * Counts the false receipts. A receipt is false if its message never arrived, or if the listener was idle between the receipt
+     * and the message. A listener drains its node without pausing, so the node cannot have had the message.
      *
-     * @param pauseNanos that is no fault on a machine with more processes than processors
+     * @param pauseNanos the longest idle time that is attributed to CPU contention
      */
     synchronized long falselyConfirmed(List<Confirmed> receipts, long pauseNanos) {
         return receipts.stream().filter(receipt -> isFalse(receipt, pauseNanos)).count();
     }
 
-    /** How long before its message the earliest of these came; 0 if none came before. Of messages that came. */
+    /** Returns the longest time by which a receipt preceded the arrival of its message; 0 if none did. */
     synchronized double aheadMillis(List<Confirmed> receipts) {
-        long most = 0;
+        long maxNanos = 0;
         for (Confirmed receipt : receipts) {
-            long place = receipt.number() - first;
-            if (place >= 0 && place < nanos.length && nanos[(int) place] != 0) {
-                most = Math.max(most, nanos[(int) place] - receipt.atNanos());
+            long index = receipt.number() - first;
+            if (index >= 0 && index < nanos.length && nanos[(int) index] != 0) {
+                maxNanos = Math.max(maxNanos, nanos[(int) index] - receipt.atNanos());
             }
         }
-        return most / (double) TimeUnit.MILLISECONDS.toNanos(1);
+        return maxNanos / (double) TimeUnit.MILLISECONDS.toNanos(1);
     }
 
     private boolean isFalse(Confirmed receipt, long pauseNanos) {
-        long place = receipt.number() - first;
-        if (place < 0 || place >= CAPACITY_MAX) {
+        long index = receipt.number() - first;
+        if (index < 0 || index >= CAPACITY_MAX) {
             return false; // not of this run, or not known
         }
-        long came = place < nanos.length ? nanos[(int) place] : 0;
-        if (came == 0) {
+        long arrivedNanos = index < nanos.length ? nanos[(int) index] : 0;
+        if (arrivedNanos == 0) {
             return true;
         }
-        long later = came;
-        for (int before = (int) place - 1; before >= 0 && later > receipt.atNanos(); before--) {
-            // A number that did not come leaves no time; it is counted as lost.
+        long later = arrivedNanos;
+        for (int before = (int) index - 1; before >= 0 && later > receipt.atNanos(); before--) {
+            // A lost message has no arrival time, and is counted elsewhere.
             long earlier = nanos[before] == 0 ? later : Math.max(nanos[before], receipt.atNanos());
             if (later - earlier > pauseNanos) {
                 return true;

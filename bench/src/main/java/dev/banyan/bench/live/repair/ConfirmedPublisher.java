@@ -1,31 +1,34 @@
 package dev.banyan.bench.live.repair;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import dev.banyan.bench.live.Loopback;
+import dev.banyan.bench.harness.Await;
+import dev.banyan.bench.harness.Parallel;
+import dev.banyan.bench.harness.Pause;
+import dev.banyan.bench.live.LoadPublisher;
 import dev.banyan.bench.live.MessageLayout;
-import dev.banyan.bench.live.Wire;
-import dev.banyan.bench.live.member.Outgoing;
 import dev.banyan.overlay.AckRequirement;
 import dev.banyan.overlay.Publisher;
 import dev.banyan.overlay.PublisherOptions;
 import dev.banyan.overlay.Receipt;
 import dev.banyan.overlay.Topic;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
-/** Publishes at a fixed rate, and asks for each so many messages when all have it. */
+/** Publishes at a fixed rate, and requests a receipt for every nth message. */
 final class ConfirmedPublisher {
-    private static final long RECEIPTS_NANOS = TimeUnit.SECONDS.toNanos(10);
-    private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
+    private static final Duration RECEIPTS_TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(5);
+
+    /** @param missing the receipts that failed or did not arrive */
+    record Receipts(List<Arrivals.Confirmed> confirmed, int missing) {}
 
     private final Publisher<byte[]> publisher;
-    private final Outgoing outgoing;
+    private final LoadPublisher unconfirmed;
     /** Guarded by itself. */
     private final List<Arrivals.Confirmed> confirmed = new ArrayList<>();
 
@@ -37,19 +40,16 @@ final class ConfirmedPublisher {
 
     ConfirmedPublisher(Topic<byte[]> topic) {
         publisher = topic.publisher(PublisherOptions.defaults(), AckRequirement.members(1));
-        outgoing = new Outgoing(publisher);
+        unconfirmed = new LoadPublisher(publisher);
     }
 
-    void start(JsonNode details) {
-        int size = details.path("size").asInt();
-        long perSecond = details.path("perSecond").asLong();
-        int receiptEvery = details.path("receiptEvery").asInt();
+    void start(int size, long perSecond, int receiptEvery) {
         stopped = false;
         synchronized (confirmed) {
             confirmed.clear();
         }
         failed.set(0);
-        sender = Loopback.daemon("publisher", () -> publish(size, perSecond, receiptEvery));
+        sender = Parallel.daemon("publisher", () -> publish(size, perSecond, receiptEvery));
     }
 
     @SuppressWarnings("NonAtomicVolatileUpdate") // only one thread writes; volatile publishes the count
@@ -59,12 +59,10 @@ final class ConfirmedPublisher {
         long begin = System.nanoTime();
         for (long count = 0; !stopped; count++) {
             long due = begin + count * TimeUnit.SECONDS.toNanos(1) / perSecond;
-            for (long left = due - System.nanoTime(); left > 0; left = due - System.nanoTime()) {
-                LockSupport.parkNanos(left);
-            }
+            Pause.until(due);
             MessageLayout.write(layout, 0, number, due);
             if (number % receiptEvery != 0) {
-                outgoing.publish(message);
+                unconfirmed.publish(message);
             } else if (!publishConfirmed(message, number)) {
                 return;
             }
@@ -72,11 +70,7 @@ final class ConfirmedPublisher {
         }
     }
 
-    /**
-     * As with {@link Outgoing}, what finds no room waits.
-     *
-     * @return whether it is published; not if sending was stopped meanwhile
-     */
+    /** Retries while the buffer is full. Returns false if the publisher is stopped before the message is accepted. */
     @SuppressWarnings("FutureReturnValueIgnored") // the callback handles both outcomes
     private boolean publishConfirmed(byte[] message, long sent) {
         CompletableFuture<Receipt> accepted = publisher.publish(message).toCompletableFuture();
@@ -84,7 +78,7 @@ final class ConfirmedPublisher {
             if (stopped) {
                 return false;
             }
-            Outgoing.awaitRoom();
+            LoadPublisher.pauseBeforeRetry();
             accepted = publisher.publish(message).toCompletableFuture();
         }
         waiting.incrementAndGet();
@@ -107,17 +101,13 @@ final class ConfirmedPublisher {
         return true;
     }
 
-    /** The number after the last that was published. */
+    /** Returns the last published number plus one. */
     long number() {
         return number;
     }
 
-    /**
-     * Stops publishing.
-     *
-     * @return the number after the last that was published
-     */
-    long halt() throws InterruptedException {
+    /** Stops publishing, and returns the final {@link #number}. */
+    long stop() throws InterruptedException {
         stopped = true;
         if (sender != null) {
             sender.join();
@@ -125,16 +115,10 @@ final class ConfirmedPublisher {
         return number;
     }
 
-    /** Waits for those under way. */
-    Object receipts() {
-        long deadline = System.nanoTime() + RECEIPTS_NANOS;
-        while (waiting.get() > 0 && System.nanoTime() < deadline) {
-            LockSupport.parkNanos(LOOK_NANOS);
-        }
+    Receipts awaitReceipts() {
+        Await.until(RECEIPTS_TIMEOUT, POLL_INTERVAL, () -> waiting.get() == 0);
         synchronized (confirmed) {
-            return Wire.object()
-                    .put("missing", waiting.get() + failed.get())
-                    .set("receipts", Wire.tree(List.copyOf(confirmed)));
+            return new Receipts(List.copyOf(confirmed), waiting.get() + failed.get());
         }
     }
 }

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** The TCP connections of this process, as the kernel of Linux knows them. */
+/** The TCP connections of this process, as Linux lists them in {@code /proc}. */
 final class Connections {
     private static final Path OWN_FILES = Path.of("/proc/self/fd");
     private static final List<Path> TABLES = List.of(Path.of("/proc/self/net/tcp"), Path.of("/proc/self/net/tcp6"));
@@ -20,29 +20,23 @@ final class Connections {
 
     private Connections() {}
 
-    /**
-     * Shuts all of them down, whoever has opened them; what listens goes on to.
-     *
-     * @return how many
-     */
-    static int cutAll() throws IOException {
+    /** Shuts down all established connections. Listening sockets are not affected. */
+    static void cutAll() throws IOException {
         if (!Files.isDirectory(OWN_FILES) || !Epoll.isAvailable()) {
             throw new IOException("connections can be cut only on Linux; choose another --fault");
         }
         Set<String> established = established();
-        int count = 0;
+
         try (Stream<Path> files = Files.list(OWN_FILES)) {
             for (Path file : files.toList()) {
                 if (established.contains(target(file))) {
                     new Socket(Integer.parseInt(file.getFileName().toString())).shutdown(true, true);
-                    count++;
                 }
             }
         }
-        return count;
     }
 
-    /** As links of file descriptors show them. */
+    /** Returns the established sockets, in the form in which the links in {@code /proc/self/fd} name them. */
     private static Set<String> established() throws IOException {
         Set<String> found = new HashSet<>();
         for (Path table : TABLES) {

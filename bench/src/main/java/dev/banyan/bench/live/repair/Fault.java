@@ -3,27 +3,27 @@ package dev.banyan.bench.live.repair;
 import java.time.Duration;
 import java.util.Locale;
 
-/** What happens to a node that others depend on. */
+/** A fault of a relay. */
 public enum Fault {
     /** Its process is killed: its connections are reset. */
     KILL(Duration.ofSeconds(3)),
     /** Its process is stopped: its connections stay open and silent. */
     FREEZE(Duration.ofSeconds(6)),
-    /** All its TCP connections are torn down at once; it lives and comes back. */
+    /** All its TCP connections are torn down at once; it keeps running and reconnects. */
     CUT(Duration.ofSeconds(5));
 
-    private final Duration watched;
+    private final Duration observation;
 
-    Fault(Duration watched) {
-        this.watched = watched;
+    Fault(Duration observation) {
+        this.observation = observation;
     }
 
-    /** How long the others are watched after it. */
-    Duration watched() {
-        return watched;
+    /** Returns how long the subscribers are observed after the fault. */
+    Duration observation() {
+        return observation;
     }
 
-    /** As it is written on the command line and in reports. */
+    /** Returns the name on the command line and in reports. */
     public String label() {
         return name().toLowerCase(Locale.ROOT);
     }

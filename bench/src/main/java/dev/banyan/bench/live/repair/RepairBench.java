@@ -1,57 +1,69 @@
 package dev.banyan.bench.live.repair;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.banyan.bench.live.BenchException;
-import dev.banyan.bench.live.PartFleet;
-import dev.banyan.bench.live.PartProcess;
-import dev.banyan.bench.live.Pause;
-import dev.banyan.bench.live.Reading;
-import dev.banyan.bench.live.WarmUp;
-import dev.banyan.bench.live.Watcher;
-import dev.banyan.bench.live.Wire;
-import dev.banyan.bench.live.member.MemberPart;
+import dev.banyan.bench.harness.Await;
+import dev.banyan.bench.harness.BenchException;
+import dev.banyan.bench.harness.EmbeddedNode;
+import dev.banyan.bench.harness.Harness;
+import dev.banyan.bench.harness.Jvm;
+import dev.banyan.bench.harness.NodeHandle;
+import dev.banyan.bench.harness.Pause;
+import dev.banyan.bench.harness.WarmUp;
+import dev.banyan.bench.harness.Watcher;
+import dev.banyan.bench.harness.Worker;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.function.Predicate;
+import java.util.function.ToDoubleFunction;
+import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
 
 /**
- * Lets a fault happen to a node in the middle of the tree while messages flow, again and again, and asks the others what they noticed. A node that
- * was lost is replaced by a new one.
+ * Repeatedly injects a fault into a relay while messages flow, and measures the effect on the subscribers. A lost node is
+ * replaced by a new one.
  */
 public final class RepairBench {
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
-    /** The compilers of eight nodes on two processors rest after 140 s. */
+
+    /** With eight nodes on two CPUs, JIT compilation settles after 140 s. */
     private static final Duration FIRST_WARM_UP_MAX = Duration.ofSeconds(150);
-    /** For the one new process. */
+    /** Later runs have only one new process. */
     private static final Duration WARM_UP_MAX = Duration.ofSeconds(20);
 
-    private static final Duration ABREAST_TIME = Duration.ofSeconds(60);
-    /** Until the first message of a run, one second's messages after those that have come. */
-    private static final Duration BEGIN = Duration.ofMillis(1500);
+    private static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(60);
+
+    /** A subscriber keeps up if it lags by no more than this. */
+    private static final Duration LAG_MAX = Duration.ofMillis(500);
+    /** The wait for the first counted message, which is one second's worth of messages ahead of the subscribers. */
+    private static final Duration RUN_START_DELAY = Duration.ofMillis(1500);
 
     private static final Duration BEFORE_FAULT = Duration.ofMillis(200);
-    private static final Duration TREE_TIME = Duration.ofSeconds(60);
-    private static final Duration LOOK_EVERY = Duration.ofMillis(200);
-    /** Large pages: a killed process closes its sockets when its memory is gone, which takes a third of the time with them.
-     * Only Linux knows them. */
-    private static final List<String> JVM_OPTIONS = List.of(
+    private static final Duration TREE_TIMEOUT = Duration.ofSeconds(60);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
+    /**
+     * A killed process closes its sockets only after releasing its memory, which is three times as fast with huge pages. Only
+     * Linux has that option.
+     */
+    private static final Jvm JVM = Jvm.tuned(
             "-Xms160m", "-Xmn96m", "-Xmx384m", "-XX:+IgnoreUnrecognizedVMOptions", "-XX:+UseTransparentHugePages");
 
     private static final int RECEIPT_EVERY = 20;
+
+    /** A pause that a listener may make on a machine with more processes than CPUs. */
+    private static final long PAUSE_NANOS = Duration.ofMillis(100).toNanos();
+
+    /** The results of {@link Arrivals#falselyConfirmed} and {@link Arrivals#aheadMillis}. */
+    private record ReceiptCheck(long falseReceipts, double aheadMillis) {}
 
     private final RepairOptions options;
     /** Whether the subscribers, and so the victims, are edge nodes. The publisher is always a core node. */
     private final boolean edges;
 
     private final Watcher watcher;
-    private final List<PartProcess> subscribers = new ArrayList<>();
-    private int named;
-    private long next;
+    private final List<Worker<RepairNode>> subscribers = new ArrayList<>();
+    private int startedCount;
+    private long nextNumber;
 
     private RepairBench(RepairOptions options, boolean edges, Watcher watcher) {
         this.options = options;
@@ -62,8 +74,7 @@ public final class RepairBench {
     /**
      * Does all runs with core nodes and then, if the options ask for it, with edge nodes.
      *
-     * @param watcher told of the progress, on the calling thread
-     * @throws BenchException if it cannot be done
+     * @throws BenchException if a process fails or the tree is not repaired
      */
     public static RepairComparison run(RepairOptions options, Watcher watcher) {
         RepairReport core = new RepairBench(options, false, watcher).measure();
@@ -73,13 +84,19 @@ public final class RepairBench {
 
     private RepairReport measure() {
         List<RepairReport.Run> runs = new ArrayList<>();
-        try (PartFleet fleet = new PartFleet()) {
+        try (Harness harness = new Harness()) {
             progress(0, "starting " + options.nodes() + " nodes");
-            PartProcess publisher = fleet.start("publisher", RepairPart.class, JVM_OPTIONS);
-            String seed = start(publisher, "publisher", List.of(), 1, Map.of());
-            publisher.await("join", Wire.object(), PATIENCE);
+            Worker<RepairNode> publisher = start(harness, "publisher", Map.of("banyan.tree.root-preference", 1));
+            publisher.run(host -> host.node.join());
+            Map<String, Object> role = edges
+                    ? NodeHandle.edgeSettings(
+                            publisher.call(host -> host.node.overlay().dataAddress()))
+                    : Map.of(
+                            "banyan.seed-nodes",
+                            List.of(publisher.<String>call(
+                                    host -> host.node.overlay().controlAddress())));
             while (runs.size() < options.runs()) {
-                complete(fleet, seed, edges ? MemberPart.edgeSettings(publisher, PATIENCE) : Map.of());
+                startMissingSubscribers(harness, role);
                 awaitTree(publisher);
                 progress(runs.size(), options.fault().label());
                 runs.add(run(publisher, runs.isEmpty() ? FIRST_WARM_UP_MAX : WARM_UP_MAX));
@@ -95,192 +112,139 @@ public final class RepairBench {
                 (edges ? "edge nodes: " : "") + what);
     }
 
-    private String start(
-            PartProcess part, String name, List<String> seeds, int rootPreference, Map<String, Object> role) {
+    private Worker<RepairNode> start(Harness harness, String name, Map<String, Object> role) {
         Map<String, Object> settings = new TreeMap<>(role);
         settings.put("banyan.tree.fan-out", options.fanOut());
-        settings.put("banyan.tree.root-preference", rootPreference);
-        return MemberPart.start(part, name, seeds, settings, PATIENCE);
+        Worker<RepairNode> worker = harness.startWorker(name, JVM, () -> new RepairNode(name, settings));
+        worker.reading(); // waits for the node, because nodes time out if too many start at once
+        return worker;
     }
 
-    /** Starts as many subscribers as are missing. */
-    private void complete(PartFleet fleet, String seed, Map<String, Object> role) {
-        List<PartProcess> fresh = new ArrayList<>();
-        while (subscribers.size() + fresh.size() < options.nodes() - 1) {
-            fresh.add(fleet.start("node-" + ++named, RepairPart.class, JVM_OPTIONS));
+    private void startMissingSubscribers(Harness harness, Map<String, Object> role) {
+        List<Worker<RepairNode>> added = new ArrayList<>();
+        while (subscribers.size() + added.size() < options.nodes() - 1) {
+            added.add(start(harness, "node-" + ++startedCount, role));
         }
-        fresh.forEach(part -> start(part, part.name(), List.of(seed), 0, role));
-        PartFleet.askAll(fresh, "join", Wire.object(), PATIENCE);
-        PartFleet.askAll(fresh, "watch", Wire.object(), PATIENCE);
-        subscribers.addAll(fresh);
+        Worker.runAll(added, host -> host.node.join());
+        Worker.runAll(added, RepairNode::subscribe);
+        subscribers.addAll(added);
     }
 
-    private JsonNode awaitTree(PartProcess publisher) {
-        long deadline = System.nanoTime() + TREE_TIME.toNanos();
-        JsonNode tree = publisher.await("tree", Wire.object(), PATIENCE).details();
-        while (tree.path("subtree").size() != subscribers.size() || !Victim.isAny(tree)) {
-            if (System.nanoTime() > deadline) {
-                throw new BenchException("the tree was not repaired: " + tree);
-            }
-            Pause.of(LOOK_EVERY);
-            tree = publisher.await("tree", Wire.object(), PATIENCE).details();
-        }
-        return tree;
+    private void awaitTree(Worker<RepairNode> publisher) {
+        Await.<EmbeddedNode.TreeView>value(
+                TREE_TIMEOUT,
+                POLL_INTERVAL,
+                () -> publisher.call(host -> host.node.tree()),
+                tree -> tree.parents().size() == subscribers.size() && Victim.exists(tree),
+                tree -> "the tree was not repaired: " + tree);
     }
 
-    private RepairReport.Run run(PartProcess publisher, Duration warmUpMax) {
-        PartFleet.askAll(subscribers, "expect", Wire.object().put("first", next), PATIENCE);
-        publisher.await(
-                "publish",
-                Wire.object()
-                        .put("size", options.sizeBytes())
-                        .put("perSecond", options.perSecond())
-                        .put("receiptEvery", RECEIPT_EVERY),
-                PATIENCE);
-        List<PartProcess> everybody = new ArrayList<>(subscribers);
-        everybody.add(publisher);
-        WarmUp.untilCompilersRest(everybody, warmUpMax);
-        long first = awaitAbreast(publisher) + options.perSecond();
-        PartFleet.askAll(subscribers, "expect", Wire.object().put("first", first), PATIENCE);
-        Pause.of(BEGIN);
-        Victim victim =
-                Victim.of(publisher.await("tree", Wire.object(), PATIENCE).details());
-        PartProcess struck = subscribers.stream()
-                .filter(part -> part.name().equals(victim.name()))
+    /** Starts publishing, waits for a steady state, and returns the number of the first message that counts. */
+    private long warmUp(Worker<RepairNode> publisher, Duration atMost) {
+        int sizeBytes = options.sizeBytes();
+        long perSecond = options.perSecond();
+        expect(nextNumber);
+        publisher.run(host -> host.publisher().start(sizeBytes, perSecond, RECEIPT_EVERY));
+        WarmUp.awaitSettled(
+                Stream.concat(subscribers.stream(), Stream.of(publisher)).toList(), atMost);
+        long first = awaitCaughtUp(publisher) + perSecond;
+        expect(first);
+        Pause.of(RUN_START_DELAY);
+        return first;
+    }
+
+    private void expect(long first) {
+        Worker.runAll(subscribers, host -> host.arrivals.expect(first));
+    }
+
+    /**
+     * Returns a number that all subscribers have reached. A new process can be so slow that the publisher stops waiting for it,
+     * and the messages that it misses then must not count against the repair.
+     */
+    private long awaitCaughtUp(Worker<RepairNode> publisher) {
+        return Await.<Long>value(
+                CATCH_UP_TIMEOUT,
+                Duration.ZERO,
+                () -> publisher.call(host -> host.publisher().number()),
+                number -> !Worker.callAll(subscribers, host -> host.reaches(number, LAG_MAX))
+                        .contains(false),
+                number -> "some subscribers cannot keep up with " + options.perSecond()
+                        + " messages per second on this machine; lower --rate");
+    }
+
+    private RepairReport.Run run(Worker<RepairNode> publisher, Duration warmUpMax) {
+        long first = warmUp(publisher, warmUpMax);
+        Victim victim = Victim.of(publisher.call(host -> host.node.tree()));
+        Worker<RepairNode> victimWorker = subscribers.stream()
+                .filter(worker -> worker.name().equals(victim.name()))
                 .findFirst()
                 .orElseThrow(() -> new BenchException("no process for node " + victim.name()));
-        List<PartProcess> survivors = new ArrayList<>(subscribers);
         if (options.fault() != Fault.CUT) {
-            survivors.remove(struck);
+            subscribers.remove(victimWorker);
         }
-        PartFleet.askAll(survivors, "arm", Wire.object(), PATIENCE);
+        Worker.runAll(subscribers, host -> host.arrivals.arm(System.nanoTime()));
         Pause.of(BEFORE_FAULT);
-        long faultMillis = System.currentTimeMillis();
-        long faultNanos = strike(struck);
-        Pause.of(options.fault().watched());
-        PartFleet.askAll(survivors, "disarm", Wire.object(), PATIENCE);
-        next = publisher
-                .await("halt", Wire.object(), PATIENCE)
-                .details()
-                .path("end")
-                .asLong();
-        List<Reading> states =
-                PartFleet.askAll(survivors, "state", Wire.object().put("end", next), PATIENCE);
-        List<Reading> repairs =
-                PartFleet.askAll(survivors, "repairs", Wire.object().put("epochMillis", faultMillis), PATIENCE);
-        JsonNode answer = publisher.await("receipts", Wire.object(), PATIENCE).details();
-        JsonNode receipts =
-                only(answer.path("receipts"), receipt -> receipt.path("number").asLong() >= first);
-        List<Reading> verdicts = verify(survivors, receipts);
+        Instant faultTime = Instant.ofEpochMilli(System.currentTimeMillis());
+        long faultNanos = System.nanoTime();
+        inject(victimWorker);
+        Pause.of(options.fault().observation());
+        Worker.runAll(subscribers, host -> host.arrivals.disarm(System.nanoTime()));
+        long end = publisher.call(host -> host.publisher().stop());
+        nextNumber = end;
+        List<Arrivals.State> states = Worker.callAll(subscribers, host -> host.drain(end));
+        List<Repairs> repairs = Worker.callAll(
+                subscribers, host -> Repairs.since(faultTime, host.node.group().journal()));
+        ConfirmedPublisher.Receipts outcome =
+                publisher.call(host -> host.publisher().awaitReceipts());
+        List<Arrivals.Confirmed> receipts = outcome.confirmed().stream()
+                .filter(receipt -> receipt.number() >= first)
+                .toList();
+        List<ReceiptCheck> checks = new ArrayList<>();
+        subscribers.forEach(worker -> checks.add(check(worker, receipts.stream())));
         if (options.fault() == Fault.FREEZE) {
-            verdicts.addAll(ofThawed(struck, receipts, faultNanos));
-        }
-        if (options.fault() != Fault.CUT) {
-            struck.kill();
-            subscribers.remove(struck);
+            // The receipts from before the freeze also cover the victim.
+            victimWorker.process().thaw();
+            checks.add(check(victimWorker, receipts.stream().filter(receipt -> receipt.atNanos() <= faultNanos)));
+            victimWorker.process().kill();
         }
         return new RepairReport.Run(
                 victim.name(),
                 victim.children(),
-                next - first,
-                sum(states, "lost"),
-                sum(states, "repeated"),
-                sum(states, "reordered"),
+                end - first,
+                sum(states, Arrivals.State::lost),
+                sum(states, Arrivals.State::repeated),
+                sum(states, Arrivals.State::reordered),
                 receipts.size(),
-                answer.path("missing").asLong(),
-                sum(verdicts, "false"),
-                most(verdicts, "aheadMillis"),
-                most(repairs, "noticedMillis"),
-                most(repairs, "attachedMillis"),
-                most(states, "longestStallMillis"));
+                outcome.missing(),
+                sum(checks, ReceiptCheck::falseReceipts),
+                max(checks, ReceiptCheck::aheadMillis),
+                max(repairs, Repairs::noticedMillis),
+                max(repairs, Repairs::attachedMillis),
+                max(states, Arrivals.State::longestStallMillis));
     }
 
-    /**
-     * While a new process compiles it may be too slow to be waited for. Such a member does not count, and what it misses is no fault of the
-     * repair.
-     *
-     * @return a number that has come to all
-     */
-    private long awaitAbreast(PartProcess publisher) {
-        long deadline = System.nanoTime() + ABREAST_TIME.toNanos();
-        while (true) {
-            long number = publisher
-                    .await("number", Wire.object(), PATIENCE)
-                    .details()
-                    .path("number")
-                    .asLong();
-            List<Reading> answers =
-                    PartFleet.askAll(subscribers, "reach", Wire.object().put("end", number), PATIENCE);
-            if (answers.stream()
-                    .allMatch(answer -> answer.details().path("reached").asBoolean())) {
-                return number;
-            }
-            if (System.nanoTime() > deadline) {
-                throw new BenchException("some subscribers cannot keep up with " + options.perSecond()
-                        + " messages per second on this machine; lower --rate");
-            }
-        }
-    }
-
-    /** @return when, by the clock that processes share */
-    private long strike(PartProcess victim) {
-        long now = System.nanoTime();
+    private void inject(Worker<RepairNode> victim) {
         switch (options.fault()) {
-            case KILL -> victim.kill();
-            case FREEZE -> victim.freeze();
-            case CUT -> victim.await("cut", Wire.object(), PATIENCE);
+            case KILL -> victim.process().kill();
+            case FREEZE -> victim.process().freeze();
+            case CUT -> victim.run(host -> Connections.cutAll());
         }
-        return now;
     }
 
-    private static ArrayNode only(JsonNode receipts, Predicate<JsonNode> wanted) {
-        ArrayNode found = Wire.object().putArray("receipts");
-        receipts.forEach(receipt -> {
-            if (wanted.test(receipt)) {
-                found.add(receipt);
-            }
-        });
-        return found;
+    /** A receipt promises nothing for the members that it names as departed, such as those that were too slow. */
+    private static ReceiptCheck check(Worker<RepairNode> subscriber, Stream<Arrivals.Confirmed> receipts) {
+        List<Arrivals.Confirmed> binding = receipts.filter(
+                        receipt -> !receipt.departed().contains(subscriber.name()))
+                .toList();
+        return subscriber.call(host -> new ReceiptCheck(
+                host.arrivals.falselyConfirmed(binding, PAUSE_NANOS), host.arrivals.aheadMillis(binding)));
     }
 
-    /** A receipt says nothing of members that it names as departed, such as those that were too slow to be waited for. */
-    private static List<Reading> verify(List<PartProcess> parts, JsonNode receipts) {
-        List<Reading> verdicts = new ArrayList<>();
-        for (PartProcess part : parts) {
-            ObjectNode details = Wire.object();
-            details.set("receipts", only(receipts, receipt -> !names(receipt, part)));
-            verdicts.add(part.await("verify", details, PATIENCE));
-        }
-        return verdicts;
+    private static <T> double max(List<T> items, ToDoubleFunction<T> figure) {
+        return items.stream().mapToDouble(figure).max().orElse(0);
     }
 
-    private static boolean names(JsonNode receipt, PartProcess part) {
-        for (JsonNode departed : receipt.path("departed")) {
-            if (departed.asText().equals(part.name())) {
-                return true;
-            }
-        }
-        return false;
-    }
-
-    /** A frozen node remembers, once it runs again, what it had when it still counted. */
-    private static List<Reading> ofThawed(PartProcess struck, JsonNode receipts, long faultNanos) {
-        struck.thaw();
-        return verify(
-                List.of(struck),
-                only(receipts, receipt -> receipt.path("atNanos").asLong() <= faultNanos));
-    }
-
-    private static double most(List<Reading> readings, String field) {
-        return readings.stream()
-                .mapToDouble(reading -> reading.details().path(field).asDouble())
-                .max()
-                .orElse(0);
-    }
-
-    private static long sum(List<Reading> readings, String field) {
-        return readings.stream()
-                .mapToLong(reading -> reading.details().path(field).asLong())
-                .sum();
+    private static <T> long sum(List<T> items, ToLongFunction<T> figure) {
+        return items.stream().mapToLong(figure).sum();
     }
 }

@@ -8,13 +8,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
 /**
- * What a node's journal says of how it got over a fault; 0 for what did not happen to it.
+ * A node's recovery times, from its journal. They are 0 if it did not lose its parent.
  *
  * @param noticedMillis from the fault until it knew that its parent was lost
  * @param attachedMillis from the fault until it had its new parent
  */
 record Repairs(double noticedMillis, double attachedMillis) {
-    /** Of the first loss after the fault, and the first new parent after it. */
+    /** Uses the first loss of a parent, and the first repair, after the fault. */
     static Repairs since(Instant fault, List<OverlayEvent> journal) {
         return new Repairs(
                 first(fault, journal, event -> event instanceof OverlayEvent.Orphaned),

@@ -1,24 +1,15 @@
 package dev.banyan.bench.live.repair;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import dev.banyan.bench.live.BenchException;
+import dev.banyan.bench.harness.BenchException;
+import dev.banyan.bench.harness.EmbeddedNode;
 import java.util.Comparator;
 import java.util.Map;
 import java.util.TreeMap;
 
-/**
- * The node a fault happens to: of those that pass on, the one with the most children, but not the root.
- *
- * @param children how many depend on it directly
- */
+/** The node into which a fault is injected: the one with the most children, other than the root. */
 record Victim(String name, int children) {
-    /**
-     * Chooses it.
-     *
-     * @param tree what the root says of its tree
-     * @throws BenchException if no node but the root has children
-     */
-    static Victim of(JsonNode tree) {
+    /** Chooses the victim from the root's view, or throws a {@link BenchException} if only the root has children. */
+    static Victim of(EmbeddedNode.TreeView tree) {
         return childrenByParent(tree).entrySet().stream()
                 .max(Comparator.comparing(Map.Entry<String, Integer>::getValue)
                         .thenComparing(Map.Entry::getKey, Comparator.reverseOrder()))
@@ -27,15 +18,14 @@ record Victim(String name, int children) {
                         () -> new BenchException("only the root has children; choose a smaller --fan-out: " + tree));
     }
 
-    /** Whether there is one. */
-    static boolean isAny(JsonNode tree) {
+    static boolean exists(EmbeddedNode.TreeView tree) {
         return !childrenByParent(tree).isEmpty();
     }
 
-    private static Map<String, Integer> childrenByParent(JsonNode tree) {
+    private static Map<String, Integer> childrenByParent(EmbeddedNode.TreeView tree) {
         Map<String, Integer> children = new TreeMap<>();
-        tree.path("subtree").forEach(node -> children.merge(node.path("parent").asText(), 1, Integer::sum));
-        children.remove(tree.path("root").asText());
+        tree.parents().values().forEach(parent -> children.merge(parent, 1, Integer::sum));
+        children.remove(tree.root());
         return children;
     }
 }

@@ -1,8 +1,6 @@
 /**
- * {@code bench repair}: what subscribers notice when a node that others depend on dies, freezes or loses its connections under load.
- *
- * <p>Flows in: the fault, size and rate of messages. Flows out: what was lost, repeated, reordered, wrongly confirmed, and for how long nothing came.
- * Must not be here: anything but the public API of nodes.
+ * {@code bench repair}: the loss, reordering, false receipts and stalls that subscribers see when a relay is killed, frozen or
+ * disconnected under load.
  */
 @NullMarked
 package dev.banyan.bench.live.repair;

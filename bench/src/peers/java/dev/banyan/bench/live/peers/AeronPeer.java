@@ -1,9 +1,9 @@
 package dev.banyan.bench.live.peers;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.banyan.bench.harness.JsonTrees;
+import dev.banyan.bench.harness.Pause;
 import dev.banyan.bench.live.MessageLayout;
-import dev.banyan.bench.live.Pause;
-import dev.banyan.bench.live.Wire;
 import dev.banyan.bench.live.fanout.Peer;
 import io.aeron.Aeron;
 import io.aeron.FragmentAssembler;
@@ -18,6 +18,7 @@ import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.BackoffIdleStrategy;
@@ -26,15 +27,15 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Aeron over UDP: the publisher sends to each subscriber, none of which it outruns. A media driver per process, with one thread: there are more
- * processes than processors.
+ * Aeron over UDP, with multi-destination-cast and flow control by the slowest subscriber. Each process has a single-threaded
+ * media driver, because there are more processes than CPUs.
  */
 public final class AeronPeer implements Peer {
     private static final int STREAM = 1001;
     private static final int TERM_BYTES = 8 << 20;
     private static final int MTU_BYTES = 8 * 1024;
     private static final int FRAGMENTS = 64;
-    private static final Duration LOOK_EVERY = Duration.ofMillis(5);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(5);
 
     private @Nullable MediaDriver driver;
     private @Nullable Aeron client;
@@ -45,18 +46,15 @@ public final class AeronPeer implements Peer {
     private UnsafeBuffer outgoing = new UnsafeBuffer(0, 0);
     private final IdleStrategy idle = idle();
 
-    /** Made by name. */
-    public AeronPeer() {}
-
     private static IdleStrategy idle() {
         return new BackoffIdleStrategy(100, 10, TimeUnit.MICROSECONDS.toNanos(1), TimeUnit.MICROSECONDS.toNanos(100));
     }
 
     @Override
-    public JsonNode open(Seat seat, JsonNode publisher, Receiver receiver) throws IOException {
+    public JsonNode open(Setup setup, JsonNode publisher, Receiver receiver) throws IOException {
         closed = false;
         driver = MediaDriver.launchEmbedded(new MediaDriver.Context()
-                .aeronDirectoryName(seat.directory())
+                .aeronDirectoryName(setup.directory())
                 .dirDeleteOnStart(true)
                 .dirDeleteOnShutdown(true)
                 .threadingMode(ThreadingMode.SHARED)
@@ -65,23 +63,23 @@ public final class AeronPeer implements Peer {
                 .mtuLength(MTU_BYTES)
                 .spiesSimulateConnection(false));
         client = Aeron.connect(new Aeron.Context().aeronDirectoryName(driver.aeronDirectoryName()));
-        if (seat.publishes()) {
+        if (setup.publishes()) {
             int control = freePort();
             publication = client.addExclusivePublication(
-                    "aeron:udp?control-mode=dynamic|control=" + seat.host() + ":" + control + "|fc=min,g:/"
-                            + seat.subscribers(),
+                    "aeron:udp?control-mode=dynamic|control=" + setup.host() + ":" + control + "|fc=min,g:/"
+                            + setup.subscribers(),
                     STREAM);
-            return Wire.object().put("control", control);
+            return JsonTrees.object().put("control", control);
         }
         subscription = client.addSubscription(
-                "aeron:udp?endpoint=" + seat.host() + ":0|control-mode=dynamic|control=" + seat.publisherHost() + ":"
+                "aeron:udp?endpoint=" + setup.host() + ":0|control-mode=dynamic|control=" + setup.publisherHost() + ":"
                         + publisher.path("control").asInt(),
                 STREAM);
         Subscription polled = subscription;
         poller = new Thread(() -> poll(polled, receiver), "poll");
         poller.setDaemon(true);
         poller.start();
-        return Wire.object();
+        return JsonTrees.object();
     }
 
     private static int freePort() throws IOException {
@@ -94,7 +92,7 @@ public final class AeronPeer implements Peer {
         IdleStrategy waiting = idle();
         ByteBuffer begin = ByteBuffer.allocate(MessageLayout.BYTES_MIN);
         FragmentAssembler assembler = new FragmentAssembler((buffer, offset, length, header) -> {
-            // Its buffers are little-endian.
+            // Aeron's buffers are little-endian, so the header is copied.
             buffer.getBytes(offset, begin, 0, begin.capacity());
             receiver.received(begin, 0);
         });
@@ -108,18 +106,18 @@ public final class AeronPeer implements Peer {
         Publication sending = publication;
         if (sending != null) {
             while (!sending.isConnected()) {
-                Pause.of(LOOK_EVERY);
+                Pause.of(POLL_INTERVAL);
             }
         } else {
-            while (!java.util.Objects.requireNonNull(subscription).isConnected()) {
-                Pause.of(LOOK_EVERY);
+            while (!Objects.requireNonNull(subscription).isConnected()) {
+                Pause.of(POLL_INTERVAL);
             }
         }
     }
 
     @Override
     public void publish(ByteBuffer message) throws IOException {
-        Publication sending = java.util.Objects.requireNonNull(publication);
+        Publication sending = Objects.requireNonNull(publication);
         if (outgoing.byteArray() != message.array()) {
             outgoing = new UnsafeBuffer(message.array());
         }
@@ -135,12 +133,7 @@ public final class AeronPeer implements Peer {
     }
 
     @Override
-    public void flush() {
-        // Its driver sends what was offered by itself.
-    }
-
-    @Override
-    public boolean restless() {
+    public boolean busyWhenIdle() {
         return true;
     }
 

@@ -1,8 +1,8 @@
 package dev.banyan.bench.live.peers;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.banyan.bench.live.Pause;
-import dev.banyan.bench.live.Wire;
+import dev.banyan.bench.harness.JsonTrees;
+import dev.banyan.bench.harness.Pause;
 import dev.banyan.bench.live.fanout.Peer;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -10,6 +10,7 @@ import java.net.ServerSocket;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import org.jgroups.BytesMessage;
 import org.jgroups.JChannel;
 import org.jgroups.Message;
@@ -19,20 +20,17 @@ import org.jgroups.protocols.pbcast.GMS;
 import org.jgroups.stack.ProtocolStack;
 import org.jspecify.annotations.Nullable;
 
-/** JGroups with the tcp.xml it comes with, and no delay in its sockets. */
+/** JGroups with its bundled tcp.xml and TCP_NODELAY. */
 public final class JGroupsPeer implements Peer {
-    private static final Duration LOOK_EVERY = Duration.ofMillis(20);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
     private static final String CLUSTER = "bench";
 
     private @Nullable JChannel channel;
 
-    /** Made by name. */
-    public JGroupsPeer() {}
-
     @Override
-    public JsonNode open(Seat seat, JsonNode publisher, Receiver receiver) throws Exception {
-        String address = freeAddress(seat.host());
+    public JsonNode open(Setup setup, JsonNode publisher, Receiver receiver) throws Exception {
+        String address = freeAddress(setup.host());
         JChannel opened = channel(
                 address,
                 publisher.isMissingNode() ? address : publisher.path("address").asText());
@@ -46,7 +44,7 @@ public final class JGroupsPeer implements Peer {
         });
         opened.connect(CLUSTER);
         channel = opened;
-        return Wire.object().put("address", address);
+        return JsonTrees.object().put("address", address);
     }
 
     /**
@@ -62,19 +60,14 @@ public final class JGroupsPeer implements Peer {
         }
     }
 
-    /** As JGroups writes it. */
+    /** Returns an address with a free port, in JGroups' form {@code HOST[PORT]}. */
     static String freeAddress(String host) throws IOException {
         try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getByName(host))) {
             return host + "[" + socket.getLocalPort() + "]";
         }
     }
 
-    /**
-     * A channel that is not connected yet.
-     *
-     * @param own its address
-     * @param first that of the first member, which may be its own
-     */
+    /** Returns an unconnected channel, given its own address and that of the first member, which may be the same. */
     static JChannel channel(String own, String first) throws Exception {
         System.setProperty("jgroups.bind_addr", own.substring(0, own.indexOf('[')));
         System.setProperty("jgroups.bind_port", own.replaceAll(".*\\[(.*)]", "$1"));
@@ -85,25 +78,20 @@ public final class JGroupsPeer implements Peer {
     @Override
     public void connect(List<JsonNode> all) {
         while (channel().getView().size() < all.size()) {
-            Pause.of(LOOK_EVERY);
+            Pause.of(POLL_INTERVAL);
         }
     }
 
     @Override
     public void publish(ByteBuffer message) throws Exception {
-        // Kept until all have it.
+        // JGroups retains the array until all members have the message.
         byte[] copy = new byte[message.remaining()];
         message.get(copy);
         channel().send(new BytesMessage(null, copy).setFlag(Message.TransientFlag.DONT_LOOPBACK));
     }
 
-    @Override
-    public void flush() {
-        // Its bundler sends what was gathered by itself.
-    }
-
     private JChannel channel() {
-        return java.util.Objects.requireNonNull(channel);
+        return Objects.requireNonNull(channel);
     }
 
     @Override

@@ -17,18 +17,15 @@ public final class JetStreamPeer extends NatsPeer {
     private final AckWindow window = new AckWindow();
     private @Nullable JetStream stream;
 
-    /** Instantiated by name. */
-    public JetStreamPeer() {}
-
     @Override
     boolean usesJetStream() {
         return true;
     }
 
     @Override
-    void attach(Connection opened, Seat seat, MessageHandler handler) throws Exception {
+    void attach(Connection opened, Setup setup, MessageHandler handler) throws Exception {
         stream = opened.jetStream();
-        if (seat.publishes()) {
+        if (setup.publishes()) {
             opened.jetStreamManagement()
                     .addStream(StreamConfiguration.builder()
                             .name(SUBJECT)

@@ -1,7 +1,7 @@
 package dev.banyan.bench.live.peers;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.banyan.bench.live.Wire;
+import dev.banyan.bench.harness.JsonTrees;
 import dev.banyan.bench.live.fanout.Peer;
 import io.nats.client.Connection;
 import io.nats.client.MessageHandler;
@@ -15,36 +15,33 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * NATS as it is when nobody tunes it: a server in the middle, run by the publisher's process, which sends each subscriber a copy. It drops messages
- * for a subscriber that is too slow, and does not slow the publisher.
+ * Untuned NATS, with a server that the publisher's worker starts. The server drops messages for a slow subscriber, and does not
+ * slow the publisher.
  */
 public class NatsPeer implements Peer {
     static final String SUBJECT = "bench";
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private @Nullable NatsServer server;
     private @Nullable Connection connection;
 
-    /** Made by name. */
-    public NatsPeer() {}
-
     @Override
-    public JsonNode open(Seat seat, JsonNode publisher, Receiver receiver) throws Exception {
+    public JsonNode open(Setup setup, JsonNode publisher, Receiver receiver) throws Exception {
         String address = publisher.path("address").asText();
-        if (seat.publishes()) {
-            NatsServer started = NatsServer.start(Path.of(seat.directory()), seat.host(), usesJetStream());
+        if (setup.publishes()) {
+            NatsServer started = NatsServer.start(Path.of(setup.directory()), setup.host(), usesJetStream());
             server = started;
-            address = started.address(PATIENCE);
+            address = started.address(TIMEOUT);
         }
         Connection opened = Nats.connect(new Options.Builder()
                 .server(address)
-                .connectionTimeout(PATIENCE)
+                .connectionTimeout(TIMEOUT)
                 .noReconnect()
                 .build());
         connection = opened;
-        attach(opened, seat, message -> receiver.received(ByteBuffer.wrap(message.getData()), 0));
-        opened.flush(PATIENCE); // the server has the subscription when it has answered
-        return Wire.object().put("address", address);
+        attach(opened, setup, message -> receiver.received(ByteBuffer.wrap(message.getData()), 0));
+        opened.flush(TIMEOUT); // the server has the subscription when it has answered
+        return JsonTrees.object().put("address", address);
     }
 
     boolean usesJetStream() {
@@ -52,8 +49,8 @@ public class NatsPeer implements Peer {
     }
 
     /** Prepares a new connection for publishing, or subscribes. */
-    void attach(Connection opened, Seat seat, MessageHandler handler) throws Exception {
-        if (!seat.publishes()) {
+    void attach(Connection opened, Setup setup, MessageHandler handler) throws Exception {
+        if (!setup.publishes()) {
             opened.createDispatcher(handler).subscribe(SUBJECT);
         }
     }
@@ -75,12 +72,7 @@ public class NatsPeer implements Peer {
     }
 
     @Override
-    public void flush() {
-        // Its writer sends what was gathered by itself.
-    }
-
-    @Override
-    public long helpersCpuNanos() {
+    public long childCpuNanos() {
         return server == null ? 0 : server.cpuNanos();
     }
 

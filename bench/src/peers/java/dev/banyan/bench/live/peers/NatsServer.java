@@ -3,9 +3,9 @@ package dev.banyan.bench.live.peers;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import dev.banyan.bench.live.BenchException;
-import dev.banyan.bench.live.ChildProcess;
-import dev.banyan.bench.live.Programs;
+import dev.banyan.bench.harness.BenchException;
+import dev.banyan.bench.harness.ChildProcess;
+import dev.banyan.bench.harness.Programs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,10 +15,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** A {@code nats-server} on a free port. It ends with {@link #close}, and with this process in whatever way that ends. */
+/** A {@code nats-server} on a free port. It ends on {@link #close}, and however this process ends. */
 final class NatsServer implements AutoCloseable {
     private static final String PROGRAM = "nats-server";
-    private static final Duration LOOK_EVERY = Duration.ofMillis(5);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(5);
     private final ChildProcess process;
     private final Path directory;
 
@@ -27,11 +27,7 @@ final class NatsServer implements AutoCloseable {
         this.directory = directory;
     }
 
-    /**
-     * Starts it.
-     *
-     * @param directory of this server alone, where it tells its port; made if it is missing
-     */
+    /** Starts a server with a directory of its own, which is created if necessary. */
     static NatsServer start(Path directory, String host, boolean jetStream) throws IOException {
         Files.createDirectories(directory);
         Path program = Programs.find(PROGRAM).orElseThrow(() -> new IOException(PROGRAM + " is not on the PATH"));
@@ -49,21 +45,16 @@ final class NatsServer implements AutoCloseable {
                 directory);
     }
 
-    /**
-     * Waits until it listens.
-     *
-     * @return what clients connect to
-     * @throws BenchException if it ends, or does not listen in time
-     */
-    String address(Duration patience) throws IOException {
+    /** Waits until the server listens, and returns its URL. Throws a {@link BenchException} if it exits or the timeout expires. */
+    String address(Duration timeout) {
         return process.await(
                 "did not report its port",
-                patience,
-                LOOK_EVERY,
-                () -> Optional.of(toldAddress()).filter(address -> !address.isEmpty()));
+                timeout,
+                POLL_INTERVAL,
+                () -> Optional.of(reportedAddress()).filter(address -> !address.isEmpty()));
     }
 
-    private String toldAddress() throws IOException {
+    private String reportedAddress() throws IOException {
         try (Stream<Path> files = Files.list(directory)) {
             for (Path file :
                     files.filter(each -> each.toString().endsWith(".ports")).toList()) {
@@ -72,13 +63,12 @@ final class NatsServer implements AutoCloseable {
             }
             return "";
         } catch (JsonProcessingException e) {
-            return ""; // it is writing
+            return ""; // the file is still incomplete
         }
     }
 
-    /** Processor time that it has taken. */
     long cpuNanos() {
-        return process.cpuTime().map(Duration::toNanos).orElse(0L);
+        return process.cpuNanos();
     }
 
     @Override

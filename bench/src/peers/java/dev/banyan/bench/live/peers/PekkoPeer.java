@@ -2,13 +2,14 @@ package dev.banyan.bench.live.peers;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.typesafe.config.ConfigFactory;
-import dev.banyan.bench.live.Pause;
-import dev.banyan.bench.live.Wire;
+import dev.banyan.bench.harness.JsonTrees;
+import dev.banyan.bench.harness.Pause;
 import dev.banyan.bench.live.fanout.Peer;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLongArray;
@@ -29,10 +30,10 @@ import org.jspecify.annotations.Nullable;
 public final class PekkoPeer implements Peer {
     private static final int WINDOW_MESSAGES = 1024;
     private static final int ACKNOWLEDGED_MESSAGES = 128;
-    private static final Duration LOOK_EVERY = Duration.ofMillis(20);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
     private static final long LOST_NANOS = Duration.ofSeconds(5).toNanos();
     private static final long ROOM_CHECK_NANOS = 20_000;
-    /** Of a message that only finds out whether everybody is there. */
+    /** The size that marks a probe, which only detects whether all subscribers are connected. */
     private static final int PROBE_BYTES = 1;
 
     private @Nullable ActorSystem<Object> system;
@@ -43,14 +44,11 @@ public final class PekkoPeer implements Peer {
     private long published;
     private long received;
 
-    /** Made by name. */
-    public PekkoPeer() {}
-
     @Override
-    public JsonNode open(Seat seat, JsonNode publisher, Receiver receiver) {
-        acknowledged = new AtomicLongArray(seat.subscribers());
+    public JsonNode open(Setup setup, JsonNode publisher, Receiver receiver) {
+        acknowledged = new AtomicLongArray(setup.subscribers());
         ActorSystem<Object> opened = ActorSystem.create(
-                Behaviors.setup(context -> behavior(context, seat, receiver)),
+                Behaviors.setup(context -> behavior(context, setup, receiver)),
                 "bench",
                 ConfigFactory.parseString(String.join(
                                 "\n",
@@ -60,7 +58,7 @@ public final class PekkoPeer implements Peer {
                                 "pekko.cluster.jmx.enabled = off",
                                 "pekko.cluster.downing-provider-class = \"\"",
                                 "pekko.cluster.failure-detector.acceptable-heartbeat-pause = 30s",
-                                "pekko.remote.artery.canonical.hostname = \"" + seat.host() + "\"",
+                                "pekko.remote.artery.canonical.hostname = \"" + setup.host() + "\"",
                                 "pekko.remote.artery.canonical.port = 0"))
                         .withFallback(ConfigFactory.load()));
         system = opened;
@@ -71,22 +69,22 @@ public final class PekkoPeer implements Peer {
         cluster.manager()
                 .tell(new org.apache.pekko.cluster.typed.JoinSeedNodes(
                         List.of(org.apache.pekko.actor.AddressFromURIString.parse(first))));
-        return Wire.object().put("address", address);
+        return JsonTrees.object().put("address", address);
     }
 
-    private Behavior<Object> behavior(ActorContext<Object> context, Seat seat, Receiver receiver) {
+    private Behavior<Object> behavior(ActorContext<Object> context, Setup setup, Receiver receiver) {
         messages = context.spawn(Topic.create(byte[].class, "messages"), "messages");
         acknowledgements = context.spawn(Topic.create(byte[].class, "acknowledgements"), "acknowledgements");
         ActorRef<byte[]> listener = context.spawn(
-                seat.publishes()
+                setup.publishes()
                         ? Behaviors.receive(byte[].class)
                                 .onMessage(byte[].class, this::acknowledged)
                                 .build()
                         : Behaviors.receive(byte[].class)
-                                .onMessage(byte[].class, message -> received(seat, message, receiver))
+                                .onMessage(byte[].class, message -> received(setup, message, receiver))
                                 .build(),
                 "listener");
-        (seat.publishes() ? acknowledgements : messages).tell(Topic.subscribe(listener));
+        (setup.publishes() ? acknowledgements : messages).tell(Topic.subscribe(listener));
         return Behaviors.empty();
     }
 
@@ -102,25 +100,25 @@ public final class PekkoPeer implements Peer {
         return Behaviors.same();
     }
 
-    private Behavior<byte[]> received(Seat seat, byte[] message, Receiver receiver) {
+    private Behavior<byte[]> received(Setup setup, byte[] message, Receiver receiver) {
         if (message.length == PROBE_BYTES) {
-            acknowledge(seat, 0);
+            acknowledge(setup, 0);
             return Behaviors.same();
         }
         receiver.received(ByteBuffer.wrap(message), 0);
         received++;
         if (received % ACKNOWLEDGED_MESSAGES == 0) {
-            acknowledge(seat, received);
+            acknowledge(setup, received);
         }
         return Behaviors.same();
     }
 
-    private void acknowledge(Seat seat, long count) {
+    private void acknowledge(Setup setup, long count) {
         byte[] message = ByteBuffer.allocate(Integer.BYTES + Long.BYTES)
-                .putInt(seat.index())
+                .putInt(setup.index())
                 .putLong(count)
                 .array();
-        java.util.Objects.requireNonNull(acknowledgements).tell(Topic.publish(message));
+        Objects.requireNonNull(acknowledgements).tell(Topic.publish(message));
     }
 
     @Override
@@ -131,13 +129,13 @@ public final class PekkoPeer implements Peer {
         boolean publisher = all.get(0)
                 .path("address")
                 .asText()
-                .equals(Cluster.get(java.util.Objects.requireNonNull(system))
+                .equals(Cluster.get(Objects.requireNonNull(system))
                         .selfMember()
                         .address()
                         .toString());
         while (publisher && present.size() < acknowledged.length()) {
-            java.util.Objects.requireNonNull(messages).tell(Topic.publish(new byte[PROBE_BYTES]));
-            Pause.of(LOOK_EVERY);
+            Objects.requireNonNull(messages).tell(Topic.publish(new byte[PROBE_BYTES]));
+            Pause.of(POLL_INTERVAL);
         }
     }
 
@@ -146,7 +144,7 @@ public final class PekkoPeer implements Peer {
         byte[] copy = new byte[message.remaining()];
         message.get(copy);
         awaitRoom();
-        java.util.Objects.requireNonNull(messages).tell(Topic.publish(copy));
+        Objects.requireNonNull(messages).tell(Topic.publish(copy));
         published++;
     }
 
@@ -166,11 +164,6 @@ public final class PekkoPeer implements Peer {
             least = Math.min(least, acknowledged.get(i));
         }
         return least;
-    }
-
-    @Override
-    public void flush() {
-        // Every message leaves by itself.
     }
 
     @Override

@@ -2,7 +2,7 @@ package dev.banyan.bench.chaos.workload;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.banyan.bench.live.Wire;
+import dev.banyan.bench.harness.JsonTrees;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -20,7 +20,7 @@ class NatViewTest {
     }
 
     private static String problem(Object... members) {
-        return NatView.problem(Wire.tree(List.of(members)), List.of("a", "b"), ADDRESS);
+        return NatView.problem(JsonTrees.tree(List.of(members)), List.of("a", "b"), ADDRESS);
     }
 
     @Test

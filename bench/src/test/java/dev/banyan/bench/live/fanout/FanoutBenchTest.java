@@ -3,9 +3,9 @@ package dev.banyan.bench.live.fanout;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.banyan.bench.live.BenchException;
+import dev.banyan.bench.harness.BenchException;
+import dev.banyan.bench.harness.Watcher;
 import dev.banyan.bench.live.Latencies;
-import dev.banyan.bench.live.Watcher;
 import dev.banyan.bench.options.Parsed;
 import java.util.ArrayList;
 import java.util.Arrays;

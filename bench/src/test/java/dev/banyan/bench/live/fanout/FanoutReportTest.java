@@ -86,7 +86,7 @@ class FanoutReportTest {
 
         assertThat(tally.end().received()).isEqualTo(3);
         assertThat(tally.reached(14)).isTrue();
-        assertThat(tally.flaws(14)).isEqualTo(new Tally.Flaws(1, 1, 0));
+        assertThat(tally.anomalies(14)).isEqualTo(new Tally.Anomalies(1, 1, 0));
     }
 
     @Test

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.banyan.bench.harness.JsonTrees;
 import dev.banyan.bench.live.MessageLayout;
-import dev.banyan.bench.live.Wire;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -32,8 +32,8 @@ class PublisherTest {
         volatile boolean flushed;
 
         @Override
-        public JsonNode open(Seat seat, JsonNode publisher, Receiver receiver) {
-            return Wire.object();
+        public JsonNode open(Setup setup, JsonNode publisher, Receiver receiver) {
+            return JsonTrees.object();
         }
 
         @Override

@@ -9,6 +9,7 @@ import dev.banyan.bench.live.MessageLayout;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.junit.jupiter.api.Test;
@@ -30,7 +31,7 @@ class TcpTreeTest {
             tally.expect(0);
             TcpTree member = new TcpTree();
             facts.add(member.open(
-                    new Peer.Seat(i, MEMBERS - 1, 1, 100, "", "127.0.0.1", "127.0.0.1", 0),
+                    new Peer.Setup(i, MEMBERS - 1, 1, 100, "", "127.0.0.1", "127.0.0.1", 0, Map.of()),
                     MissingNode.getInstance(),
                     tally));
             members.add(member);
@@ -49,7 +50,7 @@ class TcpTreeTest {
 
         for (Tally tally : tallies.subList(1, MEMBERS)) {
             await().until(() -> tally.reached(MESSAGES));
-            assertThat(tally.flaws(MESSAGES)).isEqualTo(new Tally.Flaws(0, 0, 0));
+            assertThat(tally.anomalies(MESSAGES)).isEqualTo(new Tally.Anomalies(0, 0, 0));
         }
         for (TcpTree member : members) {
             member.close();

@@ -3,8 +3,8 @@ package dev.banyan.bench.live.fetch;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.banyan.bench.harness.Watcher;
 import dev.banyan.bench.live.Summary;
-import dev.banyan.bench.live.Watcher;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Tag;

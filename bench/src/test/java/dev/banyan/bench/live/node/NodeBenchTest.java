@@ -3,8 +3,8 @@ package dev.banyan.bench.live.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.banyan.bench.live.BenchException;
-import dev.banyan.bench.live.Watcher;
+import dev.banyan.bench.harness.BenchException;
+import dev.banyan.bench.harness.Watcher;
 import dev.banyan.bench.options.Parsed;
 import java.util.ArrayList;
 import java.util.List;

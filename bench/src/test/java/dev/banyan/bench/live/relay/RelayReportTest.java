@@ -4,9 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.within;
 
-import dev.banyan.bench.live.BenchException;
-import dev.banyan.bench.live.Reading;
-import dev.banyan.bench.live.Wire;
+import dev.banyan.bench.harness.BenchException;
+import dev.banyan.bench.harness.Reading;
 import dev.banyan.bench.options.Parsed;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -61,9 +60,8 @@ class RelayReportTest {
         assertThat(report.cells().get(0).contestants().get("banyan").cpuToNio()).isNull();
     }
 
-    private static Reading reading(double seconds, double cpuSeconds, long bytes) {
-        return new Reading(
-                Wire.object().put("bytes", bytes), Math.round(seconds * 1e9), Math.round(cpuSeconds * 1e9), 0);
+    private static Reading<Long> reading(double seconds, double cpuSeconds, long bytes) {
+        return new Reading<>(bytes, Math.round(seconds * 1e9), Math.round(cpuSeconds * 1e9), 0);
     }
 
     @Test

@@ -4,8 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import dev.banyan.bench.live.Part;
-import dev.banyan.bench.live.Wire;
 import dev.banyan.bench.options.Parsed;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -18,19 +16,19 @@ class SocketChainTest {
 
     @ParameterizedTest
     @ValueSource(classes = {NioRelay.class, NettyRelay.class})
-    void whatTheSourceSendsComesToEveryLeaf(Class<? extends Part> relayClass) throws Exception {
+    void whatTheSourceSendsComesToEveryLeaf(Class<? extends SocketChain.Relay> relayClass) throws Exception {
         try (SocketLeaf first = new SocketLeaf();
                 SocketLeaf second = new SocketLeaf();
-                Part relay = relayClass.getDeclaredConstructor().newInstance();
-                SocketSource source = new SocketSource()) {
-            source.obey("connect", Wire.tree(relay.obey("listen", Wire.object())));
-            relay.obey("connect", Wire.tree(first.obey("listen", Wire.object())));
-            relay.obey("connect", Wire.tree(second.obey("listen", Wire.object())));
-            source.obey("send", Wire.object().put("size", 1000));
+                SocketChain.Relay relay = relayClass.getDeclaredConstructor().newInstance();
+                SocketSource source = new SocketSource(relay.port())) {
+            relay.connect(first.port());
+            relay.connect(second.port());
 
-            await().until(() -> bytes(first) > ENOUGH_BYTES && bytes(second) > ENOUGH_BYTES);
-            source.obey("stop", Wire.object());
-            await().until(() -> bytes(first) == bytes(second) && bytes(first) % 1000 == 0);
+            source.send(1000);
+
+            await().until(() -> first.bytes() > ENOUGH_BYTES && second.bytes() > ENOUGH_BYTES);
+            source.stop();
+            await().until(() -> first.bytes() == second.bytes() && first.bytes() % 1000 == 0);
         }
     }
 
@@ -54,10 +52,6 @@ class SocketChainTest {
     void fullCellsHoldTheUsualOnes() {
         assertThat(RelayOptions.FULL).containsAll(RelayOptions.USUAL);
         assertThat(RelayOptions.FULL).doesNotHaveDuplicates();
-    }
-
-    private static long bytes(SocketLeaf leaf) throws Exception {
-        return Wire.tree(leaf.obey("count", Wire.object())).path("bytes").asLong();
     }
 
     private static RelayOptions options(String arguments) {

@@ -3,8 +3,8 @@ package dev.banyan.bench.live.repair;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.banyan.bench.live.BenchException;
-import dev.banyan.bench.live.Wire;
+import dev.banyan.bench.harness.BenchException;
+import dev.banyan.bench.harness.EmbeddedNode;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -120,14 +120,8 @@ class ArrivalsTest {
         assertThatThrownBy(() -> Victim.of(tree(Map.of("a", "root")))).isInstanceOf(BenchException.class);
     }
 
-    private static com.fasterxml.jackson.databind.JsonNode tree(Map<String, String> parents) {
-        return Wire.object()
-                .put("root", "root")
-                .set(
-                        "subtree",
-                        Wire.tree(parents.entrySet().stream()
-                                .map(node -> Map.of("name", node.getKey(), "parent", node.getValue()))
-                                .toList()));
+    private static EmbeddedNode.TreeView tree(Map<String, String> parents) {
+        return new EmbeddedNode.TreeView(true, "root", "", 0, parents);
     }
 
     private static Arrivals.Confirmed confirmed(long number, long atNanos) {

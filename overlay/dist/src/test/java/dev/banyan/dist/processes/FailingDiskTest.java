@@ -3,8 +3,8 @@ package dev.banyan.dist.processes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
-import dev.banyan.bench.live.BenchException;
-import dev.banyan.bench.live.Shell;
+import dev.banyan.bench.harness.BenchException;
+import dev.banyan.bench.harness.Shell;
 import dev.banyan.dist.processes.ProcessFleet.Interior;
 import dev.banyan.server.CommandProcess;
 import java.io.IOException;
@@ -12,7 +12,6 @@ import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Assumptions;
@@ -163,6 +162,6 @@ class FailingDiskTest {
     }
 
     private static void run(List<String> runner, String... command) {
-        Shell.run(Stream.concat(runner.stream(), Stream.of(command)).toArray(String[]::new));
+        Shell.run(runner, List.of(command));
     }
 }

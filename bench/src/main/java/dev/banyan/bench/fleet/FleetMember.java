@@ -1,0 +1,111 @@
+package dev.banyan.bench.fleet;
+
+import dev.banyan.bench.harness.MessageCheck;
+import dev.banyan.bench.harness.NodeHandle;
+import dev.banyan.bench.harness.Parallel;
+import dev.banyan.bench.harness.Pause;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/** A node of the fleet, with the state of its subscriptions. Not thread-safe. */
+final class FleetMember {
+    /** The durable topic. */
+    static final String STORED = "fleet.stored";
+
+    /** The plain topic. */
+    private static final String TICKS = "fleet.ticks";
+
+    private static final Duration TICK = Duration.ofMillis(200);
+
+    /**
+     * The messages that the node has received in the phase {@code durable}.
+     *
+     * @param longestPauseMillis between two plain messages
+     */
+    record Progress(int stored, int ticks, long longestPauseMillis, String violation) {}
+
+    final String name;
+    final NodeHandle node;
+
+    /** The subscription of the phase {@code topic}. The other two belong to the phase {@code durable}. */
+    final MessageCheck messages = new MessageCheck();
+
+    private final MessageCheck stored = new MessageCheck(MessageCheck.MESSAGES, true);
+    private final MessageCheck ticks = new MessageCheck(Integer.MAX_VALUE, true);
+    private final CompletableFuture<Integer> ticksPublished = new CompletableFuture<>();
+    private CompletableFuture<NodeHandle.Position> position =
+            CompletableFuture.completedFuture(NodeHandle.Position.UNKNOWN);
+    private @Nullable CompletableFuture<?> named;
+    private volatile boolean stopping;
+
+    FleetMember(String name, NodeHandle node) {
+        this.name = name;
+        this.node = node;
+    }
+
+    /** Requests the node's position, unless a request is pending: requests must not pile up at an overloaded node. */
+    CompletableFuture<?> refreshPosition() {
+        if (position.isDone()) {
+            position = node.position().exceptionally(failure -> NodeHandle.Position.UNKNOWN);
+        }
+        return position;
+    }
+
+    NodeSample sample() {
+        return new NodeSample(
+                name,
+                position.getNow(NodeHandle.Position.UNKNOWN),
+                node.sockets(),
+                messages.count(),
+                messages.violation());
+    }
+
+    /** Creates or resumes the durable name, unless it is in use. The result completes when it is ready. */
+    CompletableFuture<?> subscribeDurable() {
+        if (named == null) {
+            named = node.subscribe(STORED, Optional.of(NodeHandle.CHANNEL), stored);
+        }
+        return named;
+    }
+
+    CompletableFuture<?> subscribeTicks() {
+        return node.subscribe(TICKS, Optional.empty(), ticks);
+    }
+
+    void store(int copies, Duration timeout) {
+        node.publish(STORED, IntStream.rangeClosed(1, MessageCheck.MESSAGES), copies, timeout);
+    }
+
+    void startTicks(Duration timeout) {
+        ticksPublished.completeAsync(
+                () -> {
+                    int[] count = {0};
+                    IntStream numbers = IntStream.iterate(1, number -> !stopping, number -> {
+                        Pause.of(TICK);
+                        count[0] = number;
+                        return number + 1;
+                    });
+                    node.publish(TICKS, numbers, 0, timeout);
+                    return count[0];
+                },
+                task -> Parallel.daemon("ticks", task::run));
+    }
+
+    /** Returns the number of plain messages that were published. */
+    int stopTicks() {
+        stopping = true;
+        return ticksPublished.join();
+    }
+
+    Progress progress() {
+        String plain = ticks.violation().isEmpty() ? "" : ticks.violation() + " of the plain topic";
+        return new Progress(
+                stored.count(),
+                ticks.count(),
+                ticks.longestPause().toMillis(),
+                stored.violation().isEmpty() ? plain : stored.violation());
+    }
+}

@@ -1,0 +1,34 @@
+package dev.banyan.bench.harness;
+
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** The labels and availability of the enum constants that name contestants. */
+public final class Contestants {
+    private Contestants() {}
+
+    /** Returns the name on the command line and in reports. */
+    public static String label(Enum<?> contestant) {
+        return contestant.name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+
+    /** Returns the constant with this label, or throws an {@link IllegalArgumentException} that lists the labels. */
+    public static <T extends Enum<T>> T parse(Class<T> type, String label) {
+        List<String> labels =
+                Stream.of(type.getEnumConstants()).map(Contestants::label).toList();
+        if (!labels.contains(label)) {
+            throw new IllegalArgumentException(
+                    "--contestants must be chosen from " + String.join(", ", labels) + ", was " + label);
+        }
+        return type.getEnumConstants()[labels.indexOf(label)];
+    }
+
+    /** Returns the problem and its remedy if this build lacks a class of the Maven profile {@code peers}; otherwise empty. */
+    public static Optional<String> missingClass(String name) {
+        return Contestants.class.getClassLoader().getResource(name.replace('.', '/') + ".class") == null
+                ? Optional.of("it is not built; run the benchmark with ./banyan, or build with mvn -Ppeers")
+                : Optional.empty();
+    }
+}

@@ -1,0 +1,247 @@
+package dev.banyan.bench.harness;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.banyan.tree.config.BitRate;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntFunction;
+import java.util.stream.Stream;
+
+/**
+ * Hosts on one virtual switch. Each is a network namespace whose link can have a rate limit in both directions ({@code tc tbf})
+ * and a delay ({@code tc netem}). The namespaces are removed by {@link #close}, when this JVM exits, or else by the next run.
+ */
+public final class HostNetwork implements BenchHosts, AutoCloseable {
+    private static final String PREFIX = "banyan-bench-";
+    /** The longest time for which a packet is queued; further packets are dropped, as in a switch. */
+    private static final String QUEUE = "100ms";
+    /** The size of the token bucket, which compensates for a late timer. */
+    private static final Duration BURST = Duration.ofMillis(2);
+    /** Holds one segmentation-offload packet. With a smaller bucket, the kernel splits packets, at five times the CPU cost. */
+    private static final long BURST_BYTES_MIN = 80 * 1024;
+
+    /**
+     * Reno is the same on every machine. On such short paths it behaves like CUBIC, which a namespace may not be allowed to select.
+     * BBR, the default of some machines, occasionally underestimates a link threefold for the rest of a connection.
+     */
+    private static final String CONGESTION_CONTROL = "echo reno >/proc/sys/net/ipv4/tcp_congestion_control";
+
+    /** The limit of netem's queue, far above a TCP window. */
+    private static final int DELAYED_PACKETS = 100_000;
+
+    private static final int HOSTS_PER_NET = 250;
+    private static final String SWITCH_ADDRESS = "10.213.255.254";
+
+    private static final AtomicInteger CREATED = new AtomicInteger();
+
+    private final String namePrefix = PREFIX + ProcessHandle.current().pid() + "-" + CREATED.incrementAndGet() + "-";
+    private final String switchNamespace = namePrefix + "switch";
+    private final List<String> hosts = new ArrayList<>();
+    private final ShutdownHook onExit = new ShutdownHook("network-end", this::remove);
+
+    /**
+     * Creates a network with rate limits.
+     *
+     * @param rates the rate of each host, in both directions
+     * @param delay the one-way delay between any two hosts
+     * @throws BenchException if the privileges, programs or kernel modules are missing
+     */
+    public HostNetwork(int count, IntFunction<BitRate> rates, Duration delay) {
+        this(
+                count,
+                host -> queues(rates.apply(host), delay),
+                host -> queues(rates.apply(host), Duration.ZERO),
+                "root, ip and tc with tbf" + (delay.isZero() ? "" : " and netem (or use --delay 0s)"));
+    }
+
+    /**
+     * Creates a network without rate limits or delays.
+     *
+     * @throws BenchException if the privileges or programs are missing
+     */
+    public HostNetwork(int count) {
+        this(count, host -> List.of(), host -> List.of(), "root and ip");
+    }
+
+    private HostNetwork(
+            int count, IntFunction<List<List<String>>> up, IntFunction<List<List<String>>> down, String required) {
+        try {
+            removeLeftOvers();
+            create(count, up, down);
+        } catch (BenchException e) {
+            close();
+            throw new BenchException(
+                    "cannot create a network of " + count + " hosts, which requires " + required + ": "
+                            + e.getMessage(),
+                    e);
+        }
+    }
+
+    private void create(int count, IntFunction<List<List<String>>> up, IntFunction<List<List<String>>> down) {
+        Shell.run("ip", "netns", "add", switchNamespace);
+        Shell.run("ip", "-n", switchNamespace, "link", "add", "br0", "type", "bridge");
+        Shell.run("ip", "-n", switchNamespace, "link", "set", "br0", "up");
+        for (int i = 0; i < count; i++) {
+            String host = namePrefix + i;
+            String port = port(i);
+            Shell.run("ip", "netns", "add", host);
+            hosts.add(host);
+            Shell.run(
+                    "ip",
+                    "link",
+                    "add",
+                    port,
+                    "netns",
+                    switchNamespace,
+                    "type",
+                    "veth",
+                    "peer",
+                    "name",
+                    "eth0",
+                    "netns",
+                    host);
+            Shell.run("ip", "-n", host, "address", "add", address(i) + "/16", "dev", "eth0");
+            Shell.run("ip", "-n", host, "link", "set", "lo", "up");
+            Shell.run("ip", "-n", host, "link", "set", "eth0", "up");
+            Shell.run("ip", "netns", "exec", host, "sh", "-c", CONGESTION_CONTROL);
+            Shell.run("ip", "-n", switchNamespace, "link", "set", port, "master", "br0", "up");
+            up.apply(i).forEach(queue -> add(host, "eth0", queue));
+            down.apply(i).forEach(queue -> add(switchNamespace, port, queue));
+        }
+    }
+
+    private static String port(int host) {
+        return "v" + host;
+    }
+
+    /** Sets the MTU of all links, in bytes. */
+    public void setMtu(int bytes) {
+        for (int i = 0; i < hosts.size(); i++) {
+            Shell.run("ip", "-n", hosts.get(i), "link", "set", "eth0", "mtu", Integer.toString(bytes));
+            Shell.run("ip", "-n", switchNamespace, "link", "set", port(i), "mtu", Integer.toString(bytes));
+        }
+    }
+
+    /** Silently drops all packets to and from a host. Its own interface stays up. */
+    public void disconnect(int host) {
+        Shell.run("ip", "-n", switchNamespace, "link", "set", port(host), "nomaster");
+    }
+
+    /** Undoes {@link #disconnect}; does nothing if the host is connected. */
+    public void reconnect(int host) {
+        Shell.run("ip", "-n", switchNamespace, "link", "set", port(host), "master", "br0");
+    }
+
+    /** Gives the switch an address, from which a command {@linkplain #onSwitch on it} reaches all hosts, and returns it. */
+    public String addressSwitch() {
+        Shell.run("ip", "-n", switchNamespace, "address", "add", SWITCH_ADDRESS + "/16", "dev", "br0");
+        Shell.run("ip", "-n", switchNamespace, "link", "set", "lo", "up");
+        return SWITCH_ADDRESS;
+    }
+
+    /** Returns the runner for the switch. Its command gets a mount namespace of its own. */
+    public List<String> onSwitch() {
+        return List.of("ip", "netns", "exec", switchNamespace);
+    }
+
+    /** Like {@link #on}, but the command stays in the mount namespace of its caller. */
+    public List<String> enter(int host) {
+        return List.of("nsenter", "--net=/var/run/netns/" + hosts.get(host));
+    }
+
+    /** Returns the names of the network namespaces, including that of the switch. */
+    public synchronized List<String> namespaces() {
+        return Stream.concat(hosts.stream(), Stream.of(switchNamespace)).toList();
+    }
+
+    private static void add(String namespace, String device, List<String> queue) {
+        Shell.run("tc", "-n", namespace, "qdisc", "add", "dev", device, queue);
+    }
+
+    /**
+     * Returns the {@code tc} arguments for the qdiscs at one end of a link. netem is the parent of tbf, because tbf ignores its
+     * latency limit when it has a child qdisc.
+     */
+    static List<List<String>> queues(BitRate rate, Duration delay) {
+        long burst = Math.max(BURST_BYTES_MIN, rate.bitsPerSecond() / 8 * BURST.toMillis() / 1000);
+        List<String> limit = List.of(
+                "handle", "2:", "tbf", "rate", rate.toString(), "burst", Long.toString(burst), "latency", QUEUE);
+        if (delay.isZero()) {
+            return List.of(concat(List.of("root"), limit));
+        }
+        String millis = String.format(Locale.ROOT, "%.3fms", delay.toNanos() / 1e6);
+        return List.of(
+                List.of("root", "handle", "1:", "netem", "delay", millis, "limit", Integer.toString(DELAYED_PACKETS)),
+                concat(List.of("parent", "1:1"), limit));
+    }
+
+    private static List<String> concat(List<String> parent, List<String> queue) {
+        return Stream.concat(parent.stream(), queue.stream()).toList();
+    }
+
+    @Override
+    public String address(int host) {
+        return "10.213." + host / HOSTS_PER_NET + "." + (host % HOSTS_PER_NET + 1);
+    }
+
+    @Override
+    public List<String> on(int host) {
+        return List.of("ip", "netns", "exec", hosts.get(host));
+    }
+
+    @Override
+    public long sentBytes(int host) {
+        return queuedBytes(hosts.get(host), "eth0");
+    }
+
+    /** Returns the bytes that the switch has sent to a host so far, with all headers. */
+    public long receivedBytes(int host) {
+        return queuedBytes(switchNamespace, port(host));
+    }
+
+    private static long queuedBytes(String namespace, String device) {
+        String printed = Shell.run("tc", "-n", namespace, "-s", "-j", "qdisc", "show", "dev", device);
+        for (JsonNode discipline : JsonTrees.parse(printed)) {
+            if (discipline.path("root").asBoolean()) {
+                return discipline.path("bytes").asLong();
+            }
+        }
+
+        throw new BenchException("tc reports no root qdisc: " + printed);
+    }
+
+    private static void removeLeftOvers() {
+        for (String line : Shell.run("ip", "netns", "list").lines().toList()) {
+            String name = line.split(" ", 2)[0];
+            if (name.matches(PREFIX + "\\d+-.*")) {
+                long owner = Long.parseLong(name.substring(PREFIX.length()).split("-", 2)[0]);
+                if (ProcessHandle.of(owner).isEmpty()) {
+                    delete(name);
+                }
+            }
+        }
+    }
+
+    private synchronized void remove() {
+        List<String> all = namespaces();
+        hosts.clear();
+        all.forEach(HostNetwork::delete);
+    }
+
+    private static void delete(String namespace) {
+        try {
+            Shell.run("ip", "netns", "delete", namespace);
+        } catch (BenchException e) {
+            // It was never created, or a concurrent run has deleted it. Otherwise the next run tries again.
+        }
+    }
+
+    @Override
+    public void close() {
+        remove();
+        onExit.close();
+    }
+}

@@ -1,0 +1,49 @@
+package dev.banyan.bench.harness;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/** The JVM options and the runner of a worker. */
+public record Jvm(List<String> options, List<String> runner) {
+    /** Disables the optimizing compiler in a process that is not measured, to leave the CPUs to those that are. */
+    public static final String C1_ONLY = "-XX:TieredStopAtLevel=1";
+
+    /** Netty's default of one buffer in 128 takes 2 to 3 % of a relay's CPU time. */
+    private static final String FEW_LEAK_SAMPLES = "-Dio.netty.leakDetection.samplingInterval=4096";
+
+    /** Returns a JVM with only the given options, as an application has. */
+    public static Jvm plain(String... options) {
+        return new Jvm(List.of(options), List.of());
+    }
+
+    /** Returns a JVM with the options and the class archive of {@code banyan node}, except for its heap sizes. */
+    public static Jvm tuned(String... options) {
+        List<String> all = new ArrayList<>(List.of("-XX:+UseSerialGC", FEW_LEAK_SAMPLES));
+        all.addAll(List.of(fromLauncher("banyan.bench.jvm")));
+        String archive = System.getProperty("banyan.classes");
+        if (archive != null) {
+            all.addAll(List.of(
+                    "-XX:SharedArchiveFile=" + archive,
+                    "-XX:+UnlockDiagnosticVMOptions",
+                    "-XX:ArchiveRelocationMode=0"));
+        }
+        all.addAll(List.of(options));
+        return new Jvm(all, List.of());
+    }
+
+    /** Like {@link #tuned}, with the heap sizes of {@code banyan node}. */
+    public static Jvm asNode() {
+        return tuned(fromLauncher("banyan.bench.heap"));
+    }
+
+    /** Returns this JVM on another host. The runner must exec its command, so that the worker keeps the pid. */
+    public Jvm on(List<String> hostRunner) {
+        return new Jvm(options, hostRunner);
+    }
+
+    /** The launcher passes options in system properties, separated by semicolons. */
+    private static String[] fromLauncher(String property) {
+        String options = System.getProperty(property);
+        return options == null ? new String[0] : options.split(";");
+    }
+}

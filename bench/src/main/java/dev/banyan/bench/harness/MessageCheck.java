@@ -1,0 +1,76 @@
+package dev.banyan.bench.harness;
+
+import java.time.Duration;
+
+/** Verifies that a subscriber receives the numbered messages of a test once each and in order. Thread-safe. */
+public final class MessageCheck {
+    /** The number of messages that are published. */
+    public static final int MESSAGES = 1_000;
+
+    private static final String PADDING = ".".repeat(96);
+
+    private final int expected;
+    private final boolean faults;
+    private int received;
+    private long receivedNanos;
+    private long longestPauseNanos;
+    private String violation = "";
+
+    public MessageCheck() {
+        this(MESSAGES, false);
+    }
+
+    /** @param faults whether nodes are killed, which can interrupt a subscription without a loss */
+    public MessageCheck(int expected, boolean faults) {
+        this.faults = faults;
+        this.expected = expected;
+    }
+
+    /** Returns the text of a message, of about 100 bytes. Numbers start at 1. */
+    public static String message(int number) {
+        return number + PADDING;
+    }
+
+    public synchronized void received(String message) {
+        if (!isComplete() && message.equals(message(received + 1))) {
+            long now = System.nanoTime();
+            longestPauseNanos = received == 0 ? 0 : Math.max(longestPauseNanos, now - receivedNanos);
+            receivedNanos = now;
+            received++;
+        } else {
+            violated("received '" + message.replace(PADDING, "") + "' after message " + received);
+        }
+    }
+
+    void interrupted() {
+        if (!faults) {
+            violated("was interrupted");
+        }
+    }
+
+    /** Records a violation, unless there is an earlier one. */
+    synchronized void violated(String how) {
+        if (violation.isEmpty()) {
+            violation = how;
+        }
+    }
+
+    /** Returns the number of messages that have arrived in order. */
+    public synchronized int count() {
+        return received;
+    }
+
+    synchronized boolean isComplete() {
+        return received == expected;
+    }
+
+    /** Returns the longest time between two messages. */
+    public synchronized Duration longestPause() {
+        return Duration.ofNanos(longestPauseNanos);
+    }
+
+    /** Returns the first violation; empty if there is none. */
+    public synchronized String violation() {
+        return violation;
+    }
+}

@@ -1,0 +1,107 @@
+package dev.banyan.bench.harness;
+
+import dev.banyan.overlay.DeployOptions;
+import dev.banyan.server.admin.json.DeploymentReport;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/** The operations of a node, whether embedded or standalone. Methods block unless they return a future. */
+public interface NodeHandle {
+    /** The name of the topic, the state table and the deployment that these operations use. */
+    String CHANNEL = "fleet";
+
+    /**
+     * A node's position in the tree.
+     *
+     * @param root empty while it knows none
+     * @param descendants the number of members below it
+     * @param roster on a root, the names of its descendants if they are known; otherwise null
+     */
+    record Position(
+            boolean attached,
+            String root,
+            int descendants,
+            @Nullable List<String> roster) {
+        /** The position of a node that has not started or does not respond. */
+        public static final Position UNKNOWN = new Position(false, "", 0, null);
+    }
+
+    /** The sockets that a node has open, and the most that it had since it started. */
+    record Sockets(int open, int peak) {
+        public static final Sockets NONE = new Sockets(0, 0);
+    }
+
+    /**
+     * The result of {@code banyan member list}.
+     *
+     * @param roundTrips the number of members with a round-trip time
+     */
+    record Members(List<String> names, int roundTrips) {}
+
+    /**
+     * The state of the latest transfer, as its source reports it.
+     *
+     * @param missing once it is done, the recipients that lack the file, each with the reason
+     */
+    record Sending(boolean done, int verified, long verifiedBytes, long bytesSent, Map<String, String> missing) {}
+
+    /**
+     * The receipt of the last message.
+     *
+     * @param members the number of subscribers that have it
+     * @param departed the members that were not waited for
+     */
+    record Acknowledged(long number, int members, List<String> departed) {}
+
+    /** Returns the settings of an edge node, given the link address of a core node. */
+    static Map<String, Object> edgeSettings(String seed) {
+        return Map.of("banyan.role", "edge", "banyan.edge-seeds", List.of(seed));
+    }
+
+    CompletableFuture<Position> position();
+
+    Sockets sockets();
+
+    Members members();
+
+    /** Returns the names of the members, without querying them if that is possible. */
+    List<String> names();
+
+    /** Returns the names of the members that responded to a survey. */
+    List<String> survey();
+
+    /** Starts to send a file to all members. A limit of 0 means none. */
+    void send(Path file, long limitBitsPerSecond);
+
+    /** Removes the rate limit of the latest transfer. */
+    void unlimit();
+
+    Sending sending();
+
+    /** Subscribes to new messages, or resumes a durable name. The future completes when the subscription is ready. */
+    CompletableFuture<?> subscribe(String topic, Optional<String> durableName, MessageCheck check);
+
+    /** Publishes the messages of {@link MessageCheck} with these numbers, and waits for their stored copies, if any. */
+    void publish(String topic, IntStream numbers, int copies, Duration timeout);
+
+    /** Publishes the messages of {@link MessageCheck}, and waits until all subscribers have acknowledged them. */
+    Acknowledged publish(int subscribers, Duration timeout);
+
+    /** Sets this node's value in the state table. */
+    void put(String value);
+
+    /** Returns a member's value in this node's replica of the state table; empty if there is none. */
+    String valueOf(String member);
+
+    /** Starts a deployment named {@link #CHANNEL}. */
+    void deploy(Path directory, DeployOptions options);
+
+    /** Queries all members about that deployment. */
+    DeploymentReport deployment();
+}

@@ -1,0 +1,71 @@
+package dev.banyan.bench.harness;
+
+import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.ConfigRenderOptions;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/**
+ * Builds the command lines of one standalone node.
+ *
+ * @param directory has the layout that {@code banyan init} creates: {@code node.conf}, {@code state} and {@code received}
+ */
+public record NodeLauncher(String name, Installation installation, List<String> runner, Path directory) {
+    public Path config() {
+        return directory.resolve("node.conf");
+    }
+
+    public Path state() {
+        return directory.resolve("state");
+    }
+
+    public Path received() {
+        return directory.resolve("received");
+    }
+
+    /** Writes the configuration file with the node's name, its state directory and settings by their full keys. Returns this. */
+    public NodeLauncher configure(Map<String, Object> settings) {
+        Map<String, Object> all = new TreeMap<>(settings);
+        all.put("banyan.name", name);
+        all.put("banyan.state-directory", state().toString());
+        try {
+            Files.createDirectories(directory);
+            Files.writeString(
+                    config(),
+                    ConfigFactory.parseMap(all)
+                            .root()
+                            .render(ConfigRenderOptions.concise()
+                                    .setFormatted(true)
+                                    .setJson(false)));
+        } catch (IOException e) {
+            throw new BenchException("cannot write " + config() + ": " + e, e);
+        }
+        return this;
+    }
+
+    /** Returns an {@code init} or {@code join} command that sets up the directory, in place of {@link #configure}. */
+    public List<String> enrolCommand(List<String> command, String linkAddress, List<String> labels) {
+        List<String> options =
+                labels.stream().flatMap(label -> Stream.of("--label", label)).toList();
+        return banyan(command, "--name", name, "--directory", directory, "--address", linkAddress, options);
+    }
+
+    /** Returns a command, such as {@code status}, that connects to this node. The arguments are {@link Shell#words}. */
+    public List<String> command(Object... arguments) {
+        return banyan(Shell.words(arguments), "--node", config());
+    }
+
+    /** Prepares the node's process, with further options of {@code banyan node}. */
+    public ProcessBuilder builder(List<String> options) {
+        return ChildProcess.isolated(banyan("node", "--config", config(), options));
+    }
+
+    private List<String> banyan(Object... arguments) {
+        return Shell.words(runner, installation.command(), Shell.words(arguments));
+    }
+}

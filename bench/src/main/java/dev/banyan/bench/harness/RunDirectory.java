@@ -1,0 +1,148 @@
+package dev.banyan.bench.harness;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The working directory of a run. A shell process removes it, and the run's network namespaces, when its standard input
+ * ends. That happens on {@link #close}, and also when this JVM is killed. Thread-safe.
+ */
+public final class RunDirectory implements AutoCloseable {
+    /**
+     * Arguments: the directory, or "" to keep it; then the namespaces. Each input line lists the processes that may
+     * still write to the directory. They end by themselves when this JVM does, and are given 10 s for it.
+     */
+    private static final String CLEAN_UP = """
+            trap '' HUP INT TERM
+            while read -r line; do pids=$line; done
+            tries=100
+            for pid in $pids; do
+                while [ $tries -gt 0 ] && kill -0 "$pid"; do sleep 0.1; tries=$((tries - 1)); done
+            done
+            [ -z "$1" ] || rm -rf "$1"
+            shift
+            for namespace; do ip netns delete "$namespace"; done
+            """;
+
+    private static final Duration REMOVE_TIMEOUT = Duration.ofMinutes(2);
+
+    /** Nodes may still create, rename or delete files in a directory that is being deleted. */
+    private static final int DELETE_ATTEMPTS = 10;
+
+    private final Path root;
+    private final boolean keep;
+    private final Process cleaner;
+
+    /**
+     * Creates the directory.
+     *
+     * @param benchmark part of its name
+     * @throws BenchException if it cannot be created
+     */
+    public RunDirectory(Path parent, String benchmark, boolean keep, List<String> namespaces) {
+        this(parent, benchmark, keep, namespaces, "; specify another with --dir");
+    }
+
+    /** Creates the directory for a benchmark that has no {@code --dir} option. */
+    public RunDirectory(Path parent, boolean keep) {
+        this(parent, "bench", keep, List.of(), "");
+    }
+
+    private RunDirectory(Path parent, String benchmark, boolean keep, List<String> namespaces, String advice) {
+        this.keep = keep;
+        try {
+            root = Files.createTempDirectory(parent, "banyan-" + benchmark + "-")
+                    .toRealPath();
+            List<String> command = new ArrayList<>();
+            // In a session of its own, it survives a SIGKILL of the whole process group.
+            Programs.find("setsid").ifPresent(setsid -> command.add(setsid.toString()));
+            command.addAll(List.of("sh", "-c", CLEAN_UP, "sh", keep ? "" : root.toString()));
+            command.addAll(namespaces);
+            cleaner = new ProcessBuilder(command)
+                    .redirectErrorStream(true)
+                    .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+                    .start();
+        } catch (IOException e) {
+            throw new BenchException("cannot create a directory in " + parent + " (" + e + ")" + advice, e);
+        }
+    }
+
+    public Path root() {
+        return root;
+    }
+
+    /** Returns a subdirectory, which is created if necessary. */
+    public Path directory(String name) {
+        try {
+            return Files.createDirectories(root.resolve(name));
+        } catch (IOException e) {
+            throw new BenchException("cannot create " + root.resolve(name) + ": " + e, e);
+        }
+    }
+
+    /** Sets the processes that must end before the directory is removed. */
+    public synchronized void usedBy(List<Long> pids) {
+        try {
+            String line = pids.stream().map(String::valueOf).collect(Collectors.joining(" ", "", "\n"));
+            cleaner.getOutputStream().write(line.getBytes(StandardCharsets.US_ASCII));
+            cleaner.getOutputStream().flush();
+        } catch (IOException e) {
+            throw new BenchException("the process that cleans up has ended; remove " + root + " manually", e);
+        }
+    }
+
+    /**
+     * Like {@link #close}, but also deletes files that were created meanwhile. May be called repeatedly.
+     *
+     * @throws BenchException if the directory remains although it is not to be kept
+     */
+    public synchronized void closeAndVerify() {
+        close();
+        if (!keep) {
+            delete(root);
+        }
+    }
+
+    /** Deletes a directory tree, if it exists, or throws a {@link BenchException}. */
+    public static void delete(Path directory) {
+        for (int attempt = 1; Files.exists(directory); attempt++) {
+            try (Stream<Path> files = Files.walk(directory)) {
+                for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+                    Files.deleteIfExists(file);
+                }
+            } catch (IOException | UncheckedIOException e) {
+                if (attempt == DELETE_ATTEMPTS) {
+                    throw new BenchException("cannot remove " + directory + " (" + e + "); remove it manually", e);
+                }
+            }
+        }
+    }
+
+    @Override
+    public synchronized void close() {
+        // An interrupted run must also wait for the removal.
+        boolean interrupted = Thread.interrupted();
+        try {
+            cleaner.getOutputStream().close();
+            cleaner.waitFor(REMOVE_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+        } catch (IOException e) {
+            throw new BenchException("the process that cleans up has ended; remove " + root + " manually", e);
+        } catch (InterruptedException e) {
+            interrupted = true;
+        } finally {
+            if (interrupted) {
+                Thread.currentThread().interrupt();
+            }
+        }
+    }
+}

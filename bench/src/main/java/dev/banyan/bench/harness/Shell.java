@@ -1,0 +1,56 @@
+package dev.banyan.bench.harness;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+/** Runs short commands of the operating system. */
+public final class Shell {
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
+
+    private Shell() {}
+
+    /** Builds a command line. A list contributes its elements, and any other object its string form. */
+    public static List<String> words(Object... parts) {
+        return Stream.of(parts)
+                .<Object>flatMap(part -> part instanceof List<?> list ? list.stream() : Stream.of(part))
+                .map(String::valueOf)
+                .toList();
+    }
+
+    /**
+     * Runs the command with these {@link #words} to its end. One that takes longer than a minute is killed.
+     *
+     * @return its standard output and error
+     * @throws BenchException with its output, if it cannot be run or fails
+     */
+    public static String run(Object... words) {
+        return run(TIMEOUT, words(words));
+    }
+
+    /** Like {@link #run(Object...)}, with another time limit. */
+    public static String run(Duration limit, List<String> command) {
+        try {
+            Process process =
+                    new ProcessBuilder(command).redirectErrorStream(true).start();
+            CompletableFuture.delayedExecutor(limit.toSeconds(), TimeUnit.SECONDS)
+                    .execute(process::destroyForcibly);
+            process.getOutputStream().close();
+            String printed = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+            int status = process.waitFor();
+            if (status != 0) {
+                throw new BenchException(
+                        String.join(" ", command) + " failed with status " + status + ": " + printed.strip());
+            }
+            return printed;
+        } catch (IOException e) {
+            throw new BenchException("cannot run " + command.get(0) + ": " + e.getMessage(), e);
+        } catch (InterruptedException e) {
+            throw BenchException.interrupted(e);
+        }
+    }
+}

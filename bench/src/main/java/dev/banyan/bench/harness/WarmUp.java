@@ -1,0 +1,44 @@
+package dev.banyan.bench.harness;
+
+import java.time.Duration;
+import java.util.List;
+
+/** Detects the end of JIT compilation in workers that are under load. */
+public final class WarmUp {
+    /** Compilation has settled when it takes at most this share of the workers' CPU time. */
+    private static final double COMPILING_SHARE_MAX = 0.05;
+
+    private static final Duration STEP = Duration.ofSeconds(2);
+
+    /** One quiet step is not enough: a large method takes seconds to compile, and is counted only at the end. */
+    private static final int SETTLED_STEPS = 3;
+
+    private WarmUp() {}
+
+    /** Returns when compilation has settled, or after the given time. */
+    public static void awaitSettled(List<? extends Worker<?>> workers, Duration atMost) {
+        List<Reading<Boolean>> before = readings(workers);
+        int settled = 0;
+        for (long step = 0; step < atMost.dividedBy(STEP) && settled < SETTLED_STEPS; step++) {
+            Pause.of(STEP);
+            List<Reading<Boolean>> now = readings(workers);
+            settled = isSettled(before, now) ? settled + 1 : 0;
+            before = now;
+        }
+    }
+
+    /** Returns whether compilation was negligible between two {@link #readings}. */
+    public static boolean isSettled(List<Reading<Boolean>> before, List<Reading<Boolean>> now) {
+        double compiling = 0;
+        double working = 0;
+        for (int i = 0; i < now.size(); i++) {
+            compiling += now.get(i).compilingSecondsSince(before.get(i));
+            working += now.get(i).cpuSecondsSince(before.get(i));
+        }
+        return compiling <= COMPILING_SHARE_MAX * working;
+    }
+
+    public static List<Reading<Boolean>> readings(List<? extends Worker<?>> workers) {
+        return workers.stream().map(Worker::reading).toList();
+    }
+}

@@ -1,0 +1,70 @@
+package dev.banyan.bench.harness;
+
+import com.sun.management.OperatingSystemMXBean;
+import dev.banyan.server.cli.LogLevel;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.io.PrintStream;
+import java.lang.management.ManagementFactory;
+import java.nio.charset.StandardCharsets;
+import java.util.Objects;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The main class of a worker. It reads a factory and then requests from standard input, and halts when that input ends. */
+public final class WorkerMain {
+    private static final OperatingSystemMXBean SYSTEM =
+            (OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean();
+    private static final Logger LOG = LoggerFactory.getLogger(WorkerMain.class);
+
+    private WorkerMain() {}
+
+    public static void main(String[] args) {
+        PrintStream responses = System.out;
+        // The output of libraries belongs in the log.
+        System.setOut(System.err);
+        LogLevel.warn.apply();
+        BlockingQueue<String> requests = new LinkedBlockingQueue<>();
+        // On its own thread, so that the worker also ends while a request blocks.
+        Parallel.daemon("requests", () -> {
+            try {
+                new BufferedReader(new InputStreamReader(System.in, StandardCharsets.US_ASCII))
+                        .lines()
+                        .forEach(requests::add);
+            } finally {
+                Runtime.getRuntime().halt(0);
+            }
+        });
+        try {
+            Object target = ((Worker.Factory<?>) Wire.decode(requests.take())).create();
+            while (true) {
+                responses.println(respond(target, requests.take()));
+                responses.flush();
+            }
+        } catch (Throwable e) {
+            LOG.error("the worker failed", e);
+        } finally {
+            // The threads of the measured system must not keep the process alive.
+            Runtime.getRuntime().halt(1);
+        }
+    }
+
+    @SuppressWarnings("unchecked") // Worker accepts only queries for the type of its target
+    private static String respond(Object target, String request) throws IOException {
+        try {
+            Object value = ((Worker.Query<Object, Object>) Wire.decode(request)).apply(target);
+            long cpuNanos = SYSTEM.getProcessCpuTime()
+                    + (target instanceof Worker.WithChildren parent ? parent.childCpuNanos() : 0);
+            long compileMillis = ManagementFactory.getCompilationMXBean().getTotalCompilationTime();
+            return Wire.encode(
+                    new Reading<>(value, System.nanoTime(), cpuNanos, TimeUnit.MILLISECONDS.toNanos(compileMillis)));
+        } catch (Exception | LinkageError e) {
+            LOG.warn("a request failed", e);
+            return Wire.encode(new Wire.Failure(Objects.requireNonNullElse(e.getMessage(), e.toString())));
+        }
+    }
+}

@@ -1,0 +1,203 @@
+package dev.banyan.bench.live.fanout;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.banyan.bench.harness.Await;
+import dev.banyan.bench.harness.BenchException;
+import dev.banyan.bench.harness.BenchHosts;
+import dev.banyan.bench.harness.Certificates;
+import dev.banyan.bench.harness.Harness;
+import dev.banyan.bench.harness.Jvm;
+import dev.banyan.bench.harness.Loopback;
+import dev.banyan.bench.harness.Pause;
+import dev.banyan.bench.harness.ProcessUsage;
+import dev.banyan.bench.harness.Reading;
+import dev.banyan.bench.harness.WarmUp;
+import dev.banyan.bench.harness.Worker;
+import dev.banyan.bench.live.Latencies;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The workers of one contestant: a publisher and its subscribers. */
+final class FanoutCrew implements AutoCloseable {
+    /** Keeps a system that cannot sustain the rate of the warm-up from dropping messages. */
+    private static final int WARM_UP_AHEAD_MAX = 1000;
+
+    /**
+     * Some contestants retain what a slow subscriber has not confirmed. With a smaller young generation, the latencies
+     * reflect only how often the subscribers collect garbage.
+     */
+    private static final Jvm TUNED = Jvm.tuned("-Xms192m", "-Xmn128m", "-Xmx768m");
+
+    private final Contestant contestant;
+    private final FanoutOptions options;
+    private final BenchHosts hosts;
+    private final Harness harness = new Harness();
+    private final int port = Loopback.freePort();
+    private final List<Worker<PeerHost>> all = new ArrayList<>();
+    private final long startedNanos = System.nanoTime();
+    private boolean open;
+    private boolean busyWhenIdle;
+    private boolean warm;
+    private long nextNumber;
+
+    /** Starts the workers. Their peers are opened in the first turn. */
+    FanoutCrew(Contestant contestant, FanoutOptions options, BenchHosts hosts) {
+        this.hosts = hosts;
+        this.contestant = contestant;
+        this.options = options;
+        Jvm jvm = options.tuned() ? TUNED : Jvm.plain();
+        for (int i = 0; i <= options.subscribers(); i++) {
+            all.add(harness.startWorker(contestant.label() + "-" + i, jvm.on(hosts.on(i)), PeerHost::new));
+        }
+    }
+
+    private Worker<PeerHost> publisher() {
+        return all.get(0);
+    }
+
+    private List<Worker<PeerHost>> subscribers() {
+        return all.subList(1, all.size());
+    }
+
+    /** Warms up and measures one window, or throws a {@link BenchException}. */
+    FanoutTurn turn() {
+        if (!open) {
+            open();
+        }
+        FanoutTurn turn = measure();
+        if (busyWhenIdle) {
+            Worker.runAll(all, host -> host.peer().close());
+            open = false;
+        }
+        return turn;
+    }
+
+    private void open() {
+        Certificates authority = contestant.needsCertificates() ? new Certificates(harness.scratch()) : null;
+        List<CompletableFuture<Reading<PeerHost.Opened>>> opening = new ArrayList<>();
+        for (int i = 0; i < all.size(); i++) {
+            JsonNode publisherContact = i == 0 || contestant.startsTogether()
+                    ? null
+                    : opened(opening.get(0)).contact();
+            opening.add(
+                    open(i, publisherContact, authority == null ? Map.of() : authority.issue(BanyanPeer.nameOf(i))));
+        }
+        busyWhenIdle = opened(opening.get(0)).busyWhenIdle();
+        List<JsonNode> contacts =
+                opening.stream().map(each -> opened(each).contact()).toList();
+        Worker.runAll(all, host -> host.peer().connect(contacts));
+        nextNumber = 0;
+        open = true;
+    }
+
+    private CompletableFuture<Reading<PeerHost.Opened>> open(
+            int index, @Nullable JsonNode publisherContact, Map<String, Object> tlsSettings) {
+        Peer.Setup setup = new Peer.Setup(
+                index,
+                options.subscribers(),
+                options.fanOut(),
+                options.sizeBytes(),
+                harness.scratch().resolve(all.get(index).name()).toString(),
+                hosts.address(index),
+                hosts.address(0),
+                port,
+                tlsSettings);
+        String peerClass = contestant.peerClass();
+        Path positions = harness.scratch().resolve("positions");
+        return all.get(index).submit(host -> host.open(peerClass, setup, positions, publisherContact));
+    }
+
+    private PeerHost.Opened opened(CompletableFuture<Reading<PeerHost.Opened>> opening) {
+        return Await.result(opening, contestant.label() + ": open", Worker.TIMEOUT)
+                .value();
+    }
+
+    private FanoutTurn measure() {
+        WarmUps warmUps = options.warmUps();
+        boolean first = !warm;
+        warm = true;
+        boolean hasOwnRate = first && warmUps.ratePerSecond() > 0;
+        send(hasOwnRate ? new Pace(warmUps.ratePerSecond(), WARM_UP_AHEAD_MAX) : options.pace());
+        if (first) {
+            WarmUp.awaitSettled(all, warmUps.compilersRestMax());
+        }
+        Pause.of(first ? warmUps.first() : warmUps.later());
+        if (hasOwnRate) {
+            stop();
+            send(options.pace());
+            Pause.of(warmUps.later());
+        }
+        boolean timed = options.pace().timed();
+        List<Reading<Tally.State>> begin =
+                Worker.measureAll(all, host -> host.checkedTally().begin(timed), Worker.TIMEOUT);
+        Pause.of(options.window());
+        List<Reading<Tally.State>> end =
+                Worker.measureAll(all, host -> host.checkedTally().end(), Worker.TIMEOUT);
+        return turn(begin, end, stop(), first);
+    }
+
+    private void send(Pace pace) {
+        long first = nextNumber;
+        Worker.runAll(subscribers(), host -> host.tally().expect(first));
+        publisher().run(host -> host.publisher().start(pace));
+    }
+
+    /** Stops the publisher, and returns each subscriber's counts of lost, repeated and reordered messages. */
+    private List<Tally.Anomalies> stop() {
+        long end = publisher().call(host -> host.publisher().stop());
+        nextNumber = end;
+        return Worker.callAll(subscribers(), host -> host.drain(end));
+    }
+
+    private FanoutTurn turn(
+            List<Reading<Tally.State>> begin,
+            List<Reading<Tally.State>> end,
+            List<Tally.Anomalies> anomalies,
+            boolean first) {
+        double slowest = Double.MAX_VALUE;
+        double startSeconds = 0;
+        double cpuSeconds = end.get(0).cpuSecondsSince(begin.get(0));
+        long deliveries = 0;
+        List<String> latencies = new ArrayList<>();
+        for (int i = 1; i < all.size(); i++) {
+            Tally.State state = end.get(i).value();
+            long received = state.received() - begin.get(i).value().received();
+            deliveries += received;
+            cpuSeconds += end.get(i).cpuSecondsSince(begin.get(i));
+            slowest = Math.min(slowest, received / end.get(i).secondsSince(begin.get(i)));
+            startSeconds = Math.max(
+                    startSeconds,
+                    state.begun() ? (state.firstAtNanos() - startedNanos) / 1e9 : Double.POSITIVE_INFINITY);
+            latencies.add(state.latencies());
+        }
+        return new FanoutTurn(
+                first ? startSeconds : Double.NaN,
+                slowest,
+                cpuSeconds,
+                residentBytes(),
+                deliveries,
+                Latencies.together(latencies),
+                anomalies.stream().mapToLong(Tally.Anomalies::lost).sum(),
+                anomalies.stream().mapToLong(Tally.Anomalies::repeated).sum(),
+                anomalies.stream().mapToLong(Tally.Anomalies::reordered).sum());
+    }
+
+    /** Includes the servers that the workers have started. */
+    private long residentBytes() {
+        return all.stream()
+                .flatMap(worker -> ProcessHandle.of(worker.process().pid()).stream())
+                .flatMap(process -> Stream.concat(Stream.of(process), process.descendants()))
+                .mapToLong(process -> ProcessUsage.residentBytes(process.pid()).orElse(0L))
+                .sum();
+    }
+
+    @Override
+    public void close() {
+        harness.close();
+    }
+}

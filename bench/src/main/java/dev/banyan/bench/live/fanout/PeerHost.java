@@ -1,0 +1,81 @@
+package dev.banyan.bench.live.fanout;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import dev.banyan.bench.harness.Await;
+import dev.banyan.bench.harness.Worker;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** The target of a fan-out worker: one {@link Peer} that publishes or subscribes. */
+final class PeerHost implements Worker.WithChildren {
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(5);
+
+    /** A message that has not arrived this long after the publisher stopped counts as lost. */
+    private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(10);
+
+    /** The results of {@link Peer#open} and {@link Peer#busyWhenIdle}. */
+    record Opened(JsonNode contact, boolean busyWhenIdle) {}
+
+    private final Tally tally = new Tally(this::reached);
+    private @Nullable Peer peer;
+    private @Nullable Publisher publisher;
+    private volatile @Nullable Positions positions;
+    private int subscriber;
+
+    /** @param publisherContact null for the publisher, and if the members start together */
+    Opened open(String peerClass, Peer.Setup setup, Path positionsFile, @Nullable JsonNode publisherContact)
+            throws Exception {
+        Peer opened = Peer.create(peerClass);
+        peer = opened;
+        subscriber = setup.index() - 1;
+        Positions shared = Positions.open(positionsFile, setup.subscribers());
+        positions = setup.publishes() ? null : shared;
+        JsonNode contact =
+                opened.open(setup, publisherContact == null ? MissingNode.getInstance() : publisherContact, tally);
+        if (setup.publishes()) {
+            publisher = new Publisher(opened, setup.sizeBytes(), shared);
+        }
+        return new Opened(contact, opened.busyWhenIdle());
+    }
+
+    private void reached(long next) {
+        Positions shared = positions;
+        if (shared != null) {
+            shared.reached(subscriber, next);
+        }
+    }
+
+    Tally tally() {
+        return tally;
+    }
+
+    /** Like {@link #tally}, but throws the exception that stopped the publisher, if any. */
+    Tally checkedTally() throws Exception {
+        if (publisher != null) {
+            publisher.check();
+        }
+        return tally;
+    }
+
+    /** Waits for the messages in flight, given the last published number plus one. */
+    Tally.Anomalies drain(long end) {
+        Await.until(DRAIN_TIMEOUT, POLL_INTERVAL, () -> tally.reached(end));
+        return tally.anomalies(end);
+    }
+
+    Peer peer() {
+        return Objects.requireNonNull(peer, "not open");
+    }
+
+    Publisher publisher() {
+        return Objects.requireNonNull(publisher, "not the publisher");
+    }
+
+    @Override
+    public long childCpuNanos() {
+        return peer == null ? 0 : peer.childCpuNanos();
+    }
+}

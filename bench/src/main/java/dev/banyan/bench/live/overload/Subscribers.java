@@ -1,0 +1,52 @@
+package dev.banyan.bench.live.overload;
+
+import dev.banyan.bench.harness.EmbeddedNode;
+import dev.banyan.bench.harness.Parallel;
+import dev.banyan.overlay.SlowPolicy;
+import dev.banyan.overlay.SubscribeOptions;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.IntStream;
+
+/** Many subscribing nodes in one worker, whose listeners can be slowed down. */
+final class Subscribers {
+    /**
+     * The nodes that start at once. Every membership change costs work on all nodes, so single starts take longest. If all
+     * start at once, they time out.
+     */
+    private static final int BATCH = 10;
+
+    private volatile long delayNanos;
+
+    /** Starts nodes that join through a control address, and subscribes on each. */
+    void start(String prefix, int count, String seed, SlowPolicy policy) {
+        Map<String, Object> settings = Map.of(
+                "banyan.seed-nodes",
+                List.of(seed),
+                "banyan.light",
+                true,
+                "banyan.link.shared",
+                true,
+                "banyan.tree.fan-out",
+                0);
+        for (int first = 0; first < count; first += BATCH) {
+            Parallel.forEach(
+                    IntStream.range(first, Math.min(count, first + BATCH))
+                            .boxed()
+                            .toList(),
+                    number -> {
+                        EmbeddedNode node = new EmbeddedNode(prefix + "-" + number, settings);
+                        node.join();
+                        node.listen(
+                                SubscribeOptions.latest().withSlowPolicy(policy),
+                                delivery -> LockSupport.parkNanos(delayNanos));
+                    });
+        }
+    }
+
+    /** Sets the time that a listener takes for each message. */
+    void setDelay(long nanos) {
+        delayNanos = nanos;
+    }
+}

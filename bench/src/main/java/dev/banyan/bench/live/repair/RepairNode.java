@@ -1,0 +1,53 @@
+package dev.banyan.bench.live.repair;
+
+import dev.banyan.bench.harness.Await;
+import dev.banyan.bench.harness.EmbeddedNode;
+import dev.banyan.bench.live.MessageLayout;
+import dev.banyan.overlay.Delivery;
+import dev.banyan.overlay.SubscribeOptions;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** A node that either publishes with receipts, or records when each message arrives. */
+final class RepairNode {
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
+    private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(10);
+
+    final EmbeddedNode node;
+    final Arrivals arrivals = new Arrivals();
+    private @Nullable ConfirmedPublisher publisher;
+
+    RepairNode(String name, Map<String, Object> settings) {
+        node = new EmbeddedNode(name, settings);
+    }
+
+    void subscribe() {
+        node.listen(SubscribeOptions.latest(), delivery -> {
+            if (delivery instanceof Delivery.Message<byte[]> message) {
+                arrivals.arrived(MessageLayout.number(ByteBuffer.wrap(message.value()), 0), System.nanoTime());
+            } else if (delivery instanceof Delivery.Gap<byte[]>) {
+                arrivals.missing();
+            }
+        });
+    }
+
+    /** Waits for the messages in flight, given the last published number plus one. */
+    Arrivals.State drain(long end) {
+        reaches(end, DRAIN_TIMEOUT);
+        return arrivals.state(end);
+    }
+
+    /** Returns whether the message before {@code end}, or a later one, arrives in time. */
+    boolean reaches(long end, Duration timeout) {
+        return Await.until(timeout, POLL_INTERVAL, () -> arrivals.reached(end));
+    }
+
+    ConfirmedPublisher publisher() {
+        if (publisher == null) {
+            publisher = new ConfirmedPublisher(node.topic());
+        }
+        return publisher;
+    }
+}
