@@ -4,20 +4,19 @@ import dev.banyan.bench.demo.Screen;
 import dev.banyan.server.cli.Console;
 import dev.banyan.server.cli.Progress;
 
-/** Shows a story on the console: as the result on stdout, or beside a result in JSON on stderr. */
+/** Prints the demo's output to stdout, or to stderr if stdout is reserved for JSON. */
 final class ConsoleScreen implements Screen {
     private final Console console;
-    private final boolean beside;
+    private final boolean toStderr;
 
-    /** @param beside whether the result is something else, which has stdout for itself */
-    ConsoleScreen(Console console, boolean beside) {
+    ConsoleScreen(Console console, boolean toStderr) {
         this.console = console;
-        this.beside = beside;
+        this.toStderr = toStderr;
     }
 
     @Override
     public void tell(Tone tone, String line) {
-        if (beside) {
+        if (toStderr) {
             console.note(line);
         } else {
             console.print(coloured(tone, line));

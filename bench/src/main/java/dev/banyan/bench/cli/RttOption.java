@@ -19,15 +19,15 @@ final class RttOption {
 
     private @Nullable LatencyMatrix matrix;
 
-    /** The file as it was named; empty without the option. */
+    /** Returns the file name as it was typed; empty without the option. */
     Optional<String> file() {
         return Optional.ofNullable(file);
     }
 
     /**
-     * What is in the file, which is read once; empty without the option.
+     * Returns the matrix, which is read once; empty without the option.
      *
-     * @throws IllegalArgumentException naming the option without its dashes, the file, and what is wrong with it
+     * @throws IllegalArgumentException if the file is not a valid matrix
      */
     Optional<LatencyMatrix> matrix() {
         if (file != null && matrix == null) {

@@ -67,19 +67,13 @@ final class SimulateCommand implements Runnable {
     /** The generated topologies. */
     enum TopologyKind {
         /** World cities, delays by great circle. */
-        CITIES("cities"),
+        CITIES,
         /** Routers of a generated internet. */
-        TRANSIT_STUB("transit-stub");
-
-        private final String word;
-
-        TopologyKind(String word) {
-            this.word = word;
-        }
+        TRANSIT_STUB;
 
         @Override
         public String toString() {
-            return word;
+            return name().toLowerCase(Locale.ROOT).replace('_', '-');
         }
     }
 

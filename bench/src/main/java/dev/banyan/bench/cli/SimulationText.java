@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/** The figures of simulated runs as lines for people. */
+/** Formats the results of simulated runs as text. */
 final class SimulationText {
     private static final String NONE = "-";
 
@@ -24,7 +24,7 @@ final class SimulationText {
                 "fan-out  at most " + f.maxFanOut() + " (limit " + f.fanOut() + ")",
                 "stretch  " + f.stretchP50() + " (p50), " + f.stretchP90() + " (p90), " + f.stretchMax() + " (max)",
                 "compact  " + toCompactTree(f),
-                "stress   " + f.stressMean() + " (mean), " + f.stressMax() + " (max) copies per " + stressed(f),
+                "stress   " + f.stressMean() + " (mean), " + f.stressMax() + " (max) copies per " + stressUnit(f),
                 "copies   " + f.outDegreeMean() + " (mean), " + f.outDegreeMax() + " (max) sent by a relaying member",
                 "control  " + f.controlBytesPerMemberPerSecond() + " bytes per member and second (mean), "
                         + f.controlBytesPerSecondP99() + " (p99), " + f.controlBytesPerSecondMax() + " (max)",
@@ -42,7 +42,7 @@ final class SimulationText {
             lines.add(plainNice(f.plainNice()));
         }
         if (f.mesh() != null) {
-            lines.addAll(mesh(f.mesh(), stressed(f)));
+            lines.addAll(mesh(f.mesh(), stressUnit(f)));
         }
         if (f.pathHopsMean() != null) {
             lines.add("hops     " + f.pathHopsMean() + " links from the source to a member (mean)"
@@ -60,18 +60,18 @@ final class SimulationText {
         return lines;
     }
 
-    private static String stressed(SimulationMetrics f) {
+    private static String stressUnit(SimulationMetrics f) {
         return f.pathHopsMean() == null ? "relaying member" : "physical link";
     }
 
-    private static List<String> mesh(MeshMetrics mesh, String stressed) {
+    private static List<String> mesh(MeshMetrics mesh, String stressUnit) {
         return List.of(
                 "mesh     " + mesh.degreeMean() + " (mean), " + mesh.degreeMax()
                         + " (max) links per member; all sources reach " + mesh.pairsReached() + " of the pairs",
                 "         stretch " + mesh.rdpP50() + " (p50), " + mesh.rdpP90() + " (p90), " + mesh.rdpMax()
                         + " (max) along the tree of each source",
                 "         stress " + mesh.stressMean() + " (mean), " + mesh.stressMax()
-                        + " (max; mean of the sources' maxima " + mesh.stressMaxMean() + ") copies per " + stressed);
+                        + " (max; mean of the sources' maxima " + mesh.stressMaxMean() + ") copies per " + stressUnit);
     }
 
     private static String plainNice(PathMetrics plain) {
@@ -91,7 +91,7 @@ final class SimulationText {
                         + f.recoveryMillisP99() + " (p99), " + f.recoveryMillisMax() + " (max)");
     }
 
-    /** What the tree's delays are to those of a Compact Tree, or why that is not known. */
+    /** Describes the tree's delays relative to those of a Compact Tree, or the reason why they were not compared. */
     static String toCompactTree(SimulationMetrics f) {
         if (f.meanDelayToCompactTree() != null) {
             return f.meanDelayToCompactTree() + " (mean), " + f.maxDelayToCompactTree()
@@ -102,7 +102,7 @@ final class SimulationText {
                 : "not compared: a member is not in the source's tree, or all delays are zero";
     }
 
-    /** The table of a sweep: ours and the forwarding of the protocol's paper side by side. */
+    /** Returns the table of a sweep, with Banyan's tree and the protocol's published forwarding side by side. */
     static List<String> table(List<SimulationMetrics> runs) {
         List<String> lines = new ArrayList<>(List.of(
                 row("", "", "stretch", "p90", "stress", "mean", "", "max", "copies", "max", "hops", "mean", "control"),

@@ -1,20 +1,22 @@
 package dev.banyan.bench.demo;
 
+import dev.banyan.overlay.base.digest.Sha256;
+import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 
-/** Compares the copies with the original: the plain SHA-256 of what is on disk, whatever the nodes say. */
+/** Verifies the copies on disk by their SHA-256, independently of the results that the nodes report. */
 final class Copies {
     private static final int HASHERS = 2;
     private static final int READ_BYTES = 256 * 1024;
@@ -23,7 +25,7 @@ final class Copies {
 
     /** The SHA-256 of a file, in hex. */
     static String sha256(Path file) throws IOException {
-        MessageDigest digest = newSha256();
+        MessageDigest digest = Sha256.create();
         byte[] buffer = new byte[READ_BYTES];
         try (InputStream in = Files.newInputStream(file)) {
             for (int read = in.read(buffer); read >= 0; read = in.read(buffer)) {
@@ -34,14 +36,14 @@ final class Copies {
     }
 
     /**
-     * Compares copies, a few at once.
+     * Hashes the copies in parallel.
      *
-     * @param copies where they should be, by node
-     * @return what is wrong with a copy, by node; empty if they are all right
+     * @param copies the expected path of each copy, by node name
+     * @return a description of each missing or corrupt copy, by node name
      * @throws DemoException if the thread is interrupted
      */
     static Map<String, String> faults(Map<String, Path> copies, String sha256) {
-        ExecutorService hashers = Threads.daemons("demo-hash", HASHERS);
+        ExecutorService hashers = Executors.newFixedThreadPool(HASHERS, new DefaultThreadFactory("demo-hash", true));
         try {
             Map<String, CompletableFuture<String>> checks = new LinkedHashMap<>();
             copies.forEach((node, copy) ->
@@ -71,14 +73,6 @@ final class Copies {
             return "did not receive the file";
         } catch (IOException e) {
             return "has an unreadable copy (" + e + ")";
-        }
-    }
-
-    private static MessageDigest newSha256() {
-        try {
-            return MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JVM has SHA-256", e);
         }
     }
 }

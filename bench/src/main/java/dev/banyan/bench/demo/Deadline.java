@@ -3,7 +3,7 @@ package dev.banyan.bench.demo;
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 
-/** A point in time until which something must be done. */
+/** A timeout that has started to run, on the monotonic clock. */
 final class Deadline {
     private final Duration total;
     private final long endNanos;
@@ -17,12 +17,12 @@ final class Deadline {
         return new Deadline(total, System.nanoTime() + total.toNanos());
     }
 
-    /** The end of this, or in that time if that is sooner. */
+    /** Returns the earlier of this deadline and one that is {@code time} from now. */
     Deadline atMost(Duration time) {
         return remainingNanos() < time.toNanos() ? this : in(time);
     }
 
-    /** How long it was when it was made. */
+    /** Returns the original length of the timeout. */
     Duration total() {
         return total;
     }
@@ -37,7 +37,7 @@ final class Deadline {
     }
 
     /**
-     * A rest between two looks at something, shorter if the time is up sooner.
+     * Sleeps for {@code time}, or until the deadline if that is earlier.
      *
      * @throws DemoException if the thread is interrupted
      */

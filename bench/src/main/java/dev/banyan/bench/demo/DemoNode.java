@@ -6,34 +6,34 @@ import dev.banyan.overlay.TransferStatus;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/** A node of the demo once it has its place in the group. */
+/** A node of the demo that has joined the group. */
 final class DemoNode {
-    private final Location place;
+    private final Location location;
     private final Overlay overlay;
     private final Group group;
     private final Path directory;
     private volatile boolean killed;
 
-    /** @param directory where it receives into */
-    DemoNode(Location place, Overlay overlay, Group group, Path directory) {
-        this.place = place;
+    /** @param directory the directory for received files */
+    DemoNode(Location location, Overlay overlay, Group group, Path directory) {
+        this.location = location;
         this.overlay = overlay;
         this.group = group;
         this.directory = directory;
     }
 
-    Location place() {
-        return place;
+    Location location() {
+        return location;
     }
 
-    /** Its name in the cluster. */
+    /** Returns its name in the cluster. */
     String name() {
-        return place.node();
+        return location.node();
     }
 
-    /** Its name in the story. */
+    /** Returns its name in the output. */
     String city() {
-        return place.label();
+        return location.label();
     }
 
     Group group() {
@@ -52,17 +52,17 @@ final class DemoNode {
         return !killed;
     }
 
-    /** From now on it counts as dead; {@link #crash} makes it so. */
+    /** Excludes the node from the survivors. The caller then calls {@link #crash}, which takes a while. */
     void markKilled() {
         killed = true;
     }
 
-    /** Dies without a farewell. Blocks until it is dead. */
+    /** Stops the node without notifying its peers. Blocks until it has stopped. */
     void crash() {
         overlay.crash();
     }
 
-    /** How a transfer stands at this node; empty before it has heard of it. */
+    /** Returns the status of a transfer at this node; empty if the node does not know it yet. */
     Optional<TransferStatus> statusOf(String transfer) {
         return group.transfers().stream()
                 .filter(status -> status.id().equals(transfer))

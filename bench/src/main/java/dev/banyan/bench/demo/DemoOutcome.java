@@ -3,10 +3,9 @@ package dev.banyan.bench.demo;
 import java.util.List;
 
 /**
- * How the demo ended.
+ * The result of the demo.
  *
- * @param report its figures
- * @param problems why it counts as failed, for the user; empty if every survivor has the file
+ * @param problems the reasons for a failure, for the user; empty if the demo succeeded
  */
 public record DemoOutcome(DemoReport report, List<String> problems) {
     public DemoOutcome {

@@ -1,7 +1,7 @@
 package dev.banyan.bench.demo;
 
 /**
- * The demo in figures.
+ * The figures that {@code banyan demo --json} prints.
  *
  * @param nodes nodes at the start, the source included
  * @param killed nodes killed
@@ -10,13 +10,13 @@ package dev.banyan.bench.demo;
  * @param fileBytes size of the file
  * @param seconds from the call of send until the last survivor had the file
  * @param sourceCopies payload bytes that the source wrote to links, repairs included / fileBytes
- * @param fanOut most children a node may have
+ * @param fanOut the allowed number of children per node
  * @param maxFanOut most children any node had at once
- * @param orphans losses of a parent at survivors, from the first kill on
- * @param reattachments repairs at survivors, from the first kill on
+ * @param orphans losses of a parent at survivors, from the start of the transfer
+ * @param reattachments repairs at survivors, from the start of the transfer
  * @param stretchP50 median over receivers of emulated delay along the tree / direct delay from the source, right before the
  *     first kill
- * @param stretchP90 the same at 90 %
+ * @param stretchP90 the 90th percentile of that ratio
  * @param longestStallMillis longest time between two chunks at any surviving receiver
  */
 public record DemoReport(

@@ -5,6 +5,7 @@ import dev.banyan.overlay.TransferResult;
 import dev.banyan.overlay.TransferStatus;
 import dev.banyan.overlay.TransferStatus.State;
 import dev.banyan.server.cli.text.Format;
+import io.netty.util.concurrent.DefaultThreadFactory;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -16,17 +17,18 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 
-/** One file on its way from the source to all others, and the kills meanwhile. */
+/** Sends the file from the source to all other nodes, and kills nodes during the transfer. */
 final class DemoTransfer {
-    private static final Duration LOOK_EVERY = Duration.ofMillis(20);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
 
-    /** Each look asks every node. With more nodes than this, looks are rarer in proportion, and leave the CPUs to the transfer. */
-    private static final int NODES_PER_LOOK = 50;
+    /** A poll queries every node. Each this many nodes add one interval, to leave the CPUs to the transfer. */
+    private static final int NODES_PER_INTERVAL = 50;
 
     private final List<DemoNode> nodes;
     private final KillPlan kills;
-    private final TreeHistory journal;
+    private final TreeHistory history;
     private final Screen screen;
     private final Waits waits;
     private final List<String> problems = new ArrayList<>();
@@ -34,14 +36,14 @@ final class DemoTransfer {
     private List<Double> stretches = List.of();
 
     /**
-     * What came of it.
+     * The result of the transfer.
      *
-     * @param transfer names it
-     * @param elapsed from the call of send until the last survivor had the file, or until it was given up
-     * @param killed in the order of their deaths
+     * @param transfer its ID
+     * @param elapsed from the call of send until the last survivor had the file, or until the timeout
+     * @param killed in the order of the kills
      * @param stretches of the receivers right before the first kill, or at the start if there was none; ascending
-     * @param result what the source knows at the end; empty if it took too long
-     * @param problems why it failed; empty if it did not
+     * @param result as reported by the source; empty after a timeout or a failure
+     * @param problems the reasons for a failure; empty on success
      */
     record Outcome(
             String transfer,
@@ -52,21 +54,22 @@ final class DemoTransfer {
             List<String> problems) {}
 
     /** @param nodes the source first */
-    DemoTransfer(List<DemoNode> nodes, KillPlan kills, TreeHistory journal, Screen screen, Waits waits) {
+    DemoTransfer(List<DemoNode> nodes, KillPlan kills, TreeHistory history, Screen screen, Waits waits) {
         this.nodes = nodes;
         this.kills = kills;
-        this.journal = journal;
+        this.history = history;
         this.screen = screen;
         this.waits = waits;
     }
 
-    /** Sends the file and returns when every survivor has it or has failed, and the source knows; or when time is up. */
+    /** Sends the file. Returns when every survivor has finished and the source has the result, or on timeout. */
     Outcome run(Path file, long fileBytes) {
         stretches = ObservedTree.of(nodes, waits.deadline()).stretches();
-        journal.startCounting();
+        history.startCounting();
         long startNanos = System.nanoTime();
         Transfer transfer = nodes.get(0).group().send(file);
-        ExecutorService killing = Threads.daemons("demo-kill", nodes.size());
+        ExecutorService killing =
+                Executors.newFixedThreadPool(nodes.size(), new DefaultThreadFactory("demo-kill", true));
         long endNanos;
         try (Screen.Meter meter = screen.meter("sending", fileBytes * (nodes.size() - 1))) {
             endNanos = watch(transfer.id(), fileBytes, meter, killing);
@@ -104,7 +107,8 @@ final class DemoTransfer {
             if (known.size() == receivers.size() && known.stream().allMatch(DemoTransfer::ended)) {
                 return now;
             }
-            if (wait.over(List.<Object>of(fraction, complete), "receiving the file", without(transfer, receivers))) {
+            if (wait.timedOut(
+                    List.<Object>of(fraction, complete), "receiving the file", incomplete(transfer, receivers))) {
                 problems.add("only " + complete + " of " + receivers.size() + " recipients received the file; "
                         + wait.reason());
                 return now;
@@ -112,12 +116,12 @@ final class DemoTransfer {
             if (kills.due(fraction)) {
                 killOne(fraction, killing);
             } else {
-                wait.pause(LOOK_EVERY.multipliedBy(1 + nodes.size() / NODES_PER_LOOK));
+                wait.pause(POLL_INTERVAL.multipliedBy(1 + nodes.size() / NODES_PER_INTERVAL));
             }
         }
     }
 
-    private static List<String> without(String transfer, List<DemoNode> receivers) {
+    private static List<String> incomplete(String transfer, List<DemoNode> receivers) {
         return receivers.stream()
                 .filter(node -> node.statusOf(transfer)
                         .filter(status -> status.state() == State.COMPLETE)
@@ -144,15 +148,16 @@ final class DemoTransfer {
             List<String> children =
                     tree.childrenOf(victim.name()).stream().map(DemoNode::city).toList();
             screen.tell(
-                    Screen.Tone.BAD, Format.percent(fraction) + ": killing " + victim.city() + whoseParent(children));
+                    Screen.Tone.BAD,
+                    Format.percent(fraction) + ": killing " + victim.city() + describeChildren(children));
             victim.markKilled();
             killed.add(victim);
-            journal.died(victim.name(), Instant.now());
+            history.markKilled(victim.name(), Instant.now());
             killing.execute(victim::crash);
         });
     }
 
-    private static String whoseParent(List<String> children) {
+    private static String describeChildren(List<String> children) {
         return children.isEmpty() ? ", a leaf" : ", parent of " + String.join(", ", children);
     }
 
@@ -160,12 +165,12 @@ final class DemoTransfer {
         CompletableFuture<TransferResult> end = transfer.completion().toCompletableFuture();
         Waits.Wait wait = waits.begin();
         while (!end.isDone()) {
-            if (wait.over(transfer.progressNow())) {
+            if (wait.timedOut(transfer.progressNow())) {
                 problems.add("the source did not learn the result of the transfer: " + transfer.progressNow() + "; "
                         + wait.reason());
                 return Optional.empty();
             }
-            wait.pause(LOOK_EVERY);
+            wait.pause(POLL_INTERVAL);
         }
         try {
             return Optional.of(end.join());
@@ -175,8 +180,8 @@ final class DemoTransfer {
         return Optional.empty();
     }
 
-    /** What the source says of the others, as in {@code 13 verified, 2 gone (Lima, Quito)}. */
-    static String account(TransferResult result, List<DemoNode> nodes) {
+    /** Summarizes the source's result: the number of verified recipients, and the outcomes of the others. */
+    static String summary(TransferResult result, List<DemoNode> nodes) {
         TreeMap<String, String> cities = new TreeMap<>();
         nodes.forEach(node -> cities.put(node.name(), node.city()));
         List<String> missing = result.missing().stream()

@@ -2,6 +2,7 @@ package dev.banyan.bench.demo;
 
 import dev.banyan.overlay.Overlay;
 import dev.banyan.overlay.OverlaySettings;
+import io.netty.util.concurrent.DefaultThreadFactory;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -12,26 +13,28 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/** The nodes of the demo: starts them a few at a time, lets them join the group, stops them all. */
+/** Starts the nodes of the demo, joins them to the group, and stops them. */
 final class Fleet implements AutoCloseable {
     static final String GROUP = "demo";
 
-    /** More at once only fight for the processors and run into each other's time-outs. */
+    /** More concurrent starts would compete for the CPUs and time out. */
     private static final int STARTS_AT_ONCE = 3;
 
-    private static final Duration LOOK_EVERY = Duration.ofMillis(20);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
 
-    /** What has not stopped by then goes with the JVM. */
-    private static final Duration STOP_TIME = Duration.ofSeconds(5);
+    /** A node that takes longer to stop ends with the JVM, because its threads are daemons. */
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
 
     private final Function<OverlaySettings, Overlay> starter;
-    private final ExecutorService starting = Threads.daemons("demo-start", STARTS_AT_ONCE);
-    /** Guarded by itself; all that ever started, dead ones too. */
+    private final ExecutorService starting =
+            Executors.newFixedThreadPool(STARTS_AT_ONCE, new DefaultThreadFactory("demo-start", true));
+    /** All nodes that were started, including killed ones. Guarded by itself. */
     private final List<Overlay> overlays = new ArrayList<>();
 
     private volatile boolean closed;
@@ -42,34 +45,34 @@ final class Fleet implements AutoCloseable {
     }
 
     /**
-     * Starts the source as a core node and then the others as edge nodes, and lets them join the group.
+     * Starts the source as a core node and then the others as edge nodes, and joins them to the group.
      *
-     * @param places of the nodes; the first is the source's
-     * @param joined told of each node as soon as it has its place, on any thread, perhaps several at once
-     * @return the nodes in the order of their places
+     * @param locations of the nodes, the source first
+     * @param joined called for each node as soon as it has joined; on any thread, possibly concurrently
+     * @return the nodes in the order of their locations
      * @throws DemoException naming those that did not start or join
      */
     List<DemoNode> start(
-            List<Location> places,
+            List<Location> locations,
             DemoSettings settings,
             Workspace workspace,
             Waits waits,
             Screen screen,
             Consumer<DemoNode> joined) {
         Map<Location, CompletableFuture<DemoNode>> nodes = new LinkedHashMap<>();
-        Location sourcePlace = places.get(0);
-        CompletableFuture<Overlay> sourceStart = startLater(settings.ofSource(sourcePlace));
-        awaitAll(Map.of(sourcePlace, sourceStart), "start", "not started", waits);
+        Location sourceLocation = locations.get(0);
+        CompletableFuture<Overlay> sourceStart = startLater(settings.ofSource(sourceLocation));
+        awaitAll(Map.of(sourceLocation, sourceStart), "start", "not started", waits);
         Overlay source = sourceStart.join();
-        nodes.put(sourcePlace, join(source, sourcePlace, workspace, joined));
+        nodes.put(sourceLocation, join(source, sourceLocation, workspace, joined));
         Map<Location, CompletableFuture<Overlay>> starts = new LinkedHashMap<>();
-        for (Location place : places.subList(1, places.size())) {
-            CompletableFuture<Overlay> start = startLater(settings.ofReceiver(place, source.dataAddress()));
-            starts.put(place, start);
-            nodes.put(place, start.thenCompose(overlay -> join(overlay, place, workspace, joined)));
+        for (Location location : locations.subList(1, locations.size())) {
+            CompletableFuture<Overlay> start = startLater(settings.ofReceiver(location, source.dataAddress()));
+            starts.put(location, start);
+            nodes.put(location, start.thenCompose(overlay -> join(overlay, location, workspace, joined)));
         }
         awaitAll(starts, "start", "not started", waits);
-        screen.tell(places.size() + " nodes started");
+        screen.tell(locations.size() + " nodes started");
         awaitAll(nodes, "join", "not attached to the tree", waits);
         return nodes.values().stream().map(CompletableFuture::join).toList();
     }
@@ -97,40 +100,40 @@ final class Fleet implements AutoCloseable {
     }
 
     private static CompletableFuture<DemoNode> join(
-            Overlay overlay, Location place, Workspace workspace, Consumer<DemoNode> joined) {
-        Path directory = workspace.directoryOf(place.node());
+            Overlay overlay, Location location, Workspace workspace, Consumer<DemoNode> joined) {
+        Path directory = workspace.directoryOf(location.node());
         return overlay.join(GROUP).toCompletableFuture().thenApply(group -> {
-            DemoNode node = new DemoNode(place, overlay, group, directory);
+            DemoNode node = new DemoNode(location, overlay, group, directory);
             joined.accept(node);
             return node;
         });
     }
 
-    /** @throws DemoException naming a node that failed, or all that have not done it when the wait is given up */
+    /** @throws DemoException naming a node that failed, or all that are still pending at the timeout */
     private static <T> void awaitAll(
-            Map<Location, CompletableFuture<T>> steps, String step, String lacking, Waits waits) {
+            Map<Location, CompletableFuture<T>> steps, String step, String pendingState, Waits waits) {
         Waits.Wait wait = waits.begin();
-        for (List<String> behind = behind(steps, step); !behind.isEmpty(); behind = behind(steps, step)) {
-            if (wait.over(behind, lacking, behind)) {
-                throw new DemoException(wait.failure(lacking, behind));
+        for (List<String> pending = pending(steps, step); !pending.isEmpty(); pending = pending(steps, step)) {
+            if (wait.timedOut(pending, pendingState, pending)) {
+                throw new DemoException(wait.failure(pendingState, pending));
             }
-            wait.pause(LOOK_EVERY);
+            wait.pause(POLL_INTERVAL);
         }
     }
 
-    /** Nodes that have yet to do a step. */
-    private static <T> List<String> behind(Map<Location, CompletableFuture<T>> steps, String step) {
-        List<String> behind = new ArrayList<>();
-        steps.forEach((place, done) -> {
+    /** Returns the names of the nodes that have not completed the step. */
+    private static <T> List<String> pending(Map<Location, CompletableFuture<T>> steps, String step) {
+        List<String> pending = new ArrayList<>();
+        steps.forEach((location, done) -> {
             try {
                 if (done.getNow(null) == null) {
-                    behind.add(place.node());
+                    pending.add(location.node());
                 }
             } catch (CompletionException e) {
-                throw new DemoException("node " + place.node() + " cannot " + step + ": " + messageOf(e), e);
+                throw new DemoException("node " + location.node() + " cannot " + step + ": " + messageOf(e), e);
             }
         });
-        return behind;
+        return pending;
     }
 
     private static String messageOf(Exception e) {
@@ -138,18 +141,17 @@ final class Fleet implements AutoCloseable {
         return cause.getMessage() == null ? cause.toString() : cause.getMessage();
     }
 
-    /**
-     * Stops all nodes at once, without a farewell: the demo is over, and nobody is left to be told. More than once does no harm.
-     */
+    /** Stops all nodes concurrently. They do not leave gracefully, because no peer remains. Idempotent. */
     @Override
     public void close() {
         List<Overlay> running = endStarting();
-        ExecutorService crashing = Threads.daemons("demo-stop", Math.max(1, running.size()));
-        allDone(
+        ExecutorService crashing =
+                Executors.newFixedThreadPool(Math.max(1, running.size()), new DefaultThreadFactory("demo-stop", true));
+        awaitQuietly(
                 running.stream()
                         .map(overlay -> CompletableFuture.runAsync(overlay::crash, crashing))
                         .toList(),
-                STOP_TIME);
+                STOP_TIMEOUT);
         crashing.shutdownNow();
     }
 
@@ -161,8 +163,7 @@ final class Fleet implements AutoCloseable {
         }
     }
 
-    /** Waits, but not for ever: all threads of the demo are daemons, so what hangs does not outlive it. */
-    private static void allDone(List<? extends CompletableFuture<?>> futures, Duration time) {
+    private static void awaitQuietly(List<? extends CompletableFuture<?>> futures, Duration time) {
         try {
             CompletableFuture.allOf(futures.toArray(CompletableFuture[]::new))
                     .get(time.toNanos(), TimeUnit.NANOSECONDS);

@@ -3,58 +3,60 @@ package dev.banyan.bench.demo;
 import java.time.Duration;
 import java.util.List;
 
-/** Waits until the tree is whole: before the transfer, and again after nodes were killed. */
+/** Waits until all nodes are attached to the tree: before the transfer, and again after the kills. */
 final class Formation {
-    private static final String LACKING = "not attached to the tree";
+    private static final String NOT_ATTACHED = "not attached to the tree";
 
-    /** The whole tree counts as formed after this time per node, if there is always somebody who finds a better parent. */
-    private static final Duration CALM_TIME_PER_NODE = Duration.ofMillis(125);
+    /** Bounds the wait for a quiet period, because some node may always be moving to a better parent. */
+    private static final Duration SETTLE_TIMEOUT_PER_NODE = Duration.ofMillis(125);
 
-    /** Each look asks every node, and they have to share few processors. */
-    private static final Duration LOOK_EVERY = Duration.ofMillis(200);
+    /** Long, because a poll queries every node. */
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
-    private final TreeHistory journal;
-    private final Duration calm;
+    private final TreeHistory history;
+    private final Duration quietPeriod;
     private final Waits waits;
 
-    /** @param calm the whole tree counts as formed when nobody has moved for this time */
-    Formation(TreeHistory journal, Duration calm, Waits waits) {
-        this.journal = journal;
-        this.calm = calm;
+    /** @param quietPeriod the time without a parent change after which the tree counts as stable */
+    Formation(TreeHistory history, Duration quietPeriod, Waits waits) {
+        this.history = history;
+        this.quietPeriod = quietPeriod;
         this.waits = waits;
     }
 
     /**
-     * Returns when every node is under the source, the source knows them all, and hardly anybody moves any more.
+     * Waits until every node is attached below the source and known to it, and then until the tree is stable.
      *
-     * @throws DemoException naming those that have no place when the wait is given up
+     * @throws DemoException naming the nodes that are not attached at the timeout
      */
     void awaitWholeTree(List<DemoNode> nodes) {
         Waits.Wait wait = waits.begin();
         for (List<String> missing = missing(nodes); !missing.isEmpty(); missing = missing(nodes)) {
-            if (wait.over(List.<Object>of(missing, journal.changes()), LACKING, missing)) {
-                throw new DemoException(wait.failure(LACKING, missing));
+            if (wait.timedOut(List.<Object>of(missing, history.changes()), NOT_ATTACHED, missing)) {
+                throw new DemoException(wait.failure(NOT_ATTACHED, missing));
             }
-            wait.pause(LOOK_EVERY);
+            wait.pause(POLL_INTERVAL);
         }
-        Deadline settled = waits.deadline().atMost(CALM_TIME_PER_NODE.multipliedBy(nodes.size()));
-        while (!settled.passed() && journal.calmFor().compareTo(calm) < 0) {
-            settled.pause(LOOK_EVERY);
+        Deadline settled = waits.deadline().atMost(SETTLE_TIMEOUT_PER_NODE.multipliedBy(nodes.size()));
+        while (!settled.passed() && history.timeSinceLastChange().compareTo(quietPeriod) < 0) {
+            settled.pause(POLL_INTERVAL);
         }
     }
 
     /**
-     * Waits until every survivor has a parent that lives, and its events have told so.
+     * Waits until every survivor has a living parent, and the history has recorded it.
      *
-     * @return what is wrong when the wait is given up; empty if nothing is
+     * @return the failure message after a timeout; otherwise empty
      */
     List<String> awaitRepair(List<DemoNode> survivors) {
         Waits.Wait wait = waits.begin();
-        for (List<String> adrift = adrift(survivors); !adrift.isEmpty(); adrift = adrift(survivors)) {
-            if (wait.over(List.<Object>of(adrift, journal.changes()), LACKING, adrift)) {
-                return List.of(wait.failure(LACKING + " at the end of the transfer,", adrift));
+        for (List<String> unrepaired = unrepaired(survivors);
+                !unrepaired.isEmpty();
+                unrepaired = unrepaired(survivors)) {
+            if (wait.timedOut(List.<Object>of(unrepaired, history.changes()), NOT_ATTACHED, unrepaired)) {
+                return List.of(wait.failure(NOT_ATTACHED + " at the end of the transfer,", unrepaired));
             }
-            wait.pause(LOOK_EVERY);
+            wait.pause(POLL_INTERVAL);
         }
         return List.of();
     }
@@ -63,11 +65,11 @@ final class Formation {
         return names(ObservedTree.of(nodes, waits.deadline()).missing());
     }
 
-    private List<String> adrift(List<DemoNode> survivors) {
+    private List<String> unrepaired(List<DemoNode> survivors) {
         ObservedTree tree = ObservedTree.of(survivors, waits.deadline());
         return names(survivors.stream()
                 .filter(node ->
-                        tree.snapshotOf(node.name()).filter(journal::agreesWith).isEmpty())
+                        tree.snapshotOf(node.name()).filter(history::agreesWith).isEmpty())
                 .toList());
     }
 

@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 
-/** When nodes are killed, and which. */
+/** Chooses the times and the victims of the kills. */
 final class KillPlan {
     private static final double FIRST = 0.2;
     private static final double LAST = 0.8;
@@ -16,7 +16,7 @@ final class KillPlan {
     private final RandomGenerator random;
     private int done;
 
-    /** @param kills how many; their points lie evenly spread between 20 and 80 % of the transfer */
+    /** @param kills the number of kills, which are evenly spread between 20 % and 80 % of the transfer */
     KillPlan(int kills, long seed) {
         for (int i = 0; i < kills; i++) {
             points.add(FIRST + (LAST - FIRST) * (i + 0.5) / kills);
@@ -24,7 +24,7 @@ final class KillPlan {
         random = new SplittableRandom(seed);
     }
 
-    /** Whether the next kill is due when the transfer is so far. */
+    /** Returns whether the next kill is due at this fraction of the transfer. */
     boolean due(double fraction) {
         return remaining() > 0 && fraction >= points.get(done);
     }
@@ -34,11 +34,11 @@ final class KillPlan {
     }
 
     /**
-     * Takes the next kill off the plan: one of the receivers that have living children now; if there is none, the receiver
-     * nearest to the source. Never the source.
+     * Consumes the next kill, and returns its victim: a random receiver that has living children, or else the receiver
+     * nearest to the source. The source is never killed.
      *
-     * @param receivers receivers that live
-     * @return empty if no receiver lives
+     * @param receivers the living receivers
+     * @return empty if there are none
      */
     Optional<DemoNode> next(ObservedTree tree, List<DemoNode> receivers) {
         done++;
@@ -55,6 +55,6 @@ final class KillPlan {
         return tree.node(tree.source())
                 .flatMap(source -> receivers.stream()
                         .filter(node -> node != source)
-                        .min(Comparator.comparingLong(node -> source.place().delayNanos(node.place()))));
+                        .min(Comparator.comparingLong(node -> source.location().delayNanos(node.location()))));
     }
 }

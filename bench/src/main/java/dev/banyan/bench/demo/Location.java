@@ -12,11 +12,11 @@ import java.util.random.RandomGenerator;
 /**
  * A node and the city that it is placed in.
  *
- * @param node the name of the node: the label in small letters, digits and hyphens
+ * @param node the name of the node: the label in lower-case letters, digits and hyphens
  * @param label the name in the output: that of the city, with a number from the second node of a city on
  */
 record Location(String node, String label, City city) {
-    /** How many cities are looked at for each place; more spread the places wider. */
+    /** The number of random cities from which each location is chosen. More spread the locations wider. */
     private static final int CANDIDATES = 12;
 
     Location(String label, City city) {
@@ -24,8 +24,8 @@ record Location(String node, String label, City city) {
     }
 
     /**
-     * Places spread over the world, the same for the same seed. Mitchell's best candidate (1991): of some random cities the one
-     * that is farthest from all places so far.
+     * Spreads locations over the world, deterministically, by Mitchell's best-candidate algorithm (1991): each is the one
+     * of several random cities that is farthest from the earlier locations.
      *
      * <p>A city gets a second node only when all cities have one. The first node stays alone in its city, because delays along the
      * tree are divided by the direct delay from it.
@@ -33,39 +33,40 @@ record Location(String node, String label, City city) {
      * @throws IllegalArgumentException if two nodes for each city are not enough
      */
     static List<Location> choose(CityTable table, int count, long seed) {
-        int most = 2 * table.cities().size() - 1;
-        if (count > most) {
-            throw new IllegalArgumentException(count + " locations requested, but the table has room for only " + most);
+        int countMax = 2 * table.cities().size() - 1;
+        if (count > countMax) {
+            throw new IllegalArgumentException(
+                    count + " locations requested, but the table has room for only " + countMax);
         }
         List<City> free = new ArrayList<>(table.cities());
         RandomGenerator random = new SplittableRandom(seed);
-        List<Location> places = new ArrayList<>();
-        while (places.size() < count && !free.isEmpty()) {
+        List<Location> locations = new ArrayList<>();
+        while (locations.size() < count && !free.isEmpty()) {
             City best = free.get(random.nextInt(free.size()));
-            for (int i = 1; i < CANDIDATES && !places.isEmpty(); i++) {
+            for (int i = 1; i < CANDIDATES && !locations.isEmpty(); i++) {
                 City other = free.get(random.nextInt(free.size()));
-                if (distanceToNearest(places, other) > distanceToNearest(places, best)) {
+                if (distanceToNearest(locations, other) > distanceToNearest(locations, best)) {
                     best = other;
                 }
             }
             free.remove(best);
-            places.add(new Location(best.name(), best));
+            locations.add(new Location(best.name(), best));
         }
-        for (int i = 1; places.size() < count; i++) {
-            City shared = places.get(i).city();
-            places.add(new Location(shared.name() + " 2", shared));
+        for (int i = 1; locations.size() < count; i++) {
+            City shared = locations.get(i).city();
+            locations.add(new Location(shared.name() + " 2", shared));
         }
-        return places;
+        return locations;
     }
 
-    /** The one-way delay to another place as it is emulated, in nanoseconds. */
+    /** Returns the emulated one-way delay to another location. */
     long delayNanos(Location other) {
         return city.equals(other.city) ? 0 : city.guessRttNanos(other.city) / 2;
     }
 
-    private static double distanceToNearest(List<Location> places, City city) {
-        return places.stream()
-                .mapToDouble(place -> place.city.distanceKm(city))
+    private static double distanceToNearest(List<Location> locations, City city) {
+        return locations.stream()
+                .mapToDouble(location -> location.city.distanceKm(city))
                 .min()
                 .orElse(Double.MAX_VALUE);
     }

@@ -1,18 +1,17 @@
 package dev.banyan.bench.demo;
 
+import dev.banyan.overlay.base.text.NameList;
 import java.util.List;
 
-/** Lists that fit into a sentence, however many nodes there are. */
+/** Abbreviates lists of nodes for messages. */
 final class Names {
     /** Enough to show a pattern in an error message or a result. */
     static final int IN_A_RESULT = 8;
 
     private Names() {}
 
-    /** Joins the names; of more than {@code most}, the first ones and a count, as in {@code a, b and 7 more}. */
-    static String some(List<String> names, int most) {
-        return names.size() <= most
-                ? String.join(", ", names)
-                : String.join(", ", names.subList(0, most - 1)) + " and " + (names.size() - most + 1) + " more";
+    /** Joins the names. A list of more than {@code max} is cut to that many items, as in {@code a, b and 7 more}. */
+    static String some(List<String> names, int max) {
+        return NameList.abbreviated(names, names.size() <= max ? max : max - 1);
     }
 }

@@ -15,29 +15,25 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** The tree as its living members see it at about one moment: each says who its parent is. Immutable. */
+/** The tree, assembled from the snapshots of its living members at about one moment. Immutable. */
 final class ObservedTree {
-    /** An answer takes milliseconds, and seconds where other programs want the processors too. */
-    private static final Duration ANSWER_TIME = Duration.ofSeconds(10);
+    /** A snapshot takes milliseconds, or seconds on a busy machine. */
+    private static final Duration SNAPSHOT_TIMEOUT = Duration.ofSeconds(10);
 
     private final String source;
     private final Map<String, DemoNode> nodes = new LinkedHashMap<>();
     private final Map<String, TreeSnapshot> snapshots = new TreeMap<>();
 
-    /** @param snapshots what each node said, by node; those that did not answer are missing */
+    /** @param snapshots by node name, without the nodes that did not answer */
     ObservedTree(List<DemoNode> living, Map<String, TreeSnapshot> snapshots) {
         this.source = living.get(0).name();
         living.forEach(node -> nodes.put(node.name(), node));
         this.snapshots.putAll(snapshots);
     }
 
-    /**
-     * Asks all nodes.
-     *
-     * @param living nodes that live, the source first
-     */
+    /** Queries the living nodes, of which the first is the source. */
     static ObservedTree of(List<DemoNode> living, Deadline deadline) {
-        Deadline answers = deadline.atMost(ANSWER_TIME);
+        Deadline answers = deadline.atMost(SNAPSHOT_TIMEOUT);
         Map<DemoNode, CompletableFuture<TreeSnapshot>> asked = new LinkedHashMap<>();
         living.forEach(node -> asked.put(node, node.group().tree().toCompletableFuture()));
         Map<String, TreeSnapshot> snapshots = new TreeMap<>();
@@ -60,12 +56,10 @@ final class ObservedTree {
         return source;
     }
 
-    /** What a node said of itself. */
     Optional<TreeSnapshot> snapshotOf(String node) {
         return Optional.ofNullable(snapshots.get(node));
     }
 
-    /** The parent a node names. */
     Optional<String> parentOf(String node) {
         return snapshotOf(node).flatMap(TreeSnapshot::parent);
     }
@@ -82,18 +76,18 @@ final class ObservedTree {
         return Optional.ofNullable(nodes.get(name));
     }
 
-    /** Living nodes that have no place under the source, or of which the source does not know; in the order of the start. */
+    /** Returns the living nodes that are not attached below the source, or unknown to it, in start order. */
     List<DemoNode> missing() {
         Set<String> known = new TreeSet<>();
         snapshotOf(source).ifPresent(root -> root.subtree().forEach(member -> known.add(member.name())));
-        return nodes.values().stream().filter(node -> !placed(node, known)).toList();
+        return nodes.values().stream().filter(node -> !isAttached(node, known)).toList();
     }
 
-    private boolean placed(DemoNode node, Set<String> known) {
-        boolean follows = snapshotOf(node.name())
+    private boolean isAttached(DemoNode node, Set<String> known) {
+        boolean hasSourceAsRoot = snapshotOf(node.name())
                 .filter(s -> s.attached() && s.root().filter(source::equals).isPresent())
                 .isPresent();
-        return follows
+        return hasSourceAsRoot
                 && (node.name().equals(source)
                         ? parentOf(source).isEmpty()
                         : known.contains(node.name())
@@ -118,7 +112,7 @@ final class ObservedTree {
         return Optional.empty();
     }
 
-    /** Emulated delay along the tree over direct delay from the source, of every receiver under the source; ascending. */
+    /** Returns the stretch of each attached receiver (delay along the tree / direct delay), in ascending order. */
     List<Double> stretches() {
         return nodes.values().stream()
                 .filter(node -> !node.name().equals(source))
@@ -131,9 +125,10 @@ final class ObservedTree {
     private static double stretch(List<DemoNode> path) {
         long along = 0;
         for (int i = 1; i < path.size(); i++) {
-            along += path.get(i - 1).place().delayNanos(path.get(i).place());
+            along += path.get(i - 1).location().delayNanos(path.get(i).location());
         }
-        long direct = path.get(0).place().delayNanos(path.get(path.size() - 1).place());
+        long direct =
+                path.get(0).location().delayNanos(path.get(path.size() - 1).location());
         return (double) along / direct;
     }
 }

@@ -3,24 +3,24 @@ package dev.banyan.bench.demo;
 import com.sun.management.OperatingSystemMXBean;
 import java.lang.management.ManagementFactory;
 
-/** How much of this machine's processors the other programs take. One thread. */
+/** Measures the CPU use of the other processes on this machine. Not thread-safe. */
 final class OtherPrograms {
-    /** A Java runtime that somebody has put together may lack it. */
+    /** A runtime image built with jlink may lack this module. */
     private static final String MODULE = "jdk.management";
 
-    private final boolean known = ModuleLayer.boot().findModule(MODULE).isPresent();
+    private final boolean available = ModuleLayer.boot().findModule(MODULE).isPresent();
 
-    /** The first {@link #share} counts from now on. */
+    /** Starts the first measurement interval. */
     OtherPrograms() {
         share();
     }
 
-    /** Their part of all processors since this was asked before, 0 to 1; 0 where nobody knows. */
+    /** Returns their fraction of all CPUs since the previous call, 0 to 1; 0 if it is unknown. */
     double share() {
-        return known ? Counters.share() : 0;
+        return available ? Counters.share() : 0;
     }
 
-    /** Loaded only where the module is. */
+    /** A separate class, so that it is loaded only if the module is present. */
     private static final class Counters {
         private static final OperatingSystemMXBean SYSTEM =
                 ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class);

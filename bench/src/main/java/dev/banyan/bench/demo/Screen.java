@@ -1,44 +1,39 @@
 package dev.banyan.bench.demo;
 
-/** Where the demo tells its story. Lines may come from several threads at once. */
+/** The output of the demo. Several threads may print concurrently. */
 public interface Screen {
-    /** What a line of the story is about; decides its colour where there are colours. */
+    /** The kind of a line, which determines its colour on a terminal. */
     enum Tone {
-        /** What happens as planned. */
         PLAIN,
-        /** What went well. */
         GOOD,
-        /** What died or failed. */
         BAD,
-        /** What helps to understand the rest. */
         FAINT
     }
 
-    /** A line of the story. */
+    /** Prints a line of the main output. */
     void tell(Tone tone, String line);
 
-    /** A line of the story as planned. */
     default void tell(String line) {
         tell(Tone.PLAIN, line);
     }
 
-    /** A line beside the story: something to know about the demo itself. */
+    /** Prints a diagnostic message about the demo itself. */
     void note(String line);
 
     /** Whether {@link #tell} shows characters beyond ASCII. */
     boolean unicode();
 
-    /** Starts to show how far the transfer is; one at a time. */
+    /** Starts a progress indicator. At most one is open at a time. */
     Meter meter(String task, long totalBytes);
 
-    /** Shows how far the transfer is. One thread at a time. */
+    /** The progress indicator of the transfer. Not thread-safe. */
     interface Meter extends AutoCloseable {
         /**
-         * Shows that so much is done.
+         * Updates the progress.
          *
-         * @param bytes how many are done; not less than before
-         * @param complete how many receivers have the whole file
-         * @param receivers how many receivers live
+         * @param bytes the total received; never decreases
+         * @param complete the number of receivers that have the whole file
+         * @param receivers the number of living receivers
          */
         void reached(long bytes, int complete, int receivers);
 

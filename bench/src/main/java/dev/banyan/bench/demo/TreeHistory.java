@@ -13,13 +13,13 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What happened to the nodes' places, from the events of all of them: counts, and a line of the story for each node that
- * lost its parent and found another. Safe for use by several threads.
+ * Counts the tree changes in the events of all nodes, and prints a line for each orphan that finds a new parent.
+ * Thread-safe.
  */
 final class TreeHistory {
     private final Screen screen;
     private final Map<String, String> cities = new TreeMap<>();
-    private final Map<String, Life> lives = new TreeMap<>();
+    private final Map<String, NodeState> states = new TreeMap<>();
     private final Map<String, Instant> deaths = new TreeMap<>();
     private boolean counting;
     private int childrenMax;
@@ -27,94 +27,93 @@ final class TreeHistory {
     private long changes;
     private long lastChangeNanos = System.nanoTime();
 
-    /** What is known of one node; guarded by the journal. */
-    private static final class Life {
+    /** Guarded by the history. */
+    private static final class NodeState {
         private final TreeSet<String> children = new TreeSet<>();
-        /** Children of which an event spoke: the snapshot says nothing newer about them. */
-        private final TreeSet<String> mentioned = new TreeSet<>();
+        /** The children that an event has named. Events take precedence over snapshots, which may be older. */
+        private final TreeSet<String> childrenInEvents = new TreeSet<>();
 
         private @Nullable String parent;
-        /** An event spoke of the parent: the snapshot says nothing newer about it. */
-        private boolean moved;
+        /** Whether an event has set the parent, which snapshots then no longer do. */
+        private boolean parentFromEvent;
 
-        private OverlayEvent.@Nullable Orphaned lost;
+        private OverlayEvent.@Nullable Orphaned orphanedEvent;
         private int orphaned;
         private int reattached;
         private Duration slowest = Duration.ZERO;
     }
 
-    /** @param places all nodes */
-    TreeHistory(Iterable<Location> places, Screen screen) {
+    TreeHistory(Iterable<Location> locations, Screen screen) {
         this.screen = screen;
-        places.forEach(place -> {
-            cities.put(place.node(), place.label());
-            lives.put(place.node(), new Life());
+        locations.forEach(location -> {
+            cities.put(location.node(), location.label());
+            states.put(location.node(), new NodeState());
         });
     }
 
-    /** Losses and repairs count from now on. */
+    /** Resets the counts of orphans and re-attachments, and starts counting. */
     synchronized void startCounting() {
         counting = true;
-        lives.values().forEach(life -> {
-            life.orphaned = 0;
-            life.reattached = 0;
-            life.slowest = Duration.ZERO;
+        states.values().forEach(state -> {
+            state.orphaned = 0;
+            state.reattached = 0;
+            state.slowest = Duration.ZERO;
         });
     }
 
-    /** A node dies now; what its stream still says is of no interest. */
-    synchronized void died(String node, Instant at) {
+    /** Records a kill. Later events of that node are ignored. */
+    synchronized void markKilled(String node, Instant at) {
         deaths.put(node, at);
     }
 
-    /** How a node says it stands; tells what happened before its events were followed. */
+    /** Adds a snapshot, which covers the changes before the subscription to the events of the node. */
     synchronized void standing(TreeSnapshot snapshot) {
         if (deaths.containsKey(snapshot.self())) {
             return;
         }
-        Life life = lifeOf(snapshot.self());
-        if (!life.moved) {
-            life.parent = snapshot.parent().orElse(null);
+        NodeState state = stateOf(snapshot.self());
+        if (!state.parentFromEvent) {
+            state.parent = snapshot.parent().orElse(null);
         }
-        life.children.removeIf(child -> !life.mentioned.contains(child));
+        state.children.removeIf(child -> !state.childrenInEvents.contains(child));
         snapshot.children().stream()
                 .map(TreeSnapshot.Child::name)
-                .filter(child -> !life.mentioned.contains(child))
-                .forEach(life.children::add);
-        childrenMax = Math.max(childrenMax, life.children.size());
+                .filter(child -> !state.childrenInEvents.contains(child))
+                .forEach(state.children::add);
+        childrenMax = Math.max(childrenMax, state.children.size());
     }
 
-    /** Something happened at a node; its events come in order. */
+    /** Adds an event. The events of one node arrive in order. */
     synchronized void happened(String node, OverlayEvent event) {
         if (deaths.containsKey(node)) {
             return;
         }
-        Life life = lifeOf(node);
+        NodeState state = stateOf(node);
         if (event instanceof OverlayEvent.ChildAttached attached) {
-            life.mentioned.add(attached.child());
-            life.children.add(attached.child());
-            childrenMax = Math.max(childrenMax, life.children.size());
+            state.childrenInEvents.add(attached.child());
+            state.children.add(attached.child());
+            childrenMax = Math.max(childrenMax, state.children.size());
         } else if (event instanceof OverlayEvent.ChildDetached detached) {
-            life.mentioned.add(detached.child());
-            life.children.remove(detached.child());
+            state.childrenInEvents.add(detached.child());
+            state.children.remove(detached.child());
         } else if (event instanceof OverlayEvent.Orphaned orphaned) {
-            lostParent(life, orphaned);
+            lostParent(state, orphaned);
         } else if (event instanceof OverlayEvent.ParentChanged changed) {
-            parentChanged(node, life, changed);
+            parentChanged(node, state, changed);
         } else if (event instanceof OverlayEvent.Missed gap) {
             missed += gap.count();
         }
     }
 
-    /** The events of a node ended with an error; if it lives, some are missed. */
+    /** Records the failure of a node's event stream, which counts as a missed event unless the node was killed. */
     synchronized void broken(String node) {
         missed += deaths.containsKey(node) ? 0 : 1;
     }
 
-    private void lostParent(Life life, OverlayEvent.Orphaned orphaned) {
-        if (life.lost == null) {
-            life.lost = orphaned;
-            life.orphaned += counting ? 1 : 0;
+    private void lostParent(NodeState state, OverlayEvent.Orphaned orphaned) {
+        if (state.orphanedEvent == null) {
+            state.orphanedEvent = orphaned;
+            state.orphaned += counting ? 1 : 0;
         }
         changed();
     }
@@ -124,22 +123,22 @@ final class TreeHistory {
         lastChangeNanos = System.nanoTime();
     }
 
-    private void parentChanged(String node, Life life, OverlayEvent.ParentChanged changed) {
+    private void parentChanged(String node, NodeState state, OverlayEvent.ParentChanged changed) {
         changed();
-        life.parent = changed.to().orElse(null);
-        life.moved = true;
-        OverlayEvent.Orphaned lost = life.lost;
-        life.lost = null;
-        if (lost == null && !changed.repair()) {
+        state.parent = changed.to().orElse(null);
+        state.parentFromEvent = true;
+        OverlayEvent.Orphaned orphanedEvent = state.orphanedEvent;
+        state.orphanedEvent = null;
+        if (orphanedEvent == null && !changed.repair()) {
             return;
         }
-        Optional<String> former = lost == null ? changed.from() : Optional.of(lost.lostParent());
+        Optional<String> former = orphanedEvent == null ? changed.from() : Optional.of(orphanedEvent.lostParent());
         Duration since = former.flatMap(parent -> Optional.ofNullable(deaths.get(parent)))
                 .map(death -> nonNegative(Duration.between(death, changed.at())))
                 .orElse(changed.detached());
         if (counting) {
-            life.reattached++;
-            life.slowest = life.slowest.compareTo(since) < 0 ? since : life.slowest;
+            state.reattached++;
+            state.slowest = state.slowest.compareTo(since) < 0 ? since : state.slowest;
         }
         screen.tell(Screen.Tone.GOOD, line(node, former, changed, since));
     }
@@ -165,12 +164,12 @@ final class TreeHistory {
         return cities.getOrDefault(node, node);
     }
 
-    private Life lifeOf(String node) {
-        Life life = lives.get(node);
-        if (life == null) {
+    private NodeState stateOf(String node) {
+        NodeState state = states.get(node);
+        if (state == null) {
             throw new IllegalArgumentException("no such node: " + node);
         }
-        return life;
+        return state;
     }
 
     /** Most children that any node had at once. */
@@ -180,17 +179,17 @@ final class TreeHistory {
 
     /** Losses of a parent at nodes that live, since {@link #startCounting}. */
     synchronized int orphans() {
-        return living().mapToInt(life -> life.orphaned).sum();
+        return living().mapToInt(state -> state.orphaned).sum();
     }
 
     /** Repairs at nodes that live, since {@link #startCounting}. */
     synchronized int reattachments() {
-        return living().mapToInt(life -> life.reattached).sum();
+        return living().mapToInt(state -> state.reattached).sum();
     }
 
     /** The longest of those repairs. */
     synchronized Duration slowestReattachment() {
-        return living().map(life -> life.slowest).max(Duration::compareTo).orElse(Duration.ZERO);
+        return living().map(state -> state.slowest).max(Duration::compareTo).orElse(Duration.ZERO);
     }
 
     /** Events that were dropped because this JVM was too slow; the counts are too low then. */
@@ -198,27 +197,26 @@ final class TreeHistory {
         return missed;
     }
 
-    /** How often a node has lost or changed its parent. */
+    /** The number of times that any node has lost or changed its parent. */
     synchronized long changes() {
         return changes;
     }
 
-    /** For how long no node has lost or changed its parent. */
-    synchronized Duration calmFor() {
+    synchronized Duration timeSinceLastChange() {
         return Duration.ofNanos(System.nanoTime() - lastChangeNanos);
     }
 
-    /** Whether the events have told all that a node's own view shows by now, and it has a parent that lives (or is the root). */
+    /** Returns whether the node has a living parent or is the root, and the recorded events agree with its snapshot. */
     synchronized boolean agreesWith(TreeSnapshot snapshot) {
-        Life life = lifeOf(snapshot.self());
-        return life.lost == null
+        NodeState state = stateOf(snapshot.self());
+        return state.orphanedEvent == null
                 && snapshot.attached()
                 && snapshot.parent().filter(deaths::containsKey).isEmpty()
-                && (missed > 0 || snapshot.parent().equals(Optional.ofNullable(life.parent)));
+                && (missed > 0 || snapshot.parent().equals(Optional.ofNullable(state.parent)));
     }
 
-    private Stream<Life> living() {
-        return lives.entrySet().stream()
+    private Stream<NodeState> living() {
+        return states.entrySet().stream()
                 .filter(entry -> !deaths.containsKey(entry.getKey()))
                 .map(Map.Entry::getValue);
     }

@@ -24,35 +24,37 @@ final class TreePicture {
         this.tree = tree;
     }
 
-    /** The lines of the picture; nodes whose way to the source is unknown stand in the last one. */
+    /**
+     * Returns the lines of the picture. The last one lists the nodes without a path to the source, if there are any.
+     */
     static List<String> draw(ObservedTree tree, List<DemoNode> living, boolean unicode) {
         TreePicture picture = new TreePicture(tree);
         int drawn = picture.expandFromTheTop();
         TreeDrawing drawing = new TreeDrawing(unicode, picture::drawnChildrenOf, picture::row);
         drawing.add(tree.source());
         List<String> text = new ArrayList<>(drawing.text());
-        List<String> apart = new ArrayList<>();
+        List<String> disconnected = new ArrayList<>();
         int depth = 0;
         for (DemoNode node : living) {
             Optional<List<DemoNode>> path = tree.pathFromSource(node.name());
             if (path.isPresent()) {
                 depth = Math.max(depth, path.get().size() - 1);
             } else {
-                apart.add(node.city());
+                disconnected.add(node.city());
             }
         }
-        int connected = living.size() - apart.size();
+        int connected = living.size() - disconnected.size();
         if (drawn < connected) {
             text.add(drawn + " of " + connected + " nodes are shown; the farthest is " + depth
                     + " hops from the source");
         }
-        if (!apart.isEmpty()) {
-            text.add("not connected to the source: " + Names.some(apart, Names.IN_A_RESULT));
+        if (!disconnected.isEmpty()) {
+            text.add("not connected to the source: " + Names.some(disconnected, Names.IN_A_RESULT));
         }
         return text;
     }
 
-    /** Level by level, and all children of a node or none. @return the number of nodes to draw */
+    /** Expands breadth first, with all children of a node or none, and returns the number of nodes to draw. */
     private int expandFromTheTop() {
         List<String> drawn = new ArrayList<>(List.of(tree.source()));
         for (int i = 0; i < drawn.size(); i++) {

@@ -11,27 +11,27 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/** Judges a delivery by what is on disk, and says so. */
+/** Verifies the copies on disk, and prints the result of the demo. */
 final class Verdict {
     private static final int DIGEST_SHOWN = 12;
 
     private final DemoOptions options;
     private final List<DemoNode> nodes;
-    private final TreeHistory journal;
+    private final TreeHistory history;
     private final Screen screen;
 
     /** @param nodes all nodes, dead ones too, the source first */
-    Verdict(DemoOptions options, List<DemoNode> nodes, TreeHistory journal, Screen screen) {
+    Verdict(DemoOptions options, List<DemoNode> nodes, TreeHistory history, Screen screen) {
         this.options = options;
         this.nodes = nodes;
-        this.journal = journal;
+        this.history = history;
         this.screen = screen;
     }
 
     /**
-     * Compares the copies with the original and tells the result.
+     * Compares the copies with the original and prints the result.
      *
-     * @param unrepaired what is wrong with the tree at the end
+     * @param unrepaired the problems of the tree at the end
      * @param sha256 of the original before it was sent, in hex
      */
     DemoOutcome give(DemoTransfer.Outcome delivery, List<String> unrepaired, Path file, long fileBytes, String sha256) {
@@ -53,7 +53,7 @@ final class Verdict {
         return new DemoOutcome(report, problems);
     }
 
-    /** Where each survivor's file should be; the source's is the original. */
+    /** Returns the expected path of each survivor's file. The source has the original. */
     private Map<String, Path> copies(List<DemoNode> survivors, String transfer, Path file) {
         Map<String, Path> copies = new LinkedHashMap<>();
         for (DemoNode node : survivors) {
@@ -93,25 +93,25 @@ final class Verdict {
                 delivery.elapsed().toNanos() / (double) TimeUnit.SECONDS.toNanos(1),
                 fileBytes == 0 ? 0 : (double) sentBytes / fileBytes,
                 options.fanOut(),
-                journal.childrenMax(),
-                journal.orphans(),
-                journal.reattachments(),
+                history.childrenMax(),
+                history.orphans(),
+                history.reattachments(),
                 percentile(delivery.stretches(), 0.5),
                 percentile(delivery.stretches(), 0.9),
                 stall.toMillis());
     }
 
-    /** The smallest value that at least this part of all values does not exceed; 0 if there are none. */
-    static double percentile(List<Double> ascending, double part) {
+    /** Returns the nearest-rank percentile, for a fraction from 0 to 1; 0 if there are no values. */
+    static double percentile(List<Double> ascending, double fraction) {
         if (ascending.isEmpty()) {
             return 0;
         }
-        return ascending.get(Math.max(0, (int) Math.ceil(part * ascending.size()) - 1));
+        return ascending.get(Math.max(0, (int) Math.ceil(fraction * ascending.size()) - 1));
     }
 
     private void tell(DemoReport report, DemoTransfer.Outcome delivery, String sha256, List<String> problems) {
         delivery.result()
-                .ifPresent(result -> screen.tell(Screen.Tone.FAINT, "Source: " + DemoTransfer.account(result, nodes)));
+                .ifPresent(result -> screen.tell(Screen.Tone.FAINT, "Source: " + DemoTransfer.summary(result, nodes)));
         screen.tell(Screen.Tone.FAINT, repairs(report));
         screen.tell(
                 Screen.Tone.FAINT,
@@ -121,9 +121,9 @@ final class Verdict {
                 Screen.Tone.FAINT,
                 "Delay along the tree: " + Format.decimal(report.stretchP50(), 2) + " times the direct delay (median), "
                         + Format.decimal(report.stretchP90(), 2) + " times (p90)");
-        if (journal.missed() > 0) {
+        if (history.missed() > 0) {
             screen.note(
-                    journal.missed() + " events were missed, so the counts of orphans and re-attachments are too low");
+                    history.missed() + " events were missed, so the counts of orphans and re-attachments are too low");
         }
         problems.forEach(problem -> screen.tell(Screen.Tone.BAD, problem));
         boolean good = problems.isEmpty() && report.verified() == report.survivors();
@@ -136,7 +136,7 @@ final class Verdict {
         }
         return "Repair: " + Format.count(report.orphans(), "orphan", "orphans") + ", "
                 + Format.count(report.reattachments(), "re-attachment", "re-attachments") + ", the slowest after "
-                + Format.millis(journal.slowestReattachment())
+                + Format.millis(history.slowestReattachment())
                 + (report.killed() == 0 ? ", although no node was killed" : "");
     }
 

@@ -7,122 +7,113 @@ import java.util.function.DoubleSupplier;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/**
- * How the demo waits: as long as something moves. All takes longer on a busy machine, so only a standstill tells that nothing will come. One
- * thread.
- */
+/** Waits that time out only if there is no progress, because a busy machine slows everything down. Not thread-safe. */
 final class Waits {
-    /** A wait in which nothing moves for so long is given up. */
+    /** The default time without progress after which a wait fails. */
     static final Duration STANDSTILL = Duration.ofMinutes(2);
 
-    /** A wait that lasts longer says what it waits for, and again after as long. */
-    private static final Duration TELL_EVERY = Duration.ofSeconds(20);
+    /** The interval at which a long wait prints the nodes that it is waiting for. */
+    private static final Duration NOTE_INTERVAL = Duration.ofSeconds(20);
 
     /**
-     * A standstill is seen by so many looks at least. Whoever looks late was stopped, and what has not moved meanwhile perhaps had no time to
-     * either.
+     * The minimum number of polls without progress before a timeout. A late poll means that the JVM was suspended, and
+     * the nodes had no chance to progress either.
      */
-    private static final int LOOKS_MIN = 24;
+    private static final int POLLS_MIN = 24;
 
-    /** Of more nodes than that a note names some only. */
+    /** The maximum length of the list of nodes in a note. */
     private static final int NAMED_MAX = 4;
 
-    /** Other programs that take a larger part of the processors are worth a word. */
-    private static final double MUCH = 0.25;
+    /** Messages mention other programs if they use at least this fraction of the CPUs. */
+    private static final double BUSY_SHARE = 0.25;
 
     private final Deadline deadline;
-    private final Duration standstill;
+    private final Duration stallTimeout;
     private final Screen screen;
     private final LongSupplier nanoTime;
     private final DoubleSupplier othersShare;
 
     /** @param deadline of the whole demo, which ends all waits */
-    Waits(Deadline deadline, Duration standstill, Screen screen) {
-        this(deadline, standstill, screen, System::nanoTime, new OtherPrograms()::share);
+    Waits(Deadline deadline, Duration stallTimeout, Screen screen) {
+        this(deadline, stallTimeout, screen, System::nanoTime, new OtherPrograms()::share);
     }
 
-    /** @param othersShare the part of the processors that other programs took since it was asked before, 0 to 1 */
-    Waits(Deadline deadline, Duration standstill, Screen screen, LongSupplier nanoTime, DoubleSupplier othersShare) {
+    /** @param othersShare see {@link OtherPrograms#share} */
+    Waits(Deadline deadline, Duration stallTimeout, Screen screen, LongSupplier nanoTime, DoubleSupplier othersShare) {
         this.deadline = deadline;
-        this.standstill = standstill;
+        this.stallTimeout = stallTimeout;
         this.screen = screen;
         this.nanoTime = nanoTime;
         this.othersShare = othersShare;
     }
 
-    /** Ends the whole demo. */
     Deadline deadline() {
         return deadline;
     }
 
-    /** Begins to wait for something. */
     Wait begin() {
         return new Wait();
     }
 
-    /** One wait, from its begin until what is waited for has come or {@link #over} says that it will not. */
+    /** One wait. The caller polls its condition and {@link #timedOut}, with a {@link #pause} between the polls. */
     final class Wait {
         private final long beginNanos = nanoTime.getAsLong();
-        private long lookedNanos = beginNanos;
-        private long toldNanos = beginNanos;
-        private long quietNanos;
-        private @Nullable Object before;
+        private long polledNanos = beginNanos;
+        private long notedNanos = beginNanos;
+        private long stalledNanos;
+        private @Nullable Object lastProgress;
 
         /**
-         * Whether to give up.
+         * Returns whether the wait or the whole demo has timed out.
          *
-         * @param moving equal to what it was at the look before if nothing has moved
+         * @param progress any value that equals that of the previous call if there was no progress
          */
-        boolean over(Object moving) {
+        boolean timedOut(Object progress) {
             long now = nanoTime.getAsLong();
-            quietNanos = moving.equals(before)
-                    ? quietNanos + Math.min(now - lookedNanos, standstill.toNanos() / LOOKS_MIN)
+            stalledNanos = progress.equals(lastProgress)
+                    ? stalledNanos + Math.min(now - polledNanos, stallTimeout.toNanos() / POLLS_MIN)
                     : 0;
-            lookedNanos = now;
-            before = moving;
-            return deadline.passed() || quietNanos >= standstill.toNanos();
+            polledNanos = now;
+            lastProgress = progress;
+            return deadline.passed() || stalledNanos >= stallTimeout.toNanos();
         }
 
-        /** Like {@link #over(Object)}; tells the user now and then which nodes lack what is waited for. */
-        boolean over(Object moving, String lacking, List<String> nodes) {
-            boolean over = over(moving);
-            if (!over && lookedNanos - toldNanos >= TELL_EVERY.toNanos()) {
-                toldNanos = lookedNanos;
+        /** Also prints periodically that {@code nodes} are still in {@code pendingState}, such as "not started". */
+        boolean timedOut(Object progress, String pendingState, List<String> nodes) {
+            boolean timedOut = timedOut(progress);
+            if (!timedOut && polledNanos - notedNanos >= NOTE_INTERVAL.toNanos()) {
+                notedNanos = polledNanos;
                 double others = othersShare.getAsDouble();
-                screen.note("still " + lacking + ": " + Names.some(nodes, NAMED_MAX)
-                        + (others < MUCH ? "" : "; " + busy(others) + ", which slows the demo down"));
+                screen.note("still " + pendingState + ": " + Names.some(nodes, NAMED_MAX)
+                        + (others < BUSY_SHARE ? "" : "; " + busy(others) + ", which slows the demo down"));
             }
-            return over;
+            return timedOut;
         }
 
-        /** Why the wait was given up, and what the user can do; only after {@link #over} said so. */
-        String failure(String lacking, List<String> nodes) {
-            return lacking + " after "
-                    + Duration.ofNanos(lookedNanos - beginNanos).toSeconds() + " s: "
+        /** Returns the message for a wait that has timed out: the pending nodes and the {@link #reason}. */
+        String failure(String pendingState, List<String> nodes) {
+            return pendingState + " after "
+                    + Duration.ofNanos(polledNanos - beginNanos).toSeconds() + " s: "
                     + Names.some(nodes, Names.IN_A_RESULT) + "; "
                     + reason();
         }
 
-        /** As in {@link #failure}. */
+        /** Returns the cause of the timeout, with advice. */
         String reason() {
             double others = othersShare.getAsDouble();
-            String load = others < MUCH ? "" : "; " + busy(others);
+            String load = others < BUSY_SHARE ? "" : "; " + busy(others);
             if (deadline.passed()) {
-                boolean most = deadline.total().compareTo(DemoOptions.TIMEOUT_MAX) >= 0;
+                boolean atMaximum = deadline.total().compareTo(DemoOptions.TIMEOUT_MAX) >= 0;
                 return "the demo timed out after " + deadline.total().toSeconds() + " s (--timeout)" + load + "; use "
-                        + (most ? "" : "a longer --timeout, or ") + "fewer --nodes";
+                        + (atMaximum ? "" : "a longer --timeout, or ") + "fewer --nodes";
             }
-            return "no progress for " + standstill.toSeconds() + " s" + load + "; "
+            return "no progress for " + stallTimeout.toSeconds() + " s" + load + "; "
                     + (load.isEmpty()
                             ? "use fewer --nodes, or check the log with --log-level info"
                             : "run the demo again when the machine is idle, or use fewer --nodes");
         }
 
-        /**
-         * A rest between two looks.
-         *
-         * @throws DemoException if the thread is interrupted
-         */
+        /** @throws DemoException if the thread is interrupted */
         void pause(Duration time) {
             deadline.pause(time);
         }

@@ -1,10 +1,6 @@
 /**
- * The demo: many nodes in one JVM, spread over an emulated world, send a real file through their tree while some of them
- * are killed. It is an application like any other: it uses the public API of the overlay and nothing beneath it.
- *
- * <p>Flows in: options, a file, a way to start nodes. Flows out: the story on a {@link dev.banyan.bench.demo.Screen}, figures in
- * a {@link dev.banyan.bench.demo.DemoReport}. Must not be here: knowledge of how nodes, trees and transfers work inside, and of
- * command lines.
+ * {@code banyan demo}: nodes in one JVM, with emulated delays between cities, send a real file while some of them are
+ * killed. Like an application, it controls the nodes only through the public API of the overlay.
  */
 @NullMarked
 package dev.banyan.bench.demo;

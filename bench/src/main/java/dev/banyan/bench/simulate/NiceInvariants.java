@@ -52,11 +52,11 @@ final class NiceInvariants {
     }
 
     private void checkAgreement(NodeId node, ClusterRoster roster) {
-        ClusterRoster truth =
+        ClusterRoster leadersRoster =
                 leadersByLayer.getOrDefault(roster.layer(), new TreeMap<>()).get(roster.leader());
-        if (truth == null) {
+        if (leadersRoster == null) {
             found.add("the leader of " + node + " in layer " + roster.layer() + " leads no cluster there");
-        } else if (!truth.members().equals(roster.members())) {
+        } else if (!leadersRoster.members().equals(roster.members())) {
             found.add(node + " and its leader disagree on the members of their cluster in layer " + roster.layer());
         }
     }

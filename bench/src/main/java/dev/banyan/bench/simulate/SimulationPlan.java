@@ -35,9 +35,9 @@ public record SimulationPlan(
     private static final Duration DURATION_MAX = Duration.ofHours(24);
     private static final Duration HEARTBEAT_MIN = Duration.ofMillis(100);
     private static final Duration HEARTBEAT_MAX = Duration.ofSeconds(60);
-    private static final Duration JOINS_MAX = Duration.ofSeconds(200);
-    private static final Duration STORM = Duration.ofSeconds(10);
-    private static final int JOINS_PART = 5;
+    private static final Duration JOIN_TIME_MAX = Duration.ofSeconds(200);
+    private static final Duration STORM_JOIN_TIME = Duration.ofSeconds(10);
+    private static final int JOIN_TIME_DIVISOR = 5;
 
     public SimulationPlan {
         if (members < 1 || members > MEMBERS_MAX) {
@@ -58,15 +58,15 @@ public record SimulationPlan(
         });
     }
 
-    private static boolean isBetween(Duration least, Duration value, Duration most) {
-        return value.compareTo(least) >= 0 && value.compareTo(most) <= 0;
+    private static boolean isBetween(Duration min, Duration value, Duration max) {
+        return value.compareTo(min) >= 0 && value.compareTo(max) <= 0;
     }
 
     /** Returns the length of the period in which members join. */
     long joinNanos() {
         return scenario == Scenario.JOIN_STORM
-                ? STORM.toNanos()
-                : Math.min(JOINS_MAX.toNanos(), duration.toNanos() / JOINS_PART);
+                ? STORM_JOIN_TIME.toNanos()
+                : Math.min(JOIN_TIME_MAX.toNanos(), duration.toNanos() / JOIN_TIME_DIVISOR);
     }
 
     /** Returns the virtual time of the end, after the faults and the recovery. */

@@ -16,89 +16,89 @@ class TreeHistoryTest {
     private static final Instant NOW = Instant.parse("2026-01-01T00:00:00Z");
 
     private final RecordingScreen screen = new RecordingScreen();
-    private final TreeHistory journal = new TreeHistory(
+    private final TreeHistory history = new TreeHistory(
             List.of(
-                    Worlds.node("Zurich").place(),
-                    Worlds.node("Lima").place(),
-                    Worlds.node("Bogota").place()),
+                    Worlds.node("Zurich").location(),
+                    Worlds.node("Lima").location(),
+                    Worlds.node("Bogota").location()),
             screen);
 
     @BeforeEach
     void count() {
-        journal.startCounting();
+        history.startCounting();
     }
 
     @Test
     void tellsWhoLostWhomAndWhereItWentAfterTheDeathHowSoon() {
-        journal.died("bogota", NOW);
-        journal.happened("lima", new OverlayEvent.Orphaned(NOW.plusMillis(30), "bogota", "PARENT_LOST", "reset"));
-        journal.happened("lima", moved(NOW.plusMillis(412), "bogota", "zurich", true));
+        history.markKilled("bogota", NOW);
+        history.happened("lima", new OverlayEvent.Orphaned(NOW.plusMillis(30), "bogota", "PARENT_LOST", "reset"));
+        history.happened("lima", moved(NOW.plusMillis(412), "bogota", "zurich", true));
 
         assertThat(screen.story()).isEqualTo("Lima lost its parent Bogota; re-attached to Zurich after 412 ms");
-        assertThat(journal.orphans()).isEqualTo(1);
-        assertThat(journal.reattachments()).isEqualTo(1);
-        assertThat(journal.slowestReattachment()).isEqualTo(Duration.ofMillis(412));
+        assertThat(history.orphans()).isEqualTo(1);
+        assertThat(history.reattachments()).isEqualTo(1);
+        assertThat(history.slowestReattachment()).isEqualTo(Duration.ofMillis(412));
     }
 
     @Test
     void aMoveToABetterParentIsNoRepair() {
-        journal.happened("lima", moved(NOW, "bogota", "zurich", false));
+        history.happened("lima", moved(NOW, "bogota", "zurich", false));
 
-        assertThat(journal.reattachments()).isZero();
+        assertThat(history.reattachments()).isZero();
         assertThat(screen.story()).isEmpty();
     }
 
     @Test
     void anOrphanIsRepairedWhateverTheCauseSays() {
-        journal.happened("lima", new OverlayEvent.Orphaned(NOW, "bogota", "PARENT_LOST", ""));
-        journal.happened("lima", new OverlayEvent.Orphaned(NOW, "bogota", "PARENT_LOST", ""));
-        journal.happened("lima", moved(NOW, "bogota", "zurich", false));
+        history.happened("lima", new OverlayEvent.Orphaned(NOW, "bogota", "PARENT_LOST", ""));
+        history.happened("lima", new OverlayEvent.Orphaned(NOW, "bogota", "PARENT_LOST", ""));
+        history.happened("lima", moved(NOW, "bogota", "zurich", false));
 
-        assertThat(journal.orphans()).isEqualTo(1);
-        assertThat(journal.reattachments()).isEqualTo(1);
+        assertThat(history.orphans()).isEqualTo(1);
+        assertThat(history.reattachments()).isEqualTo(1);
     }
 
     @Test
     void whatHappenedBeforeCountingIsNotCounted() {
-        journal.happened("lima", new OverlayEvent.Orphaned(NOW, "bogota", "PARENT_LOST", ""));
-        journal.happened("lima", moved(NOW, "bogota", "zurich", true));
-        journal.startCounting();
+        history.happened("lima", new OverlayEvent.Orphaned(NOW, "bogota", "PARENT_LOST", ""));
+        history.happened("lima", moved(NOW, "bogota", "zurich", true));
+        history.startCounting();
 
-        assertThat(journal.orphans()).isZero();
-        assertThat(journal.reattachments()).isZero();
+        assertThat(history.orphans()).isZero();
+        assertThat(history.reattachments()).isZero();
     }
 
     @Test
     void whatHappenedToTheDeadIsNotCounted() {
-        journal.happened("lima", new OverlayEvent.Orphaned(NOW, "bogota", "PARENT_LOST", ""));
-        journal.died("lima", NOW);
-        journal.happened("lima", moved(NOW, "bogota", "zurich", true));
+        history.happened("lima", new OverlayEvent.Orphaned(NOW, "bogota", "PARENT_LOST", ""));
+        history.markKilled("lima", NOW);
+        history.happened("lima", moved(NOW, "bogota", "zurich", true));
 
-        assertThat(journal.orphans()).isZero();
-        assertThat(journal.reattachments()).isZero();
+        assertThat(history.orphans()).isZero();
+        assertThat(history.reattachments()).isZero();
     }
 
     @Test
     void theMostChildrenAtOnceAreRememberedAlsoThoseBeforeTheFirstEvent() {
-        journal.standing(standing("zurich", Optional.empty(), "lima"));
-        journal.happened("zurich", new OverlayEvent.ChildAttached(NOW, "bogota"));
-        journal.happened("zurich", new OverlayEvent.ChildDetached(NOW, "lima", "MOVED"));
-        journal.standing(standing("zurich", Optional.empty(), "lima"));
+        history.standing(standing("zurich", Optional.empty(), "lima"));
+        history.happened("zurich", new OverlayEvent.ChildAttached(NOW, "bogota"));
+        history.happened("zurich", new OverlayEvent.ChildDetached(NOW, "lima", "MOVED"));
+        history.standing(standing("zurich", Optional.empty(), "lima"));
 
-        assertThat(journal.childrenMax()).isEqualTo(2);
+        assertThat(history.childrenMax()).isEqualTo(2);
     }
 
     @Test
     void aNodeAgreesOnceItsEventsHaveToldWhatItSays() {
-        journal.standing(standing("lima", Optional.of("bogota")));
-        assertThat(journal.agreesWith(standing("lima", Optional.of("bogota")))).isTrue();
+        history.standing(standing("lima", Optional.of("bogota")));
+        assertThat(history.agreesWith(standing("lima", Optional.of("bogota")))).isTrue();
 
-        journal.died("bogota", NOW);
-        assertThat(journal.agreesWith(standing("lima", Optional.of("bogota")))).isFalse();
-        journal.happened("lima", new OverlayEvent.Orphaned(NOW, "bogota", "PARENT_LOST", ""));
-        assertThat(journal.agreesWith(standing("lima", Optional.of("zurich")))).isFalse();
-        journal.happened("lima", moved(NOW, "bogota", "zurich", true));
-        assertThat(journal.agreesWith(standing("lima", Optional.of("zurich")))).isTrue();
+        history.markKilled("bogota", NOW);
+        assertThat(history.agreesWith(standing("lima", Optional.of("bogota")))).isFalse();
+        history.happened("lima", new OverlayEvent.Orphaned(NOW, "bogota", "PARENT_LOST", ""));
+        assertThat(history.agreesWith(standing("lima", Optional.of("zurich")))).isFalse();
+        history.happened("lima", moved(NOW, "bogota", "zurich", true));
+        assertThat(history.agreesWith(standing("lima", Optional.of("zurich")))).isTrue();
     }
 
     private static OverlayEvent moved(Instant at, String from, String to, boolean repair) {

@@ -60,7 +60,7 @@ class TreePictureTest {
     @Test
     void drawsTheTopOfALargeTreeAndCountsTheRest() {
         List<DemoNode> many = Location.choose(CityTable.standard(), 250, 1).stream()
-                .map(place -> new DemoNode(place, null, null, null))
+                .map(location -> new DemoNode(location, null, null, null))
                 .toList();
         Map<String, String> parents = new TreeMap<>();
         for (int i = 1; i < many.size(); i++) {
@@ -88,8 +88,8 @@ class TreePictureTest {
         DemoNode paris = living.get(1);
         DemoNode tokyo = living.get(2);
         assertThat(stretches)
-                .contains((double) (zurich.place().delayNanos(paris.place())
-                                + paris.place().delayNanos(tokyo.place()))
-                        / zurich.place().delayNanos(tokyo.place()));
+                .contains((double) (zurich.location().delayNanos(paris.location())
+                                + paris.location().delayNanos(tokyo.location()))
+                        / zurich.location().delayNanos(tokyo.location()));
     }
 }

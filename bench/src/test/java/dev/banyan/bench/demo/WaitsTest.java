@@ -21,7 +21,7 @@ class WaitsTest {
         boolean over = false;
         for (int i = 0; i < seconds && !over; i++) {
             nanos += Duration.ofSeconds(1).toNanos();
-            over = wait.over(moving, "without a place", LIMA);
+            over = wait.timedOut(moving, "without a place", LIMA);
         }
         return over;
     }
@@ -55,8 +55,8 @@ class WaitsTest {
     void endsWithTheTimeOfTheDemoAlsoIfSomethingMoves() {
         Waits.Wait late = new Waits(Deadline.in(Duration.ZERO), STANDSTILL, screen, () -> nanos, () -> others).begin();
 
-        assertThat(late.over("a")).isTrue();
-        assertThat(late.over("b")).isTrue();
+        assertThat(late.timedOut("a")).isTrue();
+        assertThat(late.timedOut("b")).isTrue();
         assertThat(late.reason())
                 .startsWith("the demo timed out after 0 s (--timeout); use a longer --timeout, or fewer --nodes");
     }
@@ -76,7 +76,7 @@ class WaitsTest {
     void aNoteNamesSomeOfManyNodes() {
         overAfter(1, "a");
         nanos += Duration.ofSeconds(30).toNanos();
-        wait.over("b", "without a place", List.of("Lima", "Oslo", "Rome", "Bern", "Kyiv"));
+        wait.timedOut("b", "without a place", List.of("Lima", "Oslo", "Rome", "Bern", "Kyiv"));
 
         assertThat(screen.notes().strip()).isEqualTo("still without a place: Lima, Oslo, Rome and 2 more");
     }
