@@ -8,6 +8,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.stream.Collectors;
@@ -37,6 +38,17 @@ public final class Failures {
             Map.entry("banyan ask --within", "'--timeout'"));
 
     private Failures() {}
+
+    /** Makes a command line and its subcommands report their failures on the console. */
+    public static CommandLine install(CommandLine root, Console console, BooleanSupplier withStackTrace) {
+        return root.setParameterExceptionHandler((error, arguments) -> showUsageError(console, error, arguments))
+                .setExecutionExceptionHandler((error, command, parsed) -> error instanceof UsageException
+                        ? showUsageError(
+                                console,
+                                new ParameterException(command, error.getMessage()),
+                                parsed.originalArgs().toArray(String[]::new))
+                        : show(console, error, withStackTrace.getAsBoolean()));
+    }
 
     /**
      * Reports invalid arguments, with a suggestion if there is one and a pointer to the help.

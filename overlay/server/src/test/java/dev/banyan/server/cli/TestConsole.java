@@ -123,12 +123,10 @@ public final class TestConsole {
 
     /** Ends as the real command line does. */
     private int run(CommandLine commandLine, String... arguments) {
-        return commandLine
+        return Failures.install(commandLine, console, () -> false)
                 .setExpandAtFiles(false)
                 .setOut(console.outWriter())
                 .setErr(console.errWriter())
-                .setParameterExceptionHandler((error, args) -> Failures.showUsageError(console, error, args))
-                .setExecutionExceptionHandler((error, line, parsed) -> Failures.show(console, error, false))
                 .execute(arguments);
     }
 }
