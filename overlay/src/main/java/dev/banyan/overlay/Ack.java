@@ -1,6 +1,9 @@
 package dev.banyan.overlay;
 
-/** When a published message is acknowledged. On a durable topic, a store must also have it; see {@link AckRequirement}. */
+/**
+ * The point at which a published message is acknowledged. On a durable topic, a store must also have it; see
+ * {@link AckRequirement}.
+ */
 public enum Ack {
     /** When the message is in this node's log. It may not have reached any other member yet. */
     SENT,

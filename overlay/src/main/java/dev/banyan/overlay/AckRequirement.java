@@ -1,6 +1,9 @@
 package dev.banyan.overlay;
 
-/** What the acknowledgement of a message must confirm, in addition to {@link PublisherOptions#ack}. Immutable. */
+/**
+ * The conditions that the acknowledgement of a message must confirm, in addition to {@link PublisherOptions#ack}.
+ * Immutable.
+ */
 public final class AckRequirement {
     private static final AckRequirement DEFAULTS = new AckRequirement(0, 0, true);
     private static final AckRequirement NONE = new AckRequirement(0, 0, false);

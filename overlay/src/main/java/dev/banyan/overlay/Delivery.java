@@ -22,8 +22,8 @@ public sealed interface Delivery<T> {
     }
 
     /**
-     * Returns whether this is a {@linkplain #marksInterruption notice of interruption} that cannot concern a message with a stored acknowledgement. Only durable
-     * names get one, after a time in which no store was recording.
+     * Returns whether this is a {@linkplain #marksInterruption notice of interruption} that affects no message that was
+     * acknowledged as stored. Only durable names get one, after a time in which no store was recording.
      */
     default boolean sparesStoredMessages() {
         return this instanceof Gap<T> gap && marksInterruption() && gap.from() == 0;

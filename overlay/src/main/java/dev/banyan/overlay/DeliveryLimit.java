@@ -3,10 +3,10 @@ package dev.banyan.overlay;
 import java.util.Objects;
 
 /**
- * Limits how often a durable name is given one message; see {@link ListenOptions#withDeliveryLimit}. A dead letter has the
- * body and the headers of its original, and the headers that are named here, if the message has room for them.
+ * Limits how often a durable name receives the same message; see {@link ListenOptions#withDeliveryLimit}. A dead letter
+ * has the body and the headers of its original, and the headers that are named here, if the message has room for them.
  *
- * @param attempts the number of deliveries; 2 to 1,000, so that one broken connection never exhausts it
+ * @param attempts the number of deliveries; 2 to 1,000, so that one broken connection never exhausts the limit
  * @param deadLetterTopic receives the message afterwards; some node must store it
  */
 public record DeliveryLimit(int attempts, String deadLetterTopic) {

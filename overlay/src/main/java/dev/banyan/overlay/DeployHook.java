@@ -4,7 +4,7 @@ import java.util.Locale;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The programs that a version can bring with it; see {@link DeployOptions#withHooks}. */
+/** The programs that a deployed version can supply; see {@link DeployOptions#withHooks}. */
 public enum DeployHook {
     /** Migrates data, on one member before the first wave. It never runs for a rollback. */
     BEFORE_ROLLOUT,

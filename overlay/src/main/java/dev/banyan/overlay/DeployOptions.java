@@ -184,7 +184,7 @@ public final class DeployOptions {
         return unshared;
     }
 
-    /** Returns how long failures still stop the rollout after its last wave; no time by default. */
+    /** Returns how long failures still stop the rollout after its last wave; zero by default. */
     public Duration bake() {
         return (Duration) values.getOrDefault(Option.BAKE, Duration.ZERO);
     }
@@ -281,9 +281,11 @@ public final class DeployOptions {
     }
 
     /**
-     * Returns a copy with up to 32 shared paths, relative to the deployed directory. None may contain another. Paths that earlier deployments have shared stay shared.
+     * Returns a copy with up to 32 shared paths, relative to the deployed directory. None may contain another. Paths
+     * that earlier deployments have shared stay shared.
      *
-     * <p>A path that a member has nowhere is created as a directory, unless its last part contains a dot and it has no trailing slash.
+     * <p>A path that does not exist on a member is created as a directory, unless its last part contains a dot and it
+     * has no trailing slash.
      */
     public DeployOptions withShared(Collection<String> paths) {
         List<String> normalized = paths.stream()

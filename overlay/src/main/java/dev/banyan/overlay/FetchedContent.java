@@ -8,7 +8,7 @@ import org.apache.pekko.util.ByteString;
 
 /** Content from an origin, which can be read while it is still arriving. Thread-safe. */
 public interface FetchedContent {
-    /** Where this node gets the content. */
+    /** The sources from which this node can get the content. */
     enum From {
         /** It was already in this node's cache. */
         STORE,

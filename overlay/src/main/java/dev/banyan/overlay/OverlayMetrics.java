@@ -50,8 +50,13 @@ public final class OverlayMetrics implements MeterBinder {
     private final List<Registration> registrations = new CopyOnWriteArrayList<>();
     private final Object asking = new Object();
     private CompletableFuture<?> asked = CompletableFuture.completedFuture(null);
+
+    /** When the last refresh ended. */
     private volatile long toldNanos = System.nanoTime() - SAME_MOMENT.toNanos();
+
     private volatile Map<Key, Double> values = Map.of();
+
+    /** Whether the node has stopped. */
     private boolean over;
 
     /** Creates a binder for the metrics of a node. */
@@ -101,6 +106,7 @@ public final class OverlayMetrics implements MeterBinder {
         }
     }
 
+    /** Applies a new snapshot: registers new meters, and removes those that it lacks. */
     private synchronized void told(List<Metric> metrics) {
         if (over) {
             return;

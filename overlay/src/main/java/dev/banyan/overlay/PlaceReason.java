@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Why a node chose its position in the tree, based on what it knew at the time. Later versions may add or change values
- * of {@code basis} and {@link Option#verdict}.
+ * The reason for which a node chose its position in the tree, based on what it knew at the time. Later versions may add
+ * or change values of {@code basis} and {@link Option#verdict}.
  *
  * <p>For a node with a parent, {@code basis} is one of:
  *

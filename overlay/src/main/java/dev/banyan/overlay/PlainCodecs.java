@@ -30,8 +30,8 @@ final class PlainCodecs {
         public String decode(ByteBuffer bytes) throws CharacterCodingException {
             String text = new String(
                     bytes.array(), bytes.arrayOffset() + bytes.position(), bytes.remaining(), StandardCharsets.UTF_8);
-            // The fast way puts a replacement character in place of what is no UTF-8; the slow way tells whether it
-            // did.
+            // The String constructor is fast, but replaces malformed input. The strict decoder runs only if it may have
+            // done so.
             return text.indexOf('\ufffd') < 0
                     ? text
                     : StandardCharsets.UTF_8.newDecoder().decode(bytes).toString();

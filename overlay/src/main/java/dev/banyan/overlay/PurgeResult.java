@@ -7,13 +7,14 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * How far a purge has come; see {@link Topic#purge}. Immutable.
+ * The progress of a purge; see {@link Topic#purge}. Immutable.
  *
  * @param topic a name or a pattern
  * @param author the node on which the purge was requested
  * @param matched false if no store knows such a topic, which suggests a mistyped name
  * @param purged the stores whose files no longer contain the messages
- * @param pending the other stores of the topic, each with the reason. They complete the purge without a further request.
+ * @param pending the other stores of the topic, each with the reason. They complete the purge without a further
+ *     request.
  */
 public record PurgeResult(
         String topic,

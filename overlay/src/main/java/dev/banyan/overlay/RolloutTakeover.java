@@ -3,7 +3,7 @@ package dev.banyan.overlay;
 import java.time.Instant;
 
 /**
- * A deployer has continued a rollout whose driver had stopped; see {@link Group#takeovers}.
+ * A deployer's takeover of a rollout whose driver had stopped; see {@link Group#takeovers}.
  *
  * @param at by this node's clock
  * @param deployment the name, as in {@link DeploymentStatus#name}

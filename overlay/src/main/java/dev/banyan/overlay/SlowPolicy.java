@@ -1,6 +1,6 @@
 package dev.banyan.overlay;
 
-/** How to handle a subscription that has stalled its publishers for {@code banyan.live.slow-grace}. */
+/** The policy for a subscription that has stalled its publishers for {@code banyan.live.slow-grace}. */
 public enum SlowPolicy {
     /**
      * Stop waiting for the subscription. When it resumes reading, it receives a {@link Delivery.Gap} in place of the

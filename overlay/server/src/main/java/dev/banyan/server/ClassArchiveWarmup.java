@@ -39,9 +39,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * Does once what nodes and short commands do. The launcher runs it after each build and has the JVM write down which classes that took
- * ({@code -XX:ArchiveClassesAtExit}): nodes and commands that start with this archive need less time and memory. A few nodes on loopback, in
- * a temporary directory; each step ends within its time.
+ * Exercises nodes and short commands, so that the JVM records the classes that they load. The launcher runs it after
+ * each build to create a class archive, with which they start faster and use less memory. It runs a few nodes on
+ * loopback in a temporary directory, and each step has a timeout.
  */
 final class ClassArchiveWarmup {
     private static final long STEP_SECONDS = 30;
@@ -55,7 +55,6 @@ final class ClassArchiveWarmup {
 
     private ClassArchiveWarmup() {}
 
-    /** Exits with 0 if all went as it should. */
     public static void main(String[] args) throws IOException {
         int code = 1;
         Path home = Scratch.createDirectory(Scratch.directory(), "banyan-warmup");
@@ -153,7 +152,7 @@ final class ClassArchiveWarmup {
         return Stream.concat(Stream.of(words), Stream.of(more)).toArray(String[]::new);
     }
 
-    /** A topic passes along three nodes, and the middle one dies. The first repair of a node would else wait while its classes are made. */
+    /** Kills the relay in a chain of three nodes, so that a node's first repair does not wait for class loading. */
     private static void repair() {
         OverlaySettings line = OverlaySettings.load().with("banyan.tree.fan-out", 1);
         Overlay root = Overlay.start(line.withName("root").with("banyan.tree.root-preference", 1));
@@ -201,7 +200,7 @@ final class ClassArchiveWarmup {
         }
     }
 
-    /** Its result does not matter: where it fails, fewer classes are in the archive. */
+    /** Ignores the exit code: a failure only leaves classes out of the archive. */
     private static void command(Path config, String... words) {
         Main.run(Console.silent(), with(words, "--node", config.toString()));
     }

@@ -147,7 +147,6 @@ public final class Main implements Runnable {
                         .with("version", VersionCommand.class, Prominence.NAME));
     }
 
-    /** Runs the command and exits with its code. */
     public static void main(String[] args) {
         DnsCache.shorten();
         System.exit(run(Console.ofProcess(), restored(WindowsArguments.ofProcess(args))));

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Renews a node's certificate at the issuer and puts it to use. Does nothing on a node that cannot renew. Thread-safe. */
+/** Renews a node's certificate at the issuer and loads it. Does nothing on a node that cannot renew. Thread-safe. */
 final class CertificateRenewal {
     private static final Logger LOG = LoggerFactory.getLogger(CertificateRenewal.class);
 

@@ -15,28 +15,30 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 
-/** Looks how much room the directories of a node have. A file system that does not answer holds up nobody: what it said last counts then. */
+/**
+ * Measures the free space of a node's directories. If a file system hangs, callers get the last measurement instead.
+ */
 final class DiskSpace {
-    private static final Duration PATIENCE = Duration.ofSeconds(1);
+    private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
     private final Supplier<SortedMap<Path, String>> directories;
     private final Supplier<StorageSettings> settings;
-    private final AtomicBoolean looking = new AtomicBoolean();
+    private final AtomicBoolean isMeasuring = new AtomicBoolean();
     private volatile List<NodeStatus.Disk> last = List.of();
 
-    /** @param directories with what the node keeps there, as {@link NodeStatus.Disk} says */
+    /** @param directories each with its use; see {@link NodeStatus.Disk} */
     DiskSpace(Supplier<SortedMap<Path, String>> directories, Supplier<StorageSettings> settings) {
         this.settings = settings;
         this.directories = directories;
     }
 
-    /** Any thread; completes soon. */
-    CompletionStage<List<NodeStatus.Disk>> look() {
-        if (!looking.compareAndSet(false, true)) {
+    /** Completes within {@link #TIMEOUT}. Any thread. */
+    CompletionStage<List<NodeStatus.Disk>> measure() {
+        if (!isMeasuring.compareAndSet(false, true)) {
             return CompletableFuture.completedStage(last);
         }
         return CompletableFuture.supplyAsync(this::read)
-                .completeOnTimeout(last, PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
+                .completeOnTimeout(last, TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     private List<NodeStatus.Disk> read() {
@@ -55,7 +57,7 @@ final class DiskSpace {
             last = List.copyOf(disks);
             return last;
         } finally {
-            looking.set(false);
+            isMeasuring.set(false);
         }
     }
 }

@@ -49,7 +49,7 @@ final class NodeShutdown {
     private final NodeSettings settings;
     private final Components node;
     private final AtomicBoolean stopped = new AtomicBoolean();
-    private final AtomicBoolean counted = new AtomicBoolean(true);
+    private final AtomicBoolean usesLibraryThreads = new AtomicBoolean(true);
     private final CompletableFuture<Done> finished = new CompletableFuture<>();
     private final CompletionStage<Done> ended = Callbacks.handOver(finished);
 
@@ -75,10 +75,10 @@ final class NodeShutdown {
      */
     void close(@Nullable OverlayException why) {
         if (!stopped.compareAndSet(false, true)) {
-            CompletableFuture<?> byAnother = finished.handle((done, failure) -> done);
+            CompletableFuture<?> otherClose = finished.handle((done, failure) -> done);
             await(
                     "finish stopping",
-                    byAnother,
+                    otherClose,
                     settings.group().longestLeave().plus(settings.closeTimeout().multipliedBy(3)));
         } else {
             try {
@@ -132,9 +132,12 @@ final class NodeShutdown {
         LibraryThreads.awaitEnd();
     }
 
-    /** Before {@link #finished} completes, so that a second caller of {@link #close} waits for the threads too; also after a failure. */
+    /**
+     * Ends the use of the shared threads. Runs before {@link #finished} completes, so that a second caller of
+     * {@link #close} waits for the threads too, and also after a failure.
+     */
     private void release() {
-        if (counted.getAndSet(false)) {
+        if (usesLibraryThreads.getAndSet(false)) {
             LibraryThreads.nodeStopped();
         }
     }
@@ -164,7 +167,7 @@ final class NodeShutdown {
                         ABANDON_TIME));
     }
 
-    /** Before the hooks stop, so that an interrupted hook does not count as failed. */
+    /** Must precede stopping the hooks, so that an interrupted hook does not count as failed. */
     private void stopDeployments() {
         node.groups().forEach(GroupMember::stopDeployments);
         node.groups().forEach(GroupMember::awaitDeploymentsStopped);

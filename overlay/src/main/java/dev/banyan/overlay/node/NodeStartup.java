@@ -40,14 +40,14 @@ final class NodeStartup {
 
     /** @param network wraps the configured emulation */
     static OverlayNode start(
-            Config asked,
+            Config configured,
             Optional<EnrolmentPort> enrolment,
             Map<String, String> environment,
             UnaryOperator<EmulatedNetwork> network) {
-        // The start counts as a node until the node counts itself.
+        // Keeps the shared threads alive until NodeShutdown has registered the node.
         LibraryThreads.nodeStarting();
         try {
-            return acquire(asked, enrolment, environment, network);
+            return acquire(configured, enrolment, environment, network);
         } finally {
             LibraryThreads.nodeStopped();
             LibraryThreads.awaitEnd();
@@ -55,12 +55,12 @@ final class NodeStartup {
     }
 
     private static OverlayNode acquire(
-            Config asked,
+            Config configured,
             Optional<EnrolmentPort> enrolment,
             Map<String, String> environment,
             UnaryOperator<EmulatedNetwork> network) {
-        NodeConfig.refuseUnknownKeys(asked);
-        Config config = DirectMemory.fit(PekkoConfig.light(Enrolment.prepare(asked, environment)));
+        NodeConfig.refuseUnknownKeys(configured);
+        Config config = DirectMemory.fit(PekkoConfig.light(Enrolment.prepare(configured, environment)));
         Section banyan = Section.at(config, "banyan");
         NodeSettings settings = NodeSettings.from(banyan, network);
         NodeDirectories.of(banyan, settings).prepare();

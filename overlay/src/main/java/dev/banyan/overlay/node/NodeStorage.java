@@ -35,7 +35,6 @@ import org.slf4j.LoggerFactory;
 
 /** Connects a node's directories to its {@link DiskBudget}, maintains the reserve and the limit, and reports the usage. Thread-safe. */
 public final class NodeStorage {
-    /** The interval of {@link #maintain}. */
     static final Duration MAINTENANCE_INTERVAL = Duration.ofMinutes(1);
 
     private static final Logger LOG = LoggerFactory.getLogger(NodeStorage.class);
@@ -51,7 +50,7 @@ public final class NodeStorage {
     private final Collection<GroupMember> groups;
     private final DiskBudget budget;
     private final DiskPool disk;
-    private final Set<Path> breached = ConcurrentHashMap.newKeySet();
+    private final Set<Path> fullDirectories = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean isMeasuring = new AtomicBoolean();
     private final AtomicBoolean isMaintaining = new AtomicBoolean();
     private final CompletableFuture<SortedMap<String, Long>> measured = new CompletableFuture<>();
@@ -68,7 +67,6 @@ public final class NodeStorage {
         budget.add(this::stateItems);
     }
 
-    /** Admits what the node writes. */
     public DiskBudget budget() {
         return budget;
     }
@@ -175,7 +173,7 @@ public final class NodeStorage {
     /** The last measured usage, by kind; empty if the first measurement takes long. Starts a new one if that is due, and does not block. */
     CompletableFuture<SortedMap<String, Long>> recentUsage() {
         if (System.nanoTime() - nextMeasureNanos >= 0) {
-            runAlone(isMeasuring, this::usage);
+            runUnlessRunning(isMeasuring, this::usage);
         }
         return measured.isDone()
                 ? CompletableFuture.completedFuture(bytesByKind)
@@ -185,7 +183,7 @@ public final class NodeStorage {
 
     /** Evicts content if other programs have taken the reserve or the limit has been lowered, and logs a full disk. Does not block. */
     void maintain() {
-        runAlone(isMaintaining, () -> {
+        runUnlessRunning(isMaintaining, () -> {
             directories().forEach(this::restoreReserve);
             budget.restoreLimit();
         });
@@ -193,10 +191,10 @@ public final class NodeStorage {
 
     private void restoreReserve(Path directory) {
         if (budget.restoreReserve(directory)) {
-            if (breached.remove(directory)) {
+            if (fullDirectories.remove(directory)) {
                 LOG.info("the disk of {} has room again", directory);
             }
-        } else if (breached.add(directory)) {
+        } else if (fullDirectories.add(directory)) {
             LOG.warn(
                     "the disk of {} is full: node {} serves what it has and can roll back, but stores nothing new; free some space, see 'banyan store usage'",
                     directory,
@@ -204,7 +202,7 @@ public final class NodeStorage {
         }
     }
 
-    private static void runAlone(AtomicBoolean isRunning, Runnable task) {
+    private static void runUnlessRunning(AtomicBoolean isRunning, Runnable task) {
         if (isRunning.compareAndSet(false, true)) {
             Callbacks.POOL.execute(() -> {
                 try {

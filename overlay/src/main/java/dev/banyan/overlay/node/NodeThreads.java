@@ -25,24 +25,24 @@ public final class NodeThreads {
 
     /** Returns a factory like the given one, whose threads are tracked, and carry the node's name and the suffix. */
     static ThreadFactory named(ThreadFactory factory, Config config, String suffix) {
-        if (!(factory instanceof MonitorableThreadFactory pekkos)) {
+        if (!(factory instanceof MonitorableThreadFactory delegate)) {
             return factory;
         }
-        String name = pekkos.name()
+        String name = delegate.name()
                 .replaceFirst("^" + config.getString("banyan.cluster"), "banyan-" + config.getString("banyan.name"));
-        return new Tracking(pekkos.withName(name + suffix));
+        return new Tracking(delegate.withName(name + suffix));
     }
 
-    private record Tracking(MonitorableThreadFactory pekkos)
+    private record Tracking(MonitorableThreadFactory delegate)
             implements ThreadFactory, ForkJoinPool.ForkJoinWorkerThreadFactory {
         @Override
         public Thread newThread(Runnable task) {
-            return LibraryThreads.track(pekkos.newThread(task));
+            return LibraryThreads.track(delegate.newThread(task));
         }
 
         @Override
         public ForkJoinWorkerThread newThread(ForkJoinPool pool) {
-            return LibraryThreads.track(pekkos.newThread(pool));
+            return LibraryThreads.track(delegate.newThread(pool));
         }
     }
 
@@ -62,41 +62,42 @@ public final class NodeThreads {
         }
     }
 
-    /** Those of Pekko, with another factory of threads. */
-    private record Prerequisites(DispatcherPrerequisites pekkos, String dispatcher) implements DispatcherPrerequisites {
+    /** Pekko's prerequisites, with the thread factory replaced. */
+    private record Prerequisites(DispatcherPrerequisites delegate, String dispatcher)
+            implements DispatcherPrerequisites {
         @Override
         public ThreadFactory threadFactory() {
-            return named(pekkos.threadFactory(), settings().config(), "-" + dispatcher);
+            return named(delegate.threadFactory(), settings().config(), "-" + dispatcher);
         }
 
         @Override
         public EventStream eventStream() {
-            return pekkos.eventStream();
+            return delegate.eventStream();
         }
 
         @Override
         public org.apache.pekko.actor.Scheduler scheduler() {
-            return pekkos.scheduler();
+            return delegate.scheduler();
         }
 
         @Override
         public DynamicAccess dynamicAccess() {
-            return pekkos.dynamicAccess();
+            return delegate.dynamicAccess();
         }
 
         @Override
         public ActorSystem.Settings settings() {
-            return pekkos.settings();
+            return delegate.settings();
         }
 
         @Override
         public Mailboxes mailboxes() {
-            return pekkos.mailboxes();
+            return delegate.mailboxes();
         }
 
         @Override
         public Option<ExecutionContext> defaultExecutionContext() {
-            return pekkos.defaultExecutionContext();
+            return delegate.defaultExecutionContext();
         }
     }
 }

@@ -42,8 +42,6 @@ import java.util.stream.Stream;
  */
 public final class NodeTrust {
     /**
-     * The node's resources.
-     *
      * @param linkAddress empty if the node only dials out
      * @param groups a live view of the node's groups
      */
@@ -104,7 +102,6 @@ public final class NodeTrust {
         records.start(new Events());
     }
 
-    /** The node's durable records. */
     public RecordService records() {
         return records;
     }
@@ -132,12 +129,12 @@ public final class NodeTrust {
                 table -> table.winner(IssuerLocation.RECORD_KEY, author -> author.startsWith(RecordId.AUTHORITY)));
     }
 
-    /** The node's TLS; empty without certificates. */
+    /** Empty without certificates. */
     public Optional<NodeTls> tls() {
         return wiring.tls();
     }
 
-    /** Why other nodes refuse this one as revoked, if they do. */
+    /** The reason for which other nodes refuse this one as revoked; empty if they do not. */
     Optional<String> refusal() {
         return tls().flatMap(own -> own.trust().covering(own.signer().certificate()).stream()
                         .findFirst())

@@ -108,7 +108,7 @@ public final class OverlayNode implements Overlay {
     private final Pacer sourceLimit;
     private final Pacer crossSiteLimit;
     private volatile NodeLimits limits;
-    /** Null while nobody traces; under the lock of this object. */
+    /** Null while tracing is off; guarded by this object. */
     private @Nullable TransferTracer tracer;
 
     private final AtomicInteger publisherNumbers = new AtomicInteger();
@@ -116,7 +116,7 @@ public final class OverlayNode implements Overlay {
     private final StatusReporter reporter = new StatusReporter(this, groups.values());
     private final NodeShutdown shutdown;
 
-    /** @param undo takes the steps that stop what has started so far, for the case that the constructor throws */
+    /** @param undo collects the cleanup steps to run if the constructor throws */
     @SuppressWarnings("FutureReturnValueIgnored") // the periodic tasks end when the timer is shut down
     OverlayNode(
             NodeSettings settings,
@@ -239,7 +239,6 @@ public final class OverlayNode implements Overlay {
         PAUSES.paused(System.nanoTime(), pause);
     }
 
-    /** How often and how long the process stood still since the node started. */
     RunningClock.Pauses pauses() {
         return clock.pauses();
     }
@@ -250,13 +249,13 @@ public final class OverlayNode implements Overlay {
      * @throws com.typesafe.config.ConfigException if a setting is unknown or invalid
      * @throws OverlayException if a port or the state directory is in use
      */
-    public static OverlayNode start(Config asked) {
-        return start(asked, Optional.empty());
+    public static OverlayNode start(Config config) {
+        return start(config, Optional.empty());
     }
 
     /** Like {@link #start(Config)}, for a node that may be the issuer. */
-    public static OverlayNode start(Config asked, Optional<EnrolmentPort> enrolment) {
-        return NodeStartup.start(asked, enrolment, System.getenv(), UnaryOperator.identity());
+    public static OverlayNode start(Config config, Optional<EnrolmentPort> enrolment) {
+        return NodeStartup.start(config, enrolment, System.getenv(), UnaryOperator.identity());
     }
 
     /** Joins the cluster in the background, and resumes the work of an earlier run. Called once, after construction. */
@@ -271,7 +270,7 @@ public final class OverlayNode implements Overlay {
                 storage::maintain, 0, NodeStorage.MAINTENANCE_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
     }
 
-    /** The node cannot stay; its owner hears of it by {@link #ended}. */
+    /** Stops the node after a fatal error, which {@link #ended} reports to its owner. */
     private void giveUp(String reason) {
         LOG.error("node {} is stopping: {}", name(), reason);
         LibraryThreads.daemon("banyan-" + name() + "-end", () -> shutdown.close(new OverlayException(reason)))
@@ -313,7 +312,6 @@ public final class OverlayNode implements Overlay {
                 : NodeId.outbound(settings.name(), 0).displayAddress();
     }
 
-    /** Returns the settings that the node was started with. */
     public NodeSettings settings() {
         return settings;
     }
@@ -331,12 +329,10 @@ public final class OverlayNode implements Overlay {
         return certificates;
     }
 
-    /** Returns the node's durable records, revocations and certificate renewal. */
     public NodeTrust trust() {
         return trust;
     }
 
-    /** Returns the node's disk budget and usage. */
     public NodeStorage storage() {
         return storage;
     }
@@ -370,17 +366,14 @@ public final class OverlayNode implements Overlay {
         return shutdown.hasBegun();
     }
 
-    /** This life of the node. */
     NodeId id() {
         return self;
     }
 
-    /** What the links of this node did. */
     public LinkCounters linkCounters() {
         return links.counters();
     }
 
-    /** Returns the node's status in one of its groups. */
     public CompletionStage<NodeStatus> status(GroupMember group) {
         return reporter.status(group);
     }
@@ -395,27 +388,19 @@ public final class OverlayNode implements Overlay {
         return signatures;
     }
 
-    /** By what links prove who the node is; empty without certificates. */
-    Optional<NodeTls> tls() {
-        return tls;
-    }
-
-    /** Reads, writes and checks of files that wait or run. */
+    /** The number of queued and running disk tasks. */
     int diskTasks() {
         return disk.pendingTasks();
     }
 
-    /** Time since the node started. */
     Duration uptime() {
         return Duration.ofNanos(System.nanoTime() - startedNanos);
     }
 
-    /** See {@link ControlPlane#unknownMail}. */
     long unknownMail() {
         return control.unknownMail();
     }
 
-    /** The ActorSystem, for whoever looks at the cluster from inside. */
     ActorSystem<?> system() {
         return control.current().system();
     }
@@ -442,7 +427,7 @@ public final class OverlayNode implements Overlay {
                     "the cross-site limit must be 0 to " + SendOptions.LIMIT_MAX + " bit/s, was " + bitsPerSecond);
         }
         crossSiteLimit.rate(bitsPerSecond);
-        tellLimits(groups.values());
+        applyLimits(groups.values());
         LOG.info("node {} changed its limit between sites to {} bit/s (0 means no limit)", name(), bitsPerSecond);
     }
 
@@ -452,7 +437,7 @@ public final class OverlayNode implements Overlay {
         limits = changed;
         links.limit(changed.upBitsPerSecond(), changed.downBitsPerSecond());
         sourceLimit.rate(changed.sourceBitsPerSecond());
-        tellLimits(groups.values());
+        applyLimits(groups.values());
         LOG.info(
                 "node {} changed its bandwidth limits: up {}, down {}, source {} (bit/s; 0 means no limit)",
                 name(),
@@ -462,21 +447,21 @@ public final class OverlayNode implements Overlay {
         return changed;
     }
 
-    private synchronized void tellTracer(GroupMember member) {
+    private synchronized void applyTracer(GroupMember member) {
         if (tracer != null) {
             member.history().traceWith(tracer);
         }
     }
 
-    /** In the order of the changes. */
-    private synchronized void tellLimits(Collection<GroupMember> members) {
-        members.forEach(member -> member.limited(limits.upBitsPerSecond(), crossSiteLimit.rate()));
+    /** Synchronized, so that the groups see the changes in order. */
+    private synchronized void applyLimits(Collection<GroupMember> members) {
+        members.forEach(member -> member.applyLimits(limits.upBitsPerSecond(), crossSiteLimit.rate()));
     }
 
     @Override
-    public synchronized void trace(TransferTracer how) {
-        tracer = how;
-        groups.values().forEach(member -> member.history().traceWith(how));
+    public synchronized void trace(TransferTracer newTracer) {
+        tracer = newTracer;
+        groups.values().forEach(member -> member.history().traceWith(newTracer));
     }
 
     @Override
@@ -537,22 +522,23 @@ public final class OverlayNode implements Overlay {
                 throw new OverlayException("the group " + group + " cannot have a directory for its state: " + rule);
             });
         }
-        // Known to the control plane at once, so that a replacement takes the group along.
+        // Created under the lock of the control plane, so that a replacement of the ActorSystem includes the group.
         GroupMember member = control.start(system -> groups.compute(
                 group,
                 (name, known) -> known == null || known.lifecycle().isStopped()
                         ? newMember(name, known != null || hasLeftGroups, system)
                         : known));
-        tellLimits(List.of(member));
-        tellTracer(member);
+        applyLimits(List.of(member));
+        applyTracer(member);
         return member;
     }
 
     /**
-     * @param again the application has left groups before, perhaps this one. Then the node needs another life in it: others take the former
-     *     one for over, and Pekko delivers what comes for an actor's path to the first that had it, dead or not
+     * @param isRejoin whether the application has left a group before, perhaps this one. The node then needs a new
+     *     incarnation, because other members consider the old one gone, and Pekko keeps delivering to the first actor
+     *     that had a path, even after it has stopped
      */
-    private GroupMember newMember(String group, boolean again, ControlSystem system) {
+    private GroupMember newMember(String group, boolean isRejoin, ControlSystem system) {
         ControlChannel channel = new ControlChannel(
                 group,
                 to -> settings.emulation().oneWayNanos(self.name(), to.name()),
@@ -564,10 +550,10 @@ public final class OverlayNode implements Overlay {
                 sender -> cluster.isPresent() && cluster.get().refuses(sender.address()));
         Incarnations incarnations = new Incarnations(group);
         GroupMember member =
-                GroupMember.join(group, incarnations.begin(again), services, incarnations, channel, system);
+                GroupMember.join(group, incarnations.begin(isRejoin), services, incarnations, channel, system);
         member.lifecycle().stopped().thenRun(() -> {
             hasLeftGroups = true;
-            links.left(incarnations.present, group);
+            links.left(incarnations.current, group);
             var unused = released(member);
         });
         return member;
@@ -576,19 +562,19 @@ public final class OverlayNode implements Overlay {
     /** The incarnations of this node in one group. */
     private final class Incarnations implements SessionSource {
         private final String group;
-        private volatile NodeId present = self;
+        private volatile NodeId current = self;
 
         Incarnations(String group) {
             this.group = group;
         }
 
-        GroupHost begin(boolean again) {
-            if (again) {
-                present = control.identity(nextIncarnation(), dataAddress());
-                links.joinedAs(present, group);
+        GroupHost begin(boolean isRejoin) {
+            if (isRejoin) {
+                current = control.identity(nextIncarnation(), dataAddress());
+                links.joinedAs(current, group);
             }
             return new GroupHost(
-                    present,
+                    current,
                     dataAddress(),
                     links,
                     settings.group(),
@@ -596,14 +582,14 @@ public final class OverlayNode implements Overlay {
                     publisherNumbers,
                     control::treeChanged,
                     OverlayNode.this::giveUp,
-                    !again
+                    !isRejoin
                             && cluster.filter(own -> !own.hasEdges()).isPresent()
                             && settings.seeds().isEmpty()
                             && state.map(StateDirectory::members)
                                     .orElse(List.of())
                                     .isEmpty(),
                     settings.edge().isEdge()
-                            || settings.seeds().stream().anyMatch(seed -> !seed.equals(present.address())),
+                            || settings.seeds().stream().anyMatch(seed -> !seed.equals(current.address())),
                     clock,
                     // A core node is near the root, where giving up on a slow neighbour would move a large subtree.
                     () -> clock.isStarved() || (cluster.isPresent() && links.hasStarvedNeighbour()),

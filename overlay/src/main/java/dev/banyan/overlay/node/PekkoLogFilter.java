@@ -7,11 +7,12 @@ import org.apache.pekko.stream.Materializer;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps Pekko's warnings about single control connections out of the log, unless the log shows debug lines. Pekko warns of each connection that
- * a peer refuses or resets, also when that peer leaves in order. Membership and the journal say which nodes are missing.
+ * Suppresses Pekko's warnings about individual control connections, unless debug logging is on. Pekko warns of each
+ * connection that a peer refuses or resets, also when that peer leaves gracefully. Membership and the journal say which
+ * nodes are missing.
  */
 public final class PekkoLogFilter extends Slf4jLoggingFilter {
-    /** Pekko calls it, as {@code pekko.logging-filter} says. */
+    /** Called by Pekko by reflection; see {@code pekko.logging-filter}. */
     public PekkoLogFilter(ActorSystem.Settings settings, EventStream events) {
         super(settings, events);
     }

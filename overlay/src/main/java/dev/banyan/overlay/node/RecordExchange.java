@@ -18,7 +18,10 @@ import java.util.stream.Stream;
 
 /** Reconciles a node's durable records with nodes outside its tree links, mainly the issuer and the core nodes. Thread-safe. */
 final class RecordExchange {
-    /** For a node that all {@link RevocationPaths} have missed. Each pull costs a core node one handshake. */
+    /**
+     * The fallback for a revocation that none of the {@link RevocationPaths} has delivered. Each pull costs a core node
+     * one handshake.
+     */
     private static final Duration PULL_EVERY = Duration.ofMinutes(5);
 
     /** A metered node has no standby links, and each pull costs it about 7 kB. */

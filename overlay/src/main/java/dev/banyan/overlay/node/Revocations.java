@@ -28,7 +28,7 @@ import java.util.function.Supplier;
 
 /** Spreads revocations to all known nodes, and tracks their confirmations. Thread-safe. */
 public final class Revocations {
-    /** How far a revocation has spread. */
+    /** A revocation, and the progress of its delivery. */
     public record Spread(Revocation revocation, RevocationSweep.Progress progress) {
         private Spread withUnconfirmed(String name) {
             return new Spread(revocation, progress.withUnconfirmed(name));

@@ -11,13 +11,14 @@ import org.apache.pekko.dispatch.ExecutorServiceConfigurator;
 import org.apache.pekko.dispatch.ExecutorServiceFactory;
 
 /**
- * One thread pool for the dispatchers of all nodes of a JVM, for {@code banyan.light}: dozens of ActorSystems with pools of their
- * own cost more in switching between threads than in work. Named in banyan-light.conf, hence the public constructor.
+ * One thread pool for the dispatchers of all nodes of a JVM, for {@code banyan.light}: with a pool each, dozens of
+ * ActorSystems spend more time on context switches than on work. Named in banyan-light.conf, hence the public
+ * constructor.
  */
 public final class SharedPool extends ExecutorServiceConfigurator {
     /**
-     * More threads than processors, since the operating system shares the processors out by thread: two threads for the control
-     * channels of all nodes would starve beside the link and disk threads of all nodes.
+     * The operating system schedules threads equally, so the pool has more threads than processors: two threads for the
+     * control channels of all nodes would starve beside the link and disk threads of all nodes.
      */
     private static final int THREADS_PER_PROCESSOR = 8;
 

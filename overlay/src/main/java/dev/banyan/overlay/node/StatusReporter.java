@@ -43,7 +43,7 @@ import java.util.function.Function;
 
 /** Assembles a node's status and metrics. Thread-safe. */
 final class StatusReporter {
-    private static final double NANOS = 1e9;
+    private static final double NANOS_PER_SECOND = 1e9;
 
     private final OverlayNode node;
     private final Collection<GroupMember> groups;
@@ -81,15 +81,14 @@ final class StatusReporter {
     }
 
     private double uptimeSeconds() {
-        return node.uptime().toNanos() / NANOS;
+        return node.uptime().toNanos() / NANOS_PER_SECOND;
     }
 
-    /** Returns the node's status in one group. */
     CompletionStage<NodeStatus> status(GroupMember group) {
         CompletableFuture<ClusterView> cluster = node.cluster().toCompletableFuture();
         CompletableFuture<TreeSnapshot> tree = group.tree().toCompletableFuture();
         CompletableFuture<TopicStats> topics = group.topicStats().toCompletableFuture();
-        CompletableFuture<List<NodeStatus.Disk>> space = disks.look().toCompletableFuture();
+        CompletableFuture<List<NodeStatus.Disk>> space = disks.measure().toCompletableFuture();
         CompletableFuture<SortedMap<String, Long>> stored = node.storage().recentUsage();
         CompletableFuture<List<String>> peers = group.unreachablePeers().toCompletableFuture();
         return CompletableFuture.allOf(cluster, tree, topics, space, peers, stored)
@@ -186,7 +185,8 @@ final class StatusReporter {
     }
 
     Optional<NodeStatus.Certificate> certificate() {
-        return node.certificates().map(watch -> certificate(watch, node.tls().orElseThrow()));
+        return node.certificates()
+                .map(watch -> certificate(watch, node.trust().tls().orElseThrow()));
     }
 
     private NodeStatus.Certificate certificate(CertificateWatch watch, NodeTls tls) {
@@ -211,8 +211,8 @@ final class StatusReporter {
                 node.trust().refusal().orElse(null));
     }
 
-    private static NodeStatus.Fetched fetched(ServedBytes given) {
-        return new NodeStatus.Fetched(given.from(From.STORE), given.from(From.GROUP), given.from(From.ORIGIN));
+    private static NodeStatus.Fetched fetched(ServedBytes served) {
+        return new NodeStatus.Fetched(served.from(From.STORE), served.from(From.GROUP), served.from(From.ORIGIN));
     }
 
     private static NodeStatus.TransferEnds ends(OutcomeCounter.Counts counts) {
@@ -225,7 +225,7 @@ final class StatusReporter {
         return named;
     }
 
-    private static NodeStatus.Progress progress(List<TransferStatus> transfers, TransferActivity.Metrics pace) {
+    private static NodeStatus.Progress progress(List<TransferStatus> transfers, TransferActivity.Metrics activity) {
         long missing = transfers.stream()
                 .filter(t -> t.state() == TransferStatus.State.RECEIVING)
                 .mapToLong(t -> t.fileBytes() - t.verifiedBytes())
@@ -238,18 +238,18 @@ final class StatusReporter {
         return new NodeStatus.Progress(
                 missing,
                 waiting,
-                pace.idle().toNanos() / NANOS,
-                pace.receivedBytes(),
-                pace.duplicateBytes(),
-                pace.rejectedChunks(),
-                pace.savedBytes(),
-                pace.notPatched());
+                activity.idle().toNanos() / NANOS_PER_SECOND,
+                activity.receivedBytes(),
+                activity.duplicateBytes(),
+                activity.rejectedChunks(),
+                activity.savedBytes(),
+                activity.notPatched());
     }
 
     private NodeStatus.Resources resources(List<NodeStatus.Disk> space, SortedMap<String, Long> stored) {
         LoopStalls stalls = node.linkCounters().stalls();
         SortedMap<String, Expiry> certificates = new TreeMap<>();
-        node.tls().map(NodeTls::ends).ifPresent(ends -> {
+        node.trust().tls().map(NodeTls::ends).ifPresent(ends -> {
             certificates.put("node", ends.own());
             ends.authority().ifPresent(end -> certificates.put("authority", end));
         });
@@ -259,7 +259,7 @@ final class StatusReporter {
                 PlatformDependent.usedDirectMemory(),
                 PlatformDependent.maxDirectMemory(),
                 stalls.count(),
-                stalls.nanos() / NANOS,
+                stalls.nanos() / NANOS_PER_SECOND,
                 epochSeconds(certificates, Expiry::at),
                 epochSeconds(certificates, Expiry::since),
                 stored);
@@ -273,7 +273,7 @@ final class StatusReporter {
     }
 
     private static NodeStatus.Pauses pauses(RunningClock.Pauses pauses) {
-        return new NodeStatus.Pauses(pauses.count(), pauses.nanos() / NANOS);
+        return new NodeStatus.Pauses(pauses.count(), pauses.nanos() / NANOS_PER_SECOND);
     }
 
     private static NodeStatus.Membership membership(String group, ClusterView view, TreeSnapshot tree) {

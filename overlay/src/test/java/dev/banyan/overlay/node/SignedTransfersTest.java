@@ -192,7 +192,7 @@ class SignedTransfersTest {
         SourcePolicy forger = new SourcePolicy(
                 nodes.node("relay").settings().sources(),
                 "banyan",
-                nodes.node("relay").tls(),
+                nodes.node("relay").trust().tls(),
                 Optional.empty(),
                 InstantSource.system());
         Nodes.assertVerified(party.at("build").send(nodes.file("first", 10)), "relay", "web");

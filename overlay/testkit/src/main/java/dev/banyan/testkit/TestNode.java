@@ -60,7 +60,7 @@ final class TestNode {
         return isRunning() && freeze == null;
     }
 
-    /** Empty until the node has a place in the tree. */
+    /** Empty until the node has a position in the tree. */
     Optional<Group> group() {
         return joined.isCompletedExceptionally() || !joined.isDone() ? Optional.empty() : Optional.of(joined.join());
     }

@@ -58,7 +58,7 @@ final class NodeAdmin implements AdminBackend {
         this.images = images;
         this.reload = reload;
         this.transfers = new NodeTransfers(node, group);
-        this.topics = new NodeTopics(node.name(), node.settings(), group);
+        this.topics = new NodeTopics(node.settings(), group);
         this.health = new HealthProbe(node, group);
         health.watch();
     }

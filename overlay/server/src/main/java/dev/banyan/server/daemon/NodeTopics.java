@@ -32,12 +32,12 @@ import org.apache.pekko.stream.javadsl.Source;
 
 /** Executes the admin API's requests about topics. Thread-safe. */
 final class NodeTopics implements TopicBackend {
-    private final String nodeName;
+
     private final NodeSettings settings;
     private final GroupMember group;
 
-    NodeTopics(String nodeName, NodeSettings settings, GroupMember group) {
-        this.nodeName = nodeName;
+    NodeTopics(NodeSettings settings, GroupMember group) {
+
         this.settings = settings;
         this.group = group;
     }
@@ -54,7 +54,7 @@ final class NodeTopics implements TopicBackend {
 
     @Override
     public String nodeName() {
-        return nodeName;
+        return settings.name();
     }
 
     @Override
@@ -74,7 +74,7 @@ final class NodeTopics implements TopicBackend {
 
     @Override
     public boolean mayPublish(String topic) {
-        return topicSettings().permissions().publishers().permits(topic, nodeName);
+        return topicSettings().permissions().publishers().permits(topic, nodeName());
     }
 
     @Override

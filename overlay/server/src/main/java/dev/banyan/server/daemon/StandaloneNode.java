@@ -75,7 +75,6 @@ public final class StandaloneNode implements AutoCloseable {
     private volatile @Nullable RemotePort remote;
     private Optional<MetricsServer> metrics = Optional.empty();
     private Optional<IssuerService> issuer = Optional.empty();
-    /** As {@link #ended}. */
     private CompletionStage<Done> ended;
 
     private StandaloneNode(OverlayNode node, ServerSettings server, OverlaySettings settings, NodeProcess process) {
@@ -120,7 +119,7 @@ public final class StandaloneNode implements AutoCloseable {
         IssuerService.renewExpired(configured.config(), server.issuer());
         OverlaySettings settings = new OverlaySettings(Enrolment.prepare(configured.config(), System.getenv()));
         NodeConfig.prepareDirectories(settings);
-        // Before anything else starts: a node that has joined its cluster and cannot stay would be missed there.
+        // Checked first: a node that joins its cluster and then fails to start would count as a failed member.
         AdminServer.requireFreePort(server.admin());
         if (server.remote().isPresent()) {
             RemotePort.check(server.remote().get(), settings);
@@ -161,7 +160,7 @@ public final class StandaloneNode implements AutoCloseable {
         }
     }
 
-    /** Also after a reload, so that a running node can become the issuer. */
+    /** Also called after a reload, so that a running node can become the issuer. */
     private synchronized void startIssuer(
             Supplier<Optional<IssuerService>> open, IssuerSettings settings, Duration timeout) {
         if (issuer.isEmpty()) {

@@ -50,13 +50,13 @@ final class SubmittedTransfers {
     private final GroupMember group;
     private final int retainedMax;
     /** Oldest first. Finished transfers are evicted beyond the limit. */
-    private final Map<String, Sent> sent = new LinkedHashMap<>();
+    private final Map<String, Submission> sent = new LinkedHashMap<>();
 
     /** Send rate of the last transfer in bytes per second; 0 before the first. */
     private volatile double lastRate;
 
     /** @param completion kept, because each conversion of the transfer's stage would add a callback to it */
-    private record Sent(
+    private record Submission(
             Transfer transfer, CompletableFuture<TransferResult> completion, String fileName, SendOptions options) {}
 
     /** @param retainedMax the number of transfers to retain; running ones are never evicted */
@@ -72,7 +72,7 @@ final class SubmittedTransfers {
      * @param what describes the content, for the log
      */
     SendReport remember(Transfer transfer, String what, String fileName, SendOptions options) {
-        Sent entry = new Sent(transfer, transfer.completion().toCompletableFuture(), fileName, options);
+        Submission entry = new Submission(transfer, transfer.completion().toCompletableFuture(), fileName, options);
         LOG.info("{} {} as transfer {}", options.rehearsal() ? "dry run of" : "sending", what, transfer.id());
         transfer.completion().whenComplete((result, failure) -> {
             if (result != null) {
@@ -83,7 +83,7 @@ final class SubmittedTransfers {
         });
         synchronized (sent) {
             sent.put(transfer.id(), entry);
-            Iterator<Sent> oldest = sent.values().iterator();
+            Iterator<Submission> oldest = sent.values().iterator();
             while (sent.size() > retainedMax && oldest.hasNext()) {
                 if (oldest.next().completion().isDone()) {
                     oldest.remove();
@@ -93,7 +93,7 @@ final class SubmittedTransfers {
         return report(entry);
     }
 
-    private void logEnd(Sent entry, TransferResult result) {
+    private void logEnd(Submission entry, TransferResult result) {
         if (entry.options().rehearsal()) {
             return;
         }
@@ -126,7 +126,7 @@ final class SubmittedTransfers {
 
     /** Completes when the transfer has ended or the time has passed; at once if it is not registered. */
     CompletionStage<?> ended(String id, Duration wait) {
-        Optional<Sent> entry = find(id);
+        Optional<Submission> entry = find(id);
         if (entry.isEmpty() || wait.isZero()) {
             return CompletableFuture.completedStage(id);
         }
@@ -137,7 +137,7 @@ final class SubmittedTransfers {
                 .exceptionally(failure -> id);
     }
 
-    private Optional<Sent> find(String id) {
+    private Optional<Submission> find(String id) {
         synchronized (sent) {
             return Optional.ofNullable(sent.get(id));
         }
@@ -209,12 +209,12 @@ final class SubmittedTransfers {
     }
 
     private Optional<SendReport> applyAndReport(String id, Consumer<Transfer> action) {
-        Optional<Sent> entry = find(id);
+        Optional<Submission> entry = find(id);
         entry.ifPresent(found -> action.accept(found.transfer()));
         return entry.map(this::report);
     }
 
-    private SendReport report(Sent entry) {
+    private SendReport report(Submission entry) {
         Transfer transfer = entry.transfer();
         CompletableFuture<TransferResult> completion = entry.completion();
         String error = null;

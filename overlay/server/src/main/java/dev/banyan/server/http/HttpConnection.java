@@ -50,7 +50,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     /** Whether no byte has arrived since the last response. */
     private boolean isIdle;
 
-    private HttpConnection(
+    HttpConnection(
             Channel channel,
             HttpLimits limits,
             ConnectionLimit connections,
@@ -66,18 +66,11 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     }
 
     /** Sets up the pipeline of an accepted connection. */
-    static void install(
-            Channel channel,
-            HttpLimits limits,
-            ConnectionLimit connections,
-            Workers workers,
-            HttpHandler handler,
-            RequestBodies bodies) {
-        HttpConnection connection = new HttpConnection(channel, limits, connections, workers, handler, bodies);
+    void install() {
         HttpDecoderConfig sizes = new HttpDecoderConfig()
                 .setMaxInitialLineLength(limits.headerBytesMax())
                 .setMaxHeaderSize(limits.headerBytesMax());
-        channel.pipeline().addLast(connection.new FirstBytes(), new HttpServerCodec(sizes), connection);
+        channel.pipeline().addLast(new FirstBytes(), new HttpServerCodec(sizes), this);
     }
 
     /** Sees the bytes before the decoder, which reports nothing until a request's header is complete. */

@@ -36,7 +36,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
 
-/** One request and its response. Writes block while the client does not read. Used by the handler's thread only. */
+/** The {@link Exchange} of an {@link HttpServer}. */
 public final class HttpExchange implements Exchange {
     /** The length of a body that is not known in advance. */
     public static final long UNKNOWN_LENGTH = -1;
@@ -87,7 +87,6 @@ public final class HttpExchange implements Exchange {
         channel.closeFuture().addListener(onClose);
     }
 
-    /** The request method, such as {@code GET}. */
     public String method() {
         return request.method().name();
     }
@@ -130,7 +129,6 @@ public final class HttpExchange implements Exchange {
         return requestBody;
     }
 
-    /** The names of the request's header fields. */
     public Set<String> headerNames() {
         return request.headers().names();
     }
@@ -202,8 +200,6 @@ public final class HttpExchange implements Exchange {
     }
 
     /**
-     * Appends the first {@code length} bytes to the body, unless the response has none. The array can be reused afterwards.
-     *
      * @throws IOException if the client has disconnected or stopped reading, or the body exceeds its announced length
      */
     @Override

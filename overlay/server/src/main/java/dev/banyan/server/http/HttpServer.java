@@ -59,8 +59,8 @@ public final class HttpServer implements AutoCloseable {
                     @Override
                     protected void initChannel(Channel channel) {
                         channels.add(channel);
-                        HttpConnection.install(
-                                channel, limits, connections, workers, handler, new RequestBodies(bodyBytes));
+                        new HttpConnection(channel, limits, connections, workers, handler, new RequestBodies(bodyBytes))
+                                .install();
                     }
                 })
                 .bind(address)

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 
 /** Finds the user of a TCP socket on this machine, in the tables that Linux has in {@code /proc/net}. Blocking. */
 final class SocketOwners {
-    /** The tables are no snapshots, so a reader can miss a socket while others are closed. */
+    /** The tables are not snapshots, so a reader can miss a socket while others are closed. */
     private static final int READS_MAX = 3;
 
     private static final int LOCAL = 1;

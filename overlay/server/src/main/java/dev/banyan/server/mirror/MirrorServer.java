@@ -27,8 +27,8 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * The registry and HTTP mirrors of a node, on the loopback address. It does not depend on the ActorSystem, so pulls continue while the node replaces
- * that.
+ * The registry and HTTP mirrors of a node, on the loopback address. It does not depend on the ActorSystem, so pulls
+ * continue while the node replaces the system.
  */
 public final class MirrorServer implements AutoCloseable {
     /** Bearer tokens that carry a certificate chain or many scopes have tens of kilobytes. */
@@ -103,7 +103,6 @@ public final class MirrorServer implements AutoCloseable {
         }
     }
 
-    /** The event loops of the ports. */
     public List<Executor> eventLoops() {
         return servers.stream().map(HttpServer::eventLoop).toList();
     }

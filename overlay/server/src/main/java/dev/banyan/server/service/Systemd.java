@@ -24,7 +24,10 @@ public final class Systemd {
         return Files.isDirectory(Path.of("/run/systemd/system"));
     }
 
-    /** Sends assignments such as {@code READY=1}. It takes a program, because Java has no Unix datagram sockets. A failure is only logged. */
+    /**
+     * Sends assignments such as {@code READY=1}. This needs an external program, because Java has no Unix datagram
+     * sockets. A failure is only logged.
+     */
     public static void send(List<String> assignments) {
         try {
             run(Stream.concat(Stream.of("systemd-notify"), assignments.stream()).toList());

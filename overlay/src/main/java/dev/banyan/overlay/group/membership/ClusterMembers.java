@@ -32,7 +32,7 @@ final class ClusterMembers {
     private Optional<Address> leader = Optional.empty();
 
     /** Applies an event. All events since the subscription began must be passed, in order. */
-    void happened(ClusterEvent.ClusterDomainEvent event) {
+    void onEvent(ClusterEvent.ClusterDomainEvent event) {
         if (event instanceof ClusterEvent.MemberRemoved removed) {
             members.remove(removed.member().uniqueAddress());
             unreachable.remove(removed.member().uniqueAddress());

@@ -25,7 +25,7 @@ public final class ControlChannel implements TreePost {
 
     private final String group;
     private final Delay delay;
-    private final ScheduledExecutorService delayed;
+    private final ScheduledExecutorService delayTimer;
     private final int knownMax;
     private final EdgeChannel edges;
     private final Predicate<NodeId> refused;
@@ -33,20 +33,20 @@ public final class ControlChannel implements TreePost {
     private volatile boolean cut;
 
     /**
-     * @param delayed one thread, so that equal delays keep the order
+     * @param delayTimer one thread, so that equal delays keep the order
      * @param knownMax the capacity of the cache of resolved references
      * @param refused selects the nodes whose mail is dropped; must not block
      */
     public ControlChannel(
             String group,
             Delay delay,
-            ScheduledExecutorService delayed,
+            ScheduledExecutorService delayTimer,
             int knownMax,
             EdgeChannel edges,
             Predicate<NodeId> refused) {
         this.group = group;
         this.delay = delay;
-        this.delayed = delayed;
+        this.delayTimer = delayTimer;
         this.knownMax = knownMax;
         this.edges = edges;
         this.refused = refused;
@@ -75,8 +75,8 @@ public final class ControlChannel implements TreePost {
         long nanos = delay.oneWayNanos(mail.to());
         if (nanos == 0) {
             deliver(mail);
-        } else if (!delayed.isShutdown()) {
-            delayed.schedule(() -> deliver(mail), nanos, TimeUnit.NANOSECONDS);
+        } else if (!delayTimer.isShutdown()) {
+            delayTimer.schedule(() -> deliver(mail), nanos, TimeUnit.NANOSECONDS);
         }
     }
 
@@ -91,18 +91,18 @@ public final class ControlChannel implements TreePost {
     }
 
     private void deliver(TreeMail mail) {
-        Carrier by = carrier;
-        if (!cut && by != null) {
-            refOf(by, mail.to()).tell(mail);
+        Carrier current = carrier;
+        if (!cut && current != null) {
+            refOf(current, mail.to()).tell(mail);
         }
     }
 
-    private ActorRef<TreeBuilder.Command> refOf(Carrier by, NodeId node) {
-        if (by.known().size() >= knownMax) {
-            by.known().clear();
+    private ActorRef<TreeBuilder.Command> refOf(Carrier current, NodeId node) {
+        if (current.known().size() >= knownMax) {
+            current.known().clear();
         }
-        ControlSystem control = by.control();
-        return by.known()
+        ControlSystem control = current.control();
+        return current.known()
                 .computeIfAbsent(
                         node,
                         n -> control.resolve(

@@ -53,8 +53,9 @@ final class ControlPort {
     }
 
     /**
-     * Why this node and the one at that address reject each other's certificates, according to {@code handshake}. A node that stops or rebuilds
-     * its control plane closes the connection like one that rejects a certificate, so a second handshake must confirm the result.
+     * Returns why this node and the one at that address reject each other's certificates, according to
+     * {@code handshake}. A node that stops or rebuilds its control plane closes the connection like one that rejects a
+     * certificate, so a second handshake must confirm the result.
      */
     static Optional<String> distrust(String address, Function<Socket, Optional<String>> handshake) {
         return distrustOnce(address, handshake).flatMap(first -> distrustOnce(address, handshake));

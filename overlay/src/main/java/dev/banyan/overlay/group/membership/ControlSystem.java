@@ -20,7 +20,10 @@ public record ControlSystem(ActorSystem<SpawnProtocol.Command> system) {
     /** Longest wait for an actor of this node. */
     public static final Duration ASK_TIMEOUT = Duration.ofSeconds(5);
 
-    /** Longest wait for a local step of a start. It must outlast overload and pauses, because the node exits when it expires. */
+    /**
+     * Longest wait for a local step during start-up. It must outlast overload and pauses, because the node exits when
+     * it expires.
+     */
     public static final Duration START_TIMEOUT = Duration.ofMinutes(10);
 
     /** Starts an actor below the guardian. Blocks until it has its reference. */

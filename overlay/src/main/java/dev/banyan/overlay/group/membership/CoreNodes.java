@@ -66,7 +66,7 @@ public final class CoreNodes implements CoreCluster {
         directory.changed(isMember, others);
     }
 
-    /** Returns the advice to use edge nodes, once in the life of the node. */
+    /** Returns the advice to use edge nodes, only the first time that it applies. */
     synchronized Optional<String> takeAdvice(int coreNodes) {
         Optional<String> advice = advised ? Optional.empty() : CoreDirectory.advice(coreNodes);
         advised |= advice.isPresent();

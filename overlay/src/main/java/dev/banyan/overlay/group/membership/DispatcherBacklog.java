@@ -11,7 +11,9 @@ final class DispatcherBacklog {
     /** A task that waits this long is evidence of a backlog. */
     private static final long WAIT_NANOS_MAX = Duration.ofSeconds(2).toNanos();
 
-    /** How long a backlog outlasts its last evidence. Peers on the same machine may still be behind. */
+    /**
+     * A backlog is still reported for this long after it was last seen. Peers on the same machine may still be behind.
+     */
     private static final long HOLD_NANOS = Duration.ofSeconds(20).toNanos();
 
     private final Executor dispatcher;

@@ -37,15 +37,11 @@ public final class GroupAddress {
     }
 
     public static String actorPath(String system, String group, NodeId node) {
-        return path(system, node, actorName(group, node));
+        return path(system, node.address(), actorName(group, node));
     }
 
     public static String describerPath(String system, String group, NodeId node) {
-        return path(system, node, describerName(group, node));
-    }
-
-    private static String path(String system, NodeId node, String actorName) {
-        return path(system, node.address(), actorName);
+        return path(system, node.address(), describerName(group, node));
     }
 
     private static String path(String system, String address, String actorName) {

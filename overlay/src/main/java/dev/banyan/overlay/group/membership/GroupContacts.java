@@ -65,8 +65,8 @@ public final class GroupContacts extends AbstractBehavior<GroupContacts.Command>
      * The actor's collaborators.
      *
      * @param tree the tree builder to register with the receptionist
-     * @param settle how long a node that knows no other member waits before it reports only itself; zero for a founder, and
-     *     empty for a node that keeps its earlier contacts until it finds others
+     * @param settle how long a node that knows no other member waits before it reports only itself; zero for a founder,
+     *     and empty for a node that keeps its earlier contacts until it finds others
      * @param listener receives the members whenever they change
      */
     public record Wiring(
@@ -92,7 +92,10 @@ public final class GroupContacts extends AbstractBehavior<GroupContacts.Command>
     private List<NodeId> reported = List.of();
     private boolean settled;
     private boolean agesChanged;
-    /** False while a node that has settled outside its cluster has yet to ask the members. */
+    /**
+     * Whether a cluster event has been processed. Until then, a node that has settled outside its cluster still asks
+     * the members.
+     */
     private boolean wasAdmitted;
 
     private GroupContacts(ActorContext<Command> context, TimerScheduler<Command> timers, Wiring wiring) {
@@ -152,7 +155,7 @@ public final class GroupContacts extends AbstractBehavior<GroupContacts.Command>
 
     /** The listing can name a node before the cluster has reported its age, so the contacts are sorted again. */
     private Behavior<Command> onMemberChanged(MemberChanged changed) {
-        members.happened(changed.event());
+        members.onEvent(changed.event());
         String address = addressOf(changed.event().member());
         if (changed.event() instanceof ClusterEvent.MemberRemoved) {
             search.lost(address);

@@ -34,8 +34,8 @@ final class LeaveAccelerator {
         this.members = members;
     }
 
-    /** Call after {@link ClusterMembers#happened}. */
-    void happened(ClusterEvent.ClusterDomainEvent event) {
+    /** Call after {@link ClusterMembers#onEvent}. */
+    void onEvent(ClusterEvent.ClusterDomainEvent event) {
         if (event instanceof ClusterEvent.SeenChanged changed) {
             Set<Address> now = CollectionConverters.asJava(changed.seenBy());
             if (!now.containsAll(seenBy)) {

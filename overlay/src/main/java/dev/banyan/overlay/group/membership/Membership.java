@@ -182,7 +182,8 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
      * @param host executes the effects that concern the whole node, on the actor's thread; must not block
      * @param starved whether the node is short of CPU time
      * @param tls as for {@link SeedCheck#look}
-     * @param isOlder tests the core node with a control address and a link address; see {@link Baseline#isOlderCoreNode}
+     * @param isOlder tests the core node with a control address and a link address; see
+     *     {@link Baseline#isOlderCoreNode}
      */
     public record Wiring(
             MembershipCore core,
@@ -383,14 +384,14 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
         probed.replyTo()
                 .tell(new HailAnswered(
                         address(), noCluster(), Optional.of(own), Optional.of(System.currentTimeMillis())));
-        met(probed.address(), probed.greeting(), older, false);
+        onGreeting(probed.address(), probed.greeting(), older, false);
     }
 
     private Behavior<Command> onProbeResponse(HailAnswered answer) {
         String address = answer.address();
         boolean hadPassed = screen.hasPassed(now(), address);
         return screened(address, answer.greeting(), older -> {
-            met(address, answer.greeting(), older, true);
+            onGreeting(address, answer.greeting(), older, true);
             if (!hadPassed && screen.hasPassed(now(), address) && isStranger(address)) {
                 // The first probe did not state this node's cluster.
                 effects.probe(new MembershipEffect.Probe(List.of(address)));
@@ -405,7 +406,7 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
                 && core.peers().stream().noneMatch(peer -> peer.address().equals(address));
     }
 
-    private void met(String address, Optional<Greeting> greeting, boolean older, boolean isResponse) {
+    private void onGreeting(String address, Optional<Greeting> greeting, boolean older, boolean isResponse) {
         stoppedPeers.responded(address);
         String peer = "the node at " + address;
         Optional<String> obstacle = older
@@ -416,7 +417,8 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
             run(core.incompatible(address, obstacle.get()));
             return;
         }
-        greeting.flatMap(Greeting::core).ifPresent(said -> wiring.coreNodes().greeted(address, said));
+        greeting.flatMap(Greeting::core)
+                .ifPresent(coreGreeting -> wiring.coreNodes().greeted(address, coreGreeting));
         ClusterSize other = greeting.orElseThrow().cluster();
         run(isResponse ? core.met(now(), address, other) : core.probedBy(now(), address, other));
     }
@@ -475,8 +477,8 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
             }
             wiring.coreNodes().removed(ClusterMembers.hostPort(removed.member().address()));
         }
-        members.happened(event);
-        leaves.happened(event);
+        members.onEvent(event);
+        leaves.onEvent(event);
         if (event instanceof ClusterEvent.MemberEvent about) {
             markChanged(about.member());
         } else if (event instanceof ClusterEvent.ReachabilityEvent about) {

@@ -31,9 +31,8 @@ public final class SeedCheck {
     private static final Duration PROBE_INTERVAL = Duration.ofMillis(250);
 
     /** After this many unanswered probes the certificates are checked. */
-    private static final int CERTIFICATE_CHECK_TURN = 4;
+    private static final int CERTIFICATE_CHECK_ATTEMPT = 4;
 
-    /** The result of checking a seed. */
     public enum Outcome {
         /** A node of this cluster answers. */
         ANSWERS,
@@ -142,10 +141,10 @@ public final class SeedCheck {
                 Optional.of(new Membership.Greeting(WireVersions.OWN, noCluster, Optional.empty())));
         ActorRef<Membership.Command> there =
                 system.resolve("pekko://" + system.system().name() + "@" + address + "/user/" + Membership.ACTOR_NAME);
-        long turns = TIMEOUT.dividedBy(PROBE_INTERVAL);
-        for (int turn = 0; turn < turns && !answers.containsKey(address); turn++) {
+        long attempts = TIMEOUT.dividedBy(PROBE_INTERVAL);
+        for (int attempt = 0; attempt < attempts && !answers.containsKey(address); attempt++) {
             there.tell(probe);
-            Optional<String> distrust = turn == CERTIFICATE_CHECK_TURN
+            Optional<String> distrust = attempt == CERTIFICATE_CHECK_ATTEMPT
                     ? tls.flatMap(handshake -> ControlPort.distrust(address, handshake))
                     : Optional.empty();
             distrust.ifPresent(why -> answers.putIfAbsent(address, Seen.of(address, Outcome.DISTRUSTED, why)));

@@ -21,7 +21,6 @@ import dev.banyan.overlay.group.status.BuildVersion;
 import dev.banyan.overlay.net.admission.ControlGate;
 import dev.banyan.overlay.net.baseline.Baseline;
 import dev.banyan.overlay.net.link.Hosts;
-import dev.banyan.overlay.net.link.LinkService;
 import dev.banyan.overlay.net.security.NodeTls;
 import dev.banyan.overlay.node.config.NodeSettings;
 import dev.banyan.overlay.node.config.PekkoConfig;
@@ -35,7 +34,6 @@ import dev.banyan.tree.protocol.TreeEvent;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
@@ -50,10 +48,8 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.LongSupplier;
 import java.util.stream.StreamSupport;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.Address;
@@ -81,10 +77,10 @@ import org.slf4j.LoggerFactory;
 final class ClusterControlPlane implements ControlPlane {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterControlPlane.class);
     private static final Duration RETRY = Duration.ofSeconds(1);
-    /** Some minutes: nobody else has a right to the port. */
+    /** Two minutes of retries, since no other process should hold the port. */
     private static final int ATTEMPTS_MAX = 120;
 
-    /** Together a second: a few round trips between the farthest nodes. */
+    /** One second in total: a few round trips between the farthest nodes. */
     private static final int WELCOME_POLLS = 100;
 
     private static final Duration WELCOME_POLL_INTERVAL = Duration.ofMillis(10);
@@ -98,11 +94,11 @@ final class ClusterControlPlane implements ControlPlane {
     private final NodeSettings settings;
     private final Optional<NodeTls> tls;
     private final Config config;
-    private final ReplaceableActorRef<Membership.Command> watch;
+    private final ReplaceableActorRef<Membership.Command> membership;
     private final List<Consumer<ActorSystem<?>>> followers = new ArrayList<>();
     private final ExecutorService rebuilder;
     private final UnknownMail.Counter unknownMail = new UnknownMail.Counter();
-    /** Completed when the node stops. */
+    /** Whether the current ActorSystem has ever asked to join a cluster; completed when the node stops. */
     private final CompletableFuture<Boolean> joinRequested = new CompletableFuture<>();
 
     private volatile ControlSystem current;
@@ -113,24 +109,21 @@ final class ClusterControlPlane implements ControlPlane {
     private volatile boolean rebuilding;
     private volatile boolean stopping;
 
-    private ClusterControlPlane(NodeSettings settings, Optional<NodeTls> tls, Config config) {
+    /** Starts an ActorSystem, which is in no cluster yet. */
+    ClusterControlPlane(NodeSettings settings, Optional<NodeTls> tls, Config config) {
         this.settings = settings;
         this.tls = tls;
         this.config = config;
-        this.watch = new ReplaceableActorRef<>("membership", settings.group().rebuildMail());
+        this.membership =
+                new ReplaceableActorRef<>("membership", settings.group().rebuildMail());
         this.current = create(settings.control().port());
         this.rebuilder = Executors.newSingleThreadExecutor(
                 task -> LibraryThreads.daemon("banyan-" + settings.name() + "-control", task));
     }
 
-    /** Starts an ActorSystem, which is in no cluster yet. */
-    static ClusterControlPlane start(NodeSettings settings, Optional<NodeTls> tls, Config config) {
-        return new ClusterControlPlane(settings, tls, config);
-    }
-
     private ControlSystem create(int port) {
         try {
-            // Twice the time of a link: Artery loses the messages of a connection that is closed.
+            // Twice a link's handshake timeout, because Artery loses the messages of a connection that is closed.
             ControlGate gate = new ControlGate(
                     "control port of node " + settings.name(),
                     tls.isPresent(),
@@ -147,7 +140,7 @@ final class ClusterControlPlane implements ControlPlane {
                     ActorSystem.create(SpawnProtocol.create(), settings.cluster(), secured);
             CoordinatedShutdown.get(system)
                     .addTask(CoordinatedShutdown.PhaseBeforeActorSystemTerminate(), "banyan-flush", () -> {
-                        endQuietly(system);
+                        suppressWarnings(system);
                         return flushExit(system);
                     });
             return new ControlSystem(system);
@@ -175,17 +168,17 @@ final class ClusterControlPlane implements ControlPlane {
     }
 
     @Override
-    public synchronized <T> T start(Function<ControlSystem, T> what) {
-        return what.apply(current);
+    public synchronized <T> T start(Function<ControlSystem, T> task) {
+        return task.apply(current);
     }
 
     @Override
-    public void startLater(Duration wait, Consumer<ControlSystem> what) {
+    public void startLater(Duration wait, Consumer<ControlSystem> task) {
         CompletableFuture.delayedExecutor(wait.toNanos(), TimeUnit.NANOSECONDS, rebuilder)
                 .execute(() -> {
                     synchronized (this) {
                         if (!stopping) {
-                            what.accept(current);
+                            task.accept(current);
                         }
                     }
                 });
@@ -216,7 +209,7 @@ final class ClusterControlPlane implements ControlPlane {
                 settings.seeds().stream().anyMatch(seed -> !seed.equals(address())));
         CoreNodes nodes = new CoreNodes(directory, epoch -> {
             state.ifPresent(saved -> later(() -> saved.rememberEdgeEpoch(epoch)));
-            watch.tell(new Membership.Synchronise());
+            membership.tell(new Membership.Synchronise());
         });
         coreNodes = nodes;
         return Optional.of(nodes);
@@ -238,13 +231,12 @@ final class ClusterControlPlane implements ControlPlane {
         Duration firstTurn = current.system().settings().config().getDuration("pekko.cluster.seed-node-timeout");
         MembershipCore core =
                 new MembershipCore(node.self(), settings.seeds(), former, settings.membership(), firstTurn);
-        Host host = new Host(core, node);
-        host.watch();
+        new MembershipHost(core, node).startMembership();
     }
 
     @Override
     public void treeChanged(String group, TreeEvent event) {
-        watch.tell(new Membership.TreeChanged(group, event));
+        membership.tell(new Membership.TreeChanged(group, event));
     }
 
     @Override
@@ -261,7 +253,7 @@ final class ClusterControlPlane implements ControlPlane {
             return CompletableFuture.completedFuture(view(lastView));
         }
         CompletableFuture<MembershipView> answer = new CompletableFuture<>();
-        watch.tell(new Membership.GetView(answer));
+        membership.tell(new Membership.GetView(answer));
         return answer.orTimeout(ControlSystem.ASK_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                 .thenApply(view -> {
                     lastView = view;
@@ -285,41 +277,32 @@ final class ClusterControlPlane implements ControlPlane {
         return new ClusterView(state, v.waitsFor(), settings.seeds(), members, v.obstacle(), v.othersGroups());
     }
 
-    /** What concerns the whole node. */
-    private final class Host {
+    /** Runs the membership actor, and executes its effects on the node, such as a replacement of the ActorSystem. */
+    private final class MembershipHost {
         private final MembershipCore core;
-        private final Optional<StateDirectory> state;
-        private final LinkService links;
-        private final LongSupplier clock;
-        private final BooleanSupplier starved;
-        private final Collection<GroupMember> groups;
-        private final Consumer<String> giveUp;
+        private final Node node;
 
-        Host(MembershipCore core, Node node) {
+        MembershipHost(MembershipCore core, Node node) {
             this.core = core;
-            this.state = node.state();
-            this.links = node.links();
-            this.clock = node.clock();
-            this.starved = node.starved();
-            this.groups = node.groups();
-            this.giveUp = node.giveUp();
+            this.node = node;
         }
 
         @SuppressWarnings("ReferenceEquality") // asks whether this very system has been replaced
-        void watch() {
+        void startMembership() {
             ControlSystem watched = current;
             watched.system().getWhenTerminated().thenRun(() -> {
                 if (current == watched && !rebuilding && !stopping) {
-                    giveUp.accept("its control plane terminated unexpectedly; check the log and restart the node");
+                    node.giveUp()
+                            .accept("its control plane terminated unexpectedly; check the log and restart the node");
                 }
             });
-            watch.deliverTo(current.spawn(
+            membership.deliverTo(current.spawn(
                     Membership.create(new Membership.Wiring(
                             core,
                             Objects.requireNonNull(coreNodes),
-                            this::order,
-                            clock,
-                            starved,
+                            this::execute,
+                            node.clock(),
+                            node.starved(),
                             tls.map(own -> own::distrust),
                             this::isOlder)),
                     Membership.ACTOR_NAME));
@@ -327,22 +310,22 @@ final class ClusterControlPlane implements ControlPlane {
 
         private CompletionStage<Boolean> isOlder(String controlAddress, String linkAddress) {
             try {
-                return Baseline.isOlderCoreNode(links, DataAddress.parse(linkAddress), controlAddress);
+                return Baseline.isOlderCoreNode(node.links(), DataAddress.parse(linkAddress), controlAddress);
             } catch (IllegalArgumentException e) {
                 return CompletableFuture.completedStage(false);
             }
         }
 
-        private void order(MembershipEffect.ForNode effect) {
+        private void execute(MembershipEffect.ForNode effect) {
             if (effect instanceof MembershipEffect.Rebuild rebuild) {
                 rebuilding = true;
                 later(() -> rebuild(rebuild.cause()));
             } else if (effect instanceof MembershipEffect.GiveUp gaveUp) {
-                giveUp.accept(gaveUp.reason());
+                node.giveUp().accept(gaveUp.reason());
             } else if (effect instanceof MembershipEffect.Restored restored) {
                 restored(restored);
-            } else if (effect instanceof MembershipEffect.Remember remember && state.isPresent()) {
-                later(() -> state.get().remember(remember.addresses()));
+            } else if (effect instanceof MembershipEffect.Remember remember) {
+                node.state().ifPresent(state -> later(() -> state.remember(remember.addresses())));
             }
         }
 
@@ -353,11 +336,11 @@ final class ClusterControlPlane implements ControlPlane {
                     settings.name(),
                     restored.members() - 1,
                     Durations.rounded(absence));
-            tellGroups(new OverlayEvent.ControlRestored(Instant.now(), restored.members(), absence));
+            publishToGroups(new OverlayEvent.ControlRestored(Instant.now(), restored.members(), absence));
         }
 
-        private void tellGroups(OverlayEvent event) {
-            groups.forEach(group -> group.eventLog().publish(event));
+        private void publishToGroups(OverlayEvent event) {
+            node.groups().forEach(group -> group.eventLog().publish(event));
         }
 
         private void rebuild(String cause) {
@@ -369,16 +352,17 @@ final class ClusterControlPlane implements ControlPlane {
                 }
             } catch (RuntimeException e) {
                 LOG.error("node {}: its control plane could not be rebuilt", settings.name(), e);
-                giveUp.accept("its control plane could not be rebuilt: " + e + "; restart the node");
+                node.giveUp().accept("its control plane could not be rebuilt: " + e + "; restart the node");
             }
         }
 
         private void replace(String cause) {
             LOG.warn("node {}: {}; rebuilding its control plane, links and transfers continue", settings.name(), cause);
-            tellGroups(new OverlayEvent.ControlLost(Instant.now(), cause));
+            publishToGroups(new OverlayEvent.ControlLost(Instant.now(), cause));
             int port = boundPort();
-            List<GroupMember> moving =
-                    groups.stream().filter(group -> !group.lifecycle().isLeft()).toList();
+            List<GroupMember> moving = node.groups().stream()
+                    .filter(group -> !group.lifecycle().isLeft())
+                    .toList();
             suspend(moving);
             WarningBackoff warnings = new WarningBackoff();
             while (!stop(current, settings.closeTimeout())) {
@@ -393,10 +377,10 @@ final class ClusterControlPlane implements ControlPlane {
             rebuilding = false;
         }
 
-        /** Groups go on even if the node is to stop by now: they leave as they would have before. */
+        /** Groups resume even if the node is stopping by now, so that they can leave gracefully. */
         private void resume(ControlSystem system, List<GroupMember> moving) {
             current = system;
-            watch();
+            startMembership();
             moving.forEach(group -> group.lifecycle().resume(system));
             synchronized (followers) {
                 followers.forEach(follower -> follower.accept(system.system()));
@@ -404,7 +388,7 @@ final class ClusterControlPlane implements ControlPlane {
         }
 
         private void suspend(List<GroupMember> moving) {
-            ActorRef<Membership.Command> watcher = watch.hold();
+            ActorRef<Membership.Command> watcher = membership.hold();
             List<CompletableFuture<Done>> suspended = new ArrayList<>();
             suspended.add(AskPattern.<Membership.Command, Done>ask(
                             watcher, Membership.HandOver::new, ControlSystem.ASK_TIMEOUT, current.scheduler())
@@ -420,14 +404,16 @@ final class ClusterControlPlane implements ControlPlane {
         }
     }
 
-    /** Where the one that runs listens; without an advertised port it is the one that others know. */
+    /** The port to bind again: the configured one, or the one that the system chose for port 0. */
     private int boundPort() {
         Address known = Cluster.get(current.system()).selfMember().address();
         boolean any = settings.control().port() == 0 && settings.control().advertisedPort() == 0;
         return any ? known.getPort().get() : settings.control().port();
     }
 
-    /** The old socket may linger for a moment, or somebody else may have taken the port. Empty if the node is to stop meanwhile. */
+    /**
+     * Retries while the old socket lingers or another process has the port. Empty if the node starts to stop meanwhile.
+     */
     private Optional<ControlSystem> createWithRetries(int port) {
         for (int attempt = 1; ; attempt++) {
             try {
@@ -448,7 +434,7 @@ final class ClusterControlPlane implements ControlPlane {
     @Override
     public void beginStop() {
         stopping = true;
-        watch.tell(new Membership.Leaving(joinRequested));
+        membership.tell(new Membership.Leaving(joinRequested));
         synchronized (this) {
             rebuilder.shutdown();
         }
@@ -479,7 +465,7 @@ final class ClusterControlPlane implements ControlPlane {
 
     @Override
     public void terminate(Duration timeout) {
-        watch.close();
+        membership.close();
         stop(current, timeout);
     }
 
@@ -500,8 +486,8 @@ final class ClusterControlPlane implements ControlPlane {
         return CompletableFuture.allOf(roundTrips).handle((done, failure) -> Done.getInstance());
     }
 
-    /** Pekko warns of each connection that it closes with the system; whoever debugs it hears of that still. */
-    private static void endQuietly(ActorSystem<?> system) {
+    /** Pekko warns of each connection that it closes on termination. The warnings remain if its log level is DEBUG. */
+    private static void suppressWarnings(ActorSystem<?> system) {
         EventStream log = system.classicSystem().eventStream();
         if (log.logLevel() < Logging.DebugLevel()) {
             log.setLogLevel(Logging.ErrorLevel());
@@ -511,7 +497,7 @@ final class ClusterControlPlane implements ControlPlane {
     /** Returns whether all actors have stopped in time. */
     private boolean stop(ControlSystem ending, Duration timeout) {
         ActorSystem<?> system = ending.system();
-        endQuietly(system);
+        suppressWarnings(system);
         system.terminate();
         boolean ended = await(system.getWhenTerminated().toCompletableFuture(), timeout);
         if (!ended) {

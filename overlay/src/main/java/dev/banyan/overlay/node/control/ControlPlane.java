@@ -50,7 +50,7 @@ public interface ControlPlane {
         Dependencies.check(settings.edge().isEdge());
         return settings.edge().isEdge()
                 ? EdgeControlPlane.start(settings, config)
-                : ClusterControlPlane.start(settings, tls, config);
+                : new ClusterControlPlane(settings, tls, config);
     }
 
     /** Returns an identity of this node, which accepts links at {@code linkAddress}. */
@@ -74,10 +74,8 @@ public interface ControlPlane {
     /** Calls {@code follower} with the current ActorSystem and with each replacement, one call at a time, on any thread. */
     void follow(Consumer<ActorSystem<?>> follower);
 
-    /** Reports a change of a group's tree. */
     void treeChanged(String group, TreeEvent event);
 
-    /** Returns the node's view of its cluster. */
     CompletionStage<ClusterView> view();
 
     /** The number of messages of unknown kinds that have arrived on the control channel. */

@@ -38,7 +38,7 @@ public final class SeedProbe {
             return ofEdge(settings, tls, seeds);
         }
         try {
-            ClusterControlPlane control = ClusterControlPlane.start(settings, tls, PekkoConfig.light(config));
+            ClusterControlPlane control = new ClusterControlPlane(settings, tls, PekkoConfig.light(config));
             try {
                 return SeedCheck.look(
                         control.current(), control.address(), seeds, tls.map(own -> own::distrust), clock);

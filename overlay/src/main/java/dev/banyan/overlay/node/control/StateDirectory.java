@@ -22,9 +22,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What a node remembers from one life to the next, in a directory of its own: a lock, so that it runs once, its incarnation, and
- * the members of its cluster, so that it finds them again when its seeds are gone.
- * Blocking.
+ * The directory with the state that survives a restart: the node's incarnation, and the addresses of members, through
+ * which it finds its cluster when the seeds are gone. A lock excludes a second node. Blocking.
  */
 public final class StateDirectory implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(StateDirectory.class);
@@ -52,10 +51,10 @@ public final class StateDirectory implements AutoCloseable {
     }
 
     /**
-     * Takes a directory for a node until it is closed.
+     * Locks a directory for a node until it is closed.
      *
      * @param directory must exist
-     * @throws OverlayException if another node has it, of this process or another one, or it cannot be written
+     * @throws OverlayException if a node of this or another process has locked it, or it cannot be written
      */
     public static StateDirectory take(Path directory, String node) {
         Path real = real(directory);
@@ -203,19 +202,22 @@ public final class StateDirectory implements AutoCloseable {
         return nowMillis >= last ? Math.max(nowMillis, last + 1) : last + INCARNATION_STEP_MILLIS;
     }
 
-    /** Addresses of the members known last; whatever cannot be read is no address. */
+    /** Returns the saved control addresses of the cluster's members, skipping damaged lines. */
     public List<String> members() {
         Path file = directory.resolve("members");
         try {
-            return Files.exists(file) && Files.size(file) <= MEMBERS_BYTES_MAX
-                    ? Files.readAllLines(file).stream()
-                            .filter(StateDirectory::isAddress)
-                            .toList()
-                    : List.of();
+            return readLines(file, MEMBERS_BYTES_MAX).stream()
+                    .filter(StateDirectory::isAddress)
+                    .toList();
         } catch (IOException e) {
             LOG.warn("cannot read the saved member list {}: {}; contacting only the seeds", file, e.toString());
             return List.of();
         }
+    }
+
+    /** Returns no lines if the file is missing or too large. */
+    private static List<String> readLines(Path file, long bytesMax) throws IOException {
+        return Files.exists(file) && Files.size(file) <= bytesMax ? Files.readAllLines(file) : List.of();
     }
 
     private static boolean isAddress(String line) {
@@ -227,7 +229,7 @@ public final class StateDirectory implements AutoCloseable {
         }
     }
 
-    /** Keeps the members known now for the next life; what cannot be kept is only logged. */
+    /** Saves the addresses for {@link #members}. A failure is only logged. */
     void remember(List<String> members) {
         Path file = directory.resolve("members");
         try {
@@ -251,15 +253,20 @@ public final class StateDirectory implements AutoCloseable {
     }
 
     /** Saves link addresses of members, for finding them after a restart. A failure is only logged. */
-    public synchronized void rememberContacts(List<String> seeds, RememberedNetwork contacts) {
-        Path file = directory.resolve("contacts");
+    public void rememberContacts(List<String> seeds, RememberedNetwork contacts) {
+        save("contacts", "the contacts ", ContactsFile.write(seeds, contacts).getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** @param description precedes the path in a warning */
+    private synchronized void save(String name, String description, byte[] content) {
+        Path file = directory.resolve(name);
         try {
             // After close, the directory may belong to another node.
             if (lockFile.isOpen()) {
-                AtomicFile.at(file).write(ContactsFile.write(seeds, contacts));
+                AtomicFile.at(file).write(content);
             }
         } catch (IOException e) {
-            LOG.warn("cannot save the contacts {}: {}", file, e.toString());
+            LOG.warn("cannot save {}{}: {}", description, file, e.toString());
         }
     }
 
@@ -286,25 +293,16 @@ public final class StateDirectory implements AutoCloseable {
     }
 
     /** Saves whether the cluster has admitted edge nodes; see {@link CoreGreeting#edgeEpoch}. A failure is only logged. */
-    synchronized void rememberEdgeEpoch(long epoch) {
-        Path file = directory.resolve("edges");
-        try {
-            if (lockFile.isOpen()) {
-                // The highest epoch wins, so a damaged one would spread to the whole cluster.
-                AtomicFile.at(file)
-                        .write(Checksum.append((EDGES_FORMAT + "\n" + epoch).getBytes(StandardCharsets.US_ASCII)));
-            }
-        } catch (IOException e) {
-            LOG.warn("cannot save {}: {}", file, e.toString());
-        }
+    void rememberEdgeEpoch(long epoch) {
+        // The highest epoch wins, so a damaged one would spread to the whole cluster.
+        save("edges", "", Checksum.append((EDGES_FORMAT + "\n" + epoch).getBytes(StandardCharsets.US_ASCII)));
     }
 
     /** Returns what {@link #rememberCores} has saved; none if the file is missing or unreadable. */
     public List<String> cores() {
         Path file = directory.resolve("cores");
         try {
-            List<String> lines =
-                    Files.exists(file) && Files.size(file) <= CONTACTS_BYTES_MAX ? Files.readAllLines(file) : List.of();
+            List<String> lines = readLines(file, CONTACTS_BYTES_MAX);
             return lines.indexOf(CORES_FORMAT) == 0
                     ? lines.stream().filter(StateDirectory::isAddress).toList()
                     : List.of();
@@ -315,15 +313,8 @@ public final class StateDirectory implements AutoCloseable {
     }
 
     /** Saves the link addresses of the other core nodes, which are asked for revocations at the next start. A failure is only logged. */
-    public synchronized void rememberCores(List<String> addresses) {
-        Path file = directory.resolve("cores");
-        try {
-            if (lockFile.isOpen()) {
-                AtomicFile.at(file).write(CORES_FORMAT + "\n" + String.join("\n", addresses) + "\n");
-            }
-        } catch (IOException e) {
-            LOG.warn("cannot save {}: {}", file, e.toString());
-        }
+    public void rememberCores(List<String> addresses) {
+        save("cores", "", (CORES_FORMAT + "\n" + String.join("\n", addresses) + "\n").getBytes(StandardCharsets.UTF_8));
     }
 
     @Override

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
  * and needs no knowledge of the plan. Pure; not thread-safe.
  */
 final class BottleneckSearch {
-    /** The peers of one node that are sampled. */
+    /** At most this many of a node's peers are sampled. */
     static final int SUPPLIERS_MAX = 16;
 
     /** A supplier is ahead if its lead exceeds this many chunks plus {@link #LEAD_SECONDS} of reception. */
@@ -58,10 +58,10 @@ final class BottleneckSearch {
         this.samples = samples;
     }
 
-    /** @param samples by node; {@link TransferSample#NONE} for one that was asked in vain */
+    /** @param samples by node; {@link TransferSample#NONE} for one that did not respond */
     static Result of(String member, String source, Map<String, TransferSample> samples) {
         BottleneckSearch search = new BottleneckSearch(member, source, samples);
-        Bottleneck found = search.lacks(Stream.of(member, source)) ? search.unknown() : search.examine(member);
+        Bottleneck found = search.requestMissing(Stream.of(member, source)) ? search.unknown() : search.examine(member);
         return new Result(search.orCopiesCap(found), List.copyOf(search.wanted));
     }
 
@@ -73,7 +73,8 @@ final class BottleneckSearch {
         return isCapped ? limit(source, TransferSample.COPIES_CAP) : found;
     }
 
-    private boolean lacks(Stream<String> nodes) {
+    /** Adds the nodes without a sample to {@link #wanted}, and returns whether any sample is wanted. */
+    private boolean requestMissing(Stream<String> nodes) {
         nodes.filter(node -> !samples.containsKey(node)).forEach(wanted::add);
         return !wanted.isEmpty();
     }
@@ -126,7 +127,7 @@ final class BottleneckSearch {
 
     private Bottleneck amongSuppliers(String node, TransferSample own) {
         List<Peer> peers = own.peers().stream().limit(SUPPLIERS_MAX).toList();
-        if (peers.isEmpty() || lacks(peers.stream().map(Peer::name))) {
+        if (peers.isEmpty() || requestMissing(peers.stream().map(Peer::name))) {
             return unknown();
         }
         List<Supply> delayed = new ArrayList<>();

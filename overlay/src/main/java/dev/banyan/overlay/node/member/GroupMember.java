@@ -112,7 +112,6 @@ public final class GroupMember implements Group {
         return features.state.questions();
     }
 
-    /** The known members. */
     public List<NodeId> memberIds() {
         return features.members.all();
     }
@@ -143,7 +142,7 @@ public final class GroupMember implements Group {
 
     /** The downloads of the current session. */
     public Fetches fetches() {
-        return features.session().features().fetches();
+        return features.transfers().fetches();
     }
 
     /** Completes when this node has a position in the tree. */
@@ -158,8 +157,8 @@ public final class GroupMember implements Group {
     }
 
     /** Reports the node's upload limit and its cross-site limit; 0 for no limit. */
-    public void limited(long upBitsPerSecond, long crossSiteBitsPerSecond) {
-        features.limited(upBitsPerSecond, crossSiteBitsPerSecond);
+    public void applyLimits(long upBitsPerSecond, long crossSiteBitsPerSecond) {
+        features.applyLimits(upBitsPerSecond, crossSiteBitsPerSecond);
     }
 
     /** Empty if this node only relays. */
@@ -167,7 +166,6 @@ public final class GroupMember implements Group {
         return features.receiveDirectory();
     }
 
-    /** Replaces this member's labels. */
     public void relabel(SortedMap<String, String> changed) {
         features.labels.write(changed);
         features.deployments.ifStarted().ifPresent(started -> started.memberChanged());
@@ -226,7 +224,7 @@ public final class GroupMember implements Group {
         return Callbacks.handOver(features.session().unreachablePeers())
                 .thenApply(peers -> peers.stream()
                         .filter(peer -> memberIds().contains(peer))
-                        // Nobody can be expected to open a path into another network behind NAT.
+                        // A peer behind the NAT of another network is not expected to be dialable.
                         .filter(peer ->
                                 !connectivityOf(peer).isBehindNat() || natSite().contains(peer.name()))
                         .map(NodeId::name)

@@ -20,7 +20,7 @@ final class MemberCountWait {
     private static final Duration ASK_EVERY = Duration.ofMillis(500);
     /** The member list lags behind the root's count, so a few missing members do not delay the query. */
     private static final int LAG_MEMBERS = 16;
-    /** Polls that are skipped in a row. */
+    /** The root is asked at the latest after this many skipped polls. */
     private static final int SKIPPED_MAX = 20;
 
     private final String group;
@@ -35,8 +35,6 @@ final class MemberCountWait {
     private int skipped;
 
     /**
-     * Creates a wait that has not started.
-     *
      * @param known the length of this node's member list
      * @param members queries the current number; may fail, for example while the root is being replaced
      * @param left whether this node has left the group

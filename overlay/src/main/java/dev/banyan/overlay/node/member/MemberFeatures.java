@@ -210,9 +210,8 @@ final class MemberFeatures {
         queries.startOnQuery(StorageSurvey.TOPIC, usage);
         queries.startOnQuery(PinSurvey.PREFIX, pins);
         queries.startOnQuery(BottleneckSurvey.TOPIC, bottlenecks);
-        queries.respondTo(Patches.OFFER, query -> session().features().patches().offered(query));
-        queries.respondTo(
-                Patches.REPEAT, query -> session().features().patches().repeat(query));
+        queries.respondTo(Patches.OFFER, query -> transfers().patches().offered(query));
+        queries.respondTo(Patches.REPEAT, query -> transfers().patches().repeat(query));
     }
 
     private SessionFeatures createFeatures(GroupContext group, GroupFeatures.StateLinks links) {
@@ -232,10 +231,14 @@ final class MemberFeatures {
     }
 
     FileSender sender() {
-        return session().features().sender();
+        return transfers().sender();
     }
 
-    void limited(long upBitsPerSecond, long crossSiteBitsPerSecond) {
+    SessionTransfers transfers() {
+        return session().features().parts();
+    }
+
+    void applyLimits(long upBitsPerSecond, long crossSiteBitsPerSecond) {
         upLimitBitsPerSecond = upBitsPerSecond;
         crossSiteLimitBitsPerSecond = crossSiteBitsPerSecond;
         session().features().applyLimits(() -> upLimitBitsPerSecond, () -> crossSiteLimitBitsPerSecond);

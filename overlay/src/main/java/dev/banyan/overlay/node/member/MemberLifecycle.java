@@ -19,9 +19,15 @@ final class MemberLifecycle implements GroupLifecycle.Listener {
 
     private volatile long rootSinceNanos;
     private volatile boolean awaitsContact;
-    /** Joining waits for it, so that the first subscription knows whether its topic is stored. */
+    /**
+     * The discovery of topic stores at the current parent. Joining waits for it, so that the first subscription knows
+     * whether its topic is stored.
+     */
     private volatile CompletionStage<Boolean> storesDiscovered = CompletableFuture.completedFuture(false);
-    /** The first acknowledgement waits for it, so that a publisher knows whether its topic is stored. */
+    /**
+     * The discovery at the first parent. The first acknowledgement waits for it, so that a publisher knows whether its
+     * topic is stored.
+     */
     private volatile CompletableFuture<Boolean> firstDiscovery = CompletableFuture.completedFuture(false);
     /** The topic counters of earlier sessions. */
     private volatile Optional<TopicStats> earlierTopics = Optional.empty();

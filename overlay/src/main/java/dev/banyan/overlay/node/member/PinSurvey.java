@@ -29,7 +29,10 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Changes and lists the {@link Pins} of members, and responds for this one. Like a preload, that is open to all members. Thread-safe; no method blocks. */
+/**
+ * Changes and lists the {@link Pins} of members, and responds for this one. Any member may do so, as with a preload.
+ * Thread-safe; no method blocks.
+ */
 public final class PinSurvey {
     static final String PREFIX = QueryService.RESERVED + "pin-";
 
@@ -41,7 +44,10 @@ public final class PinSurvey {
     private static final int LISTING_BYTES = 12_000;
     private static final int SUMMARY_BYTES = 80;
 
-    /** Of sets whose pages are arriving. The oldest is dropped, and then refused, also if together they exceed the entries of a node. */
+    /**
+     * The most sets that may be partly received. Beyond it, or beyond {@link Pins#ENTRIES_MAX} entries in total, the
+     * oldest is dropped, and its next page is refused.
+     */
     private static final int ARRIVING_MAX = 16;
 
     /** Consecutive entries of a set of {@code count}. */

@@ -27,7 +27,7 @@ import java.util.function.Supplier;
  */
 final class RoundTrips {
     private static final String TOPIC = QueryService.RESERVED + "coordinate";
-    private static final Duration AT_MOST = Duration.ofSeconds(1);
+    private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(1);
     /** The query's own timer runs late on a starved node. After this much real time, only the measured times are returned. */
     private static final Duration REAL_TIME_MAX = Duration.ofMillis(1500);
 
@@ -35,9 +35,9 @@ final class RoundTrips {
     private final Supplier<GroupContext> group;
 
     /** @param group the current session */
-    RoundTrips(QueryService desk, Supplier<GroupContext> group) {
-        desk.leaveUnsigned(TOPIC);
-        this.coordinates = desk.reserved(TOPIC, TopicCodec.text(), TopicCodec.cbor(Coordinate.class));
+    RoundTrips(QueryService queries, Supplier<GroupContext> group) {
+        queries.leaveUnsigned(TOPIC);
+        this.coordinates = queries.reserved(TOPIC, TopicCodec.text(), TopicCodec.cbor(Coordinate.class));
         this.group = group;
         coordinates.answerLater(question -> askTree(Attachment::coordinate));
     }
@@ -52,7 +52,7 @@ final class RoundTrips {
             // Asked first, so that it does not queue behind the responses.
             CompletableFuture<SortedMap<String, RoundTrip>> measured = askTree(tree -> to(members, Map.of(), tree));
             CompletableFuture<SortedMap<String, RoundTrip>> all = coordinates
-                    .ask("", AT_MOST)
+                    .ask("", QUERY_TIMEOUT)
                     .thenCompose(answers -> askTree(tree -> to(members, answers.byMember(), tree)))
                     .toCompletableFuture();
             return measured.thenCompose(

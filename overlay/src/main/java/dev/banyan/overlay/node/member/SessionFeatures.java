@@ -4,9 +4,6 @@ import dev.banyan.overlay.base.threads.Lazy;
 import dev.banyan.overlay.engine.bulk.TransferSample;
 import dev.banyan.overlay.engine.bulk.transfer.TransferId;
 import dev.banyan.overlay.engine.state.core.StateActions;
-import dev.banyan.overlay.files.fetch.Fetches;
-import dev.banyan.overlay.files.patch.Patches;
-import dev.banyan.overlay.files.transfers.FileSender;
 import dev.banyan.overlay.group.GroupContext;
 import dev.banyan.overlay.group.GroupFeatures;
 import dev.banyan.overlay.group.TransferFeature;
@@ -15,7 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.LongSupplier;
 
-/** The features that are created anew for each session of a group. */
+/** The features that each session of a group has its own instance of. */
 public final class SessionFeatures implements GroupFeatures {
     private final GroupContext group;
     private final Lazy<SessionTransfers> parts;
@@ -46,16 +43,9 @@ public final class SessionFeatures implements GroupFeatures {
         return packets;
     }
 
-    FileSender sender() {
-        return parts.get().sender();
-    }
-
-    Patches patches() {
-        return parts.get().patches();
-    }
-
-    Fetches fetches() {
-        return parts.get().fetches();
+    /** Starts the transfers if necessary. */
+    SessionTransfers parts() {
+        return parts.get();
     }
 
     /** Passes the node's limits to the group's core. The values are read on the event loop, so the latest ones win. */

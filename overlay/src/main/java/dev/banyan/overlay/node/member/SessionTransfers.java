@@ -43,7 +43,7 @@ final class SessionTransfers {
                         node.patches().get(),
                         parts.member().state.questions(),
                         parts.member().sites::live,
-                        () -> parts.member().session().features().fetches().requests(),
+                        () -> parts.member().transfers().fetches().requests(),
                         parts.storage()::directory,
                         () -> node.fetch().get().store()));
         this.transfers = new GroupTransfers(wiring, parts.storage(), parts.releases(), fetches, patches);

@@ -39,8 +39,6 @@ final class SurveyRound<A> {
     private boolean respondedDirectly;
 
     /**
-     * Creates a round that waits for the tree.
-     *
      * @param expected the names of the members that should respond; others may respond too
      * @param reachable those of them that {@code askDirectly} can reach
      * @param askDirectly must not block
@@ -115,8 +113,8 @@ final class SurveyRound<A> {
                 });
             }
         }
-        // The tree may bring members that this node has not heard of yet, but it waits until the timeout for one that
-        // it cannot reach.
+        // The tree may bring members that this node does not know yet, but it waits until the timeout for one that it
+        // cannot reach.
         boolean complete = missing.isEmpty() && (treeOver || respondedDirectly);
         if (complete || (treeOver && inFlight == 0)) {
             end();

@@ -10,26 +10,21 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
- * Monotonic time during which the node ran, in nanoseconds. When nobody has read it for longer than a pause though {@link #tickNanos}
- * says how often somebody must, the process stood still: a collection of garbage, a stopped process, a machine without time for it. Such
- * time does not count, or all that the node waits for would seem to have failed at once when it goes on, while the answers that came
- * meanwhile are yet to be read. Pekko's and Cassandra's failure detectors pass over pauses of their own for the same reason.
+ * Monotonic time in nanoseconds that excludes pauses of the process, such as garbage collections, suspension and CPU
+ * starvation. A pause shows as an overdue tick. If it counted, all timeouts would expire at once on resumption, before
+ * the responses that arrived meanwhile are read. The failure detectors of Pekko and Cassandra discount local pauses for
+ * the same reason.
  *
- * <p>Any thread; two reads, one after the other, never go back.
+ * <p>Any thread; the time never decreases.
  */
 public final class RunningClock implements NodeClock {
-    /** More would tell the length of a pause more exactly, and wake an idle node more often. */
+    /** More ticks would measure a pause more exactly, but wake an idle node more often. */
     private static final int TICKS_PER_PAUSE = 2;
 
     /** An idle node ticks this many times less often. Its timeouts are longer, so it can overlook a short pause. */
     private static final int IDLE_SLOWDOWN = 8;
 
-    /**
-     * How often and how long the process stood still.
-     *
-     * @param count number of pauses
-     * @param nanos all of them together
-     */
+    /** The number of pauses, and their total length. */
     public record Pauses(int count, long nanos) {}
 
     /** The last recorded read in the source's time, the time within which the next tick is due, and all earlier pauses. */
@@ -46,11 +41,11 @@ public final class RunningClock implements NodeClock {
     private long dueNanos;
 
     /**
-     * Runs with its source until {@link #startTicking}.
+     * Creates a clock that equals its source until {@link #startTicking}.
      *
      * @param source monotonic time that does not stop
-     * @param pause what nobody has read for so long stood still
-     * @param paused told how long, by the thread that finds out
+     * @param pause a longer gap between reads counts as a pause
+     * @param paused receives the length of each pause, on the thread that detects it
      */
     public RunningClock(LongSupplier source, Duration pause, Consumer<Duration> paused) {
         this.source = source;
@@ -60,7 +55,7 @@ public final class RunningClock implements NodeClock {
         this.starvation = new Starvation(source.getAsLong());
     }
 
-    /** How often it must be read for the node to count as running. */
+    /** The tick period of a busy node. */
     long tickNanos() {
         return pauseNanos / TICKS_PER_PAUSE;
     }
@@ -94,35 +89,28 @@ public final class RunningClock implements NodeClock {
                 // A tick may have shortened the period meanwhile.
                 continue;
             }
-            // Whoever is late has to agree with all others on what stood still; else time could go back between two
-            // readers.
+            // Late readers agree on the pause by compare-and-set; otherwise, time could go back between two readers.
             Pauses pauses = known.pauses();
             long late = silence - known.periodNanos();
-            long stood = late > pauseNanos - tickNanos() ? late : 0;
-            if (stood > 0) {
-                pauses = new Pauses(pauses.count() + 1, pauses.nanos() + stood);
+            long pausedNanos = late > pauseNanos - tickNanos() ? late : 0;
+            if (pausedNanos > 0) {
+                pauses = new Pauses(pauses.count() + 1, pauses.nanos() + pausedNanos);
             }
             if (state.compareAndSet(
                     known, new State(nanos, periodNanos == 0 ? known.periodNanos() : periodNanos, pauses))) {
-                if (stood > 0) {
-                    paused.accept(Duration.ofNanos(stood));
+                if (pausedNanos > 0) {
+                    paused.accept(Duration.ofNanos(pausedNanos));
                 }
                 return nanos - pauses.nanos();
             }
         }
     }
 
-    /** From now on somebody reads it as often as {@link #tickNanos} says. Once. */
+    /** Starts detecting pauses; the caller must then call {@link #tick} periodically. Call once. */
     void startTicking() {
         state.set(new State(source.getAsLong(), tickNanos(), new Pauses(0, 0)));
         dueNanos = source.getAsLong();
         ticking = true;
-    }
-
-    /** Starts ticking on a timer, until {@link #stop}. The clocks on one timer tick together. Call it once. */
-    void tickOn(ScheduledExecutorService timer, BooleanSupplier idle) {
-        startTicking();
-        keepTicking(timer, idle);
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // a tick is rejected only after the node has stopped
@@ -133,7 +121,7 @@ public final class RunningClock implements NodeClock {
         }
     }
 
-    /** Nobody has to read it any more; it runs with its source again. */
+    /** Stops detecting pauses. */
     @Override
     public void stop() {
         ticking = false;
@@ -141,7 +129,8 @@ public final class RunningClock implements NodeClock {
 
     @Override
     public void start(ScheduledExecutorService timer, LinkService links) {
-        tickOn(timer, links::isIdle);
+        startTicking();
+        keepTicking(timer, links::isIdle);
     }
 
     @Override

@@ -27,9 +27,9 @@ class ClusterMembersTest {
 
     @Test
     void eachIsAsTheLastEventSays() {
-        members.happened(new ClusterEvent.MemberJoined(member(TWO, MemberStatus.joining())));
-        members.happened(new ClusterEvent.MemberUp(up(ONE)));
-        members.happened(new ClusterEvent.MemberUp(up(TWO)));
+        members.onEvent(new ClusterEvent.MemberJoined(member(TWO, MemberStatus.joining())));
+        members.onEvent(new ClusterEvent.MemberUp(up(ONE)));
+        members.onEvent(new ClusterEvent.MemberUp(up(TWO)));
 
         assertThat(members.all()).extracting(Member::uniqueAddress).containsExactly(ONE, TWO);
         assertThat(members.all()).extracting(Member::status).containsOnly(MemberStatus.up());
@@ -38,19 +38,19 @@ class ClusterMembersTest {
 
     @Test
     void whoAnswersAgainIsReachableWhateverItWasBefore() {
-        members.happened(new ClusterEvent.MemberUp(up(ONE)));
-        members.happened(new ClusterEvent.UnreachableMember(up(ONE)));
+        members.onEvent(new ClusterEvent.MemberUp(up(ONE)));
+        members.onEvent(new ClusterEvent.UnreachableMember(up(ONE)));
         assertThat(members.isReachable(up(ONE))).isFalse();
 
-        members.happened(new ClusterEvent.ReachableMember(up(ONE)));
+        members.onEvent(new ClusterEvent.ReachableMember(up(ONE)));
         assertThat(members.isReachable(up(ONE))).isTrue();
     }
 
     @Test
     void whoIsRemovedIsForgotten() {
-        members.happened(new ClusterEvent.MemberUp(up(ONE)));
-        members.happened(new ClusterEvent.UnreachableMember(up(ONE)));
-        members.happened(new ClusterEvent.MemberRemoved(member(ONE, MemberStatus.removed()), MemberStatus.down()));
+        members.onEvent(new ClusterEvent.MemberUp(up(ONE)));
+        members.onEvent(new ClusterEvent.UnreachableMember(up(ONE)));
+        members.onEvent(new ClusterEvent.MemberRemoved(member(ONE, MemberStatus.removed()), MemberStatus.down()));
 
         assertThat(members.all()).isEmpty();
         assertThat(members.at(ONE)).isEmpty();

@@ -25,9 +25,8 @@ final class AddressCheck {
         if (!isAbsent.test(host) || !isFree.test(next)) {
             return Optional.empty();
         }
-        return Optional.of(new Finding(
+        return Optional.of(Finding.problem(
                 "host",
-                true,
                 "the node listens on " + host + ", which is no longer an address of this machine, so other members"
                         + " cannot connect to it; restart the node, which then uses " + next.host()));
     }

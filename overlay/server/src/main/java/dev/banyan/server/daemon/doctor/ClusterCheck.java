@@ -24,14 +24,14 @@ import java.util.Optional;
 final class ClusterCheck {
     private static final String SEEDS = "seeds";
 
-    /** Machines without a time server are some seconds apart, which harms nothing. */
+    /** Clocks without a time server differ by some seconds, which is harmless. */
     private static final Duration CLOCK_SKEW_MAX = Duration.ofMinutes(1);
 
     private final OverlaySettings configured;
     private final NodeSettings settings;
     private final Machine machine;
     private final boolean isMember;
-    private final String own;
+    private final String ownAddress;
     private final List<Finding> findings = new ArrayList<>();
 
     ClusterCheck(OverlaySettings configured, NodeSettings settings, Optional<NodeStatus> running, Machine machine) {
@@ -39,19 +39,19 @@ final class ClusterCheck {
         this.settings = settings;
         this.machine = machine;
         this.isMember = running.filter(status -> status.membership().state().equals("MEMBER"))
-                // A node that is cut off is a member too: of a cluster of its own.
+                // A node that is cut off also reports MEMBER, for a cluster of its own.
                 .filter(status -> status.membership().members().stream()
                                 .filter(member -> member.reachable())
                                 .count()
                         > 1)
                 .isPresent();
-        this.own = settings.control().advertised(settings.control().port());
+        this.ownAddress = settings.control().advertised(settings.control().port());
     }
 
     /** @param ownPort whether the node's control port is free, so that the probe can also test the return path */
     List<Finding> run(boolean ownPort) {
         List<String> seeds = new ArrayList<>(settings.seeds());
-        boolean isSeed = seeds.remove(own);
+        boolean isSeed = seeds.remove(ownAddress);
         if (!isLoopback(settings.control().advertisedHost())) {
             seeds.removeIf(this::isOutOfReach);
         }
@@ -71,7 +71,7 @@ final class ClusterCheck {
             }
             clocks(seen);
         } catch (OverlayException e) {
-            findings.add(new Finding("port", true, String.valueOf(e.getMessage())));
+            findings.add(Finding.problem("port", String.valueOf(e.getMessage())));
         }
         return findings;
     }
@@ -83,9 +83,8 @@ final class ClusterCheck {
     private boolean isOutOfReach(String seed) {
         boolean loopback = isLoopback(hostOf(seed));
         if (loopback) {
-            findings.add(new Finding(
+            findings.add(Finding.problem(
                     SEEDS,
-                    true,
                     "the seed " + seed
                             + " (banyan.seed-nodes) is a loopback address, which other machines cannot"
                             + " reach; use the seed's network address"));
@@ -115,10 +114,10 @@ final class ClusterCheck {
     }
 
     /**
-     * Tries the port that links have here, since most clusters have the same at all nodes. A firewall may drop what goes there, and not what goes
-     * to the control channel.
+     * Probes each seed on this node's link port, since most clusters use the same port everywhere. A firewall may block
+     * that port but not the control port.
      *
-     * @return the seeds that say they are of another cluster
+     * @return the seeds that belong to another cluster
      */
     private List<String> ofOtherClusters(List<String> seeds) {
         int port = settings.link().listen().port();
@@ -142,29 +141,27 @@ final class ClusterCheck {
                 if (failure.isEmpty()) {
                     names.otherThan(link, seed).ifPresent(why -> {
                         foreign.add(seed);
-                        findings.add(new Finding(
+                        findings.add(Finding.problem(
                                 SEEDS,
-                                true,
                                 "the seed " + seed + " (banyan.seed-nodes) belongs to another cluster: " + why
                                         + "; set banyan.cluster to the same name on all nodes"));
                     });
                 } else if (failure.get() == Outcome.DROPPED
                         && SeedCheck.connect(seed).isEmpty()) {
-                    findings.add(new Finding(
+                    findings.add(Finding.problem(
                             SEEDS,
-                            true,
                             "connections to " + address + " (banyan.link.port) time out although the seed " + seed
                                     + " is reachable, so a firewall drops them; allow TCP port " + port
                                     + " between the nodes"));
                 }
             }
         } catch (LinkServiceException e) {
-            findings.add(new Finding("port", true, String.valueOf(e.getMessage())));
+            findings.add(Finding.problem("port", String.valueOf(e.getMessage())));
         }
         return foreign;
     }
 
-    /** What to say of a seed; nothing if it answers. */
+    /** Describes the fault of a seed; empty if it responds. */
     private Optional<String> text(Seen seen) {
         String seed = seen.address() + " (banyan.seed-nodes)";
         String port = seen.address().substring(seen.address().lastIndexOf(':') + 1);
@@ -187,28 +184,28 @@ final class ClusterCheck {
                 Optional.of("the seed " + seed + " accepts connections but does not respond; check that this is its"
                         + " control port (banyan.control.port) and not its link port, compare the address and"
                         + " banyan.cluster ('" + settings.cluster()
-                        + "' here) with what 'banyan status' shows there, and allow TCP from there to " + own);
+                        + "' here) with what 'banyan status' shows there, and allow TCP from there to " + ownAddress);
         };
     }
 
-    /** If most differ, it is this machine's clock that is wrong. */
+    /** Reports clock skew. If most seeds differ, this machine's clock is the wrong one. */
     private void clocks(List<Seen> seen) {
         List<Seen> reported =
                 seen.stream().filter(one -> one.clockAhead().isPresent()).toList();
-        List<Seen> apart = reported.stream()
+        List<Seen> skewed = reported.stream()
                 .filter(one -> one.clockAhead().orElseThrow().abs().compareTo(CLOCK_SKEW_MAX) > 0)
                 .toList();
-        boolean here = 2 * apart.size() > reported.size();
-        for (Seen one : apart) {
+        boolean isLocalClockWrong = 2 * skewed.size() > reported.size();
+        for (Seen one : skewed) {
             Duration ahead = one.clockAhead().orElseThrow();
             Duration skew = ahead.abs().plusSeconds(30).truncatedTo(ChronoUnit.MINUTES);
             findings.add(new Finding(
                     "clock",
-                    here,
+                    isLocalClockWrong,
                     "the clock of this machine (" + machine.now() + ") is " + Durations.rounded(skew)
                             + (ahead.isNegative() ? " ahead of" : " behind") + " that of " + one.address()
                             + "; certificate checks and timestamps depend on it, so enable NTP on "
-                            + (here ? "this" : "that") + " machine: 'timedatectl set-ntp true'"));
+                            + (isLocalClockWrong ? "this" : "that") + " machine: 'timedatectl set-ntp true'"));
         }
     }
 }

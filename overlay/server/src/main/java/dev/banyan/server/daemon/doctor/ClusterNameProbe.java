@@ -32,8 +32,8 @@ final class ClusterNameProbe implements AutoCloseable {
     private final LinkService links;
 
     /** @throws dev.banyan.overlay.net.link.LinkServiceException if this machine has no port for it */
-    ClusterNameProbe(OverlaySettings asked) {
-        Section banyan = Section.at(asked.with("banyan.link.port", 0).config(), "banyan");
+    ClusterNameProbe(OverlaySettings configured) {
+        Section banyan = Section.at(configured.with("banyan.link.port", 0).config(), "banyan");
         this.settings = NodeSettings.from(banyan);
         this.links = LinkService.start(new LinkService.Wiring(
                 settings.link(),
@@ -57,13 +57,13 @@ final class ClusterNameProbe implements AutoCloseable {
                 settings.mainGroup(),
                 new LinkKind.Repair(),
                 new Ended(end));
-        LinkEnd late = LinkEnd.of(LinkReason.SILENT, "", false);
-        LinkEnd how = end.completeOnTimeout(late, TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+        LinkEnd timedOut = LinkEnd.of(LinkReason.SILENT, "", false);
+        LinkEnd cause = end.completeOnTimeout(timedOut, TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                 .join();
-        return how.reason() == LinkReason.OTHER_CLUSTER ? Optional.of(how.cause()) : Optional.empty();
+        return cause.reason() == LinkReason.OTHER_CLUSTER ? Optional.of(cause.cause()) : Optional.empty();
     }
 
-    /** Waits for the end of a link that is not meant to last. */
+    /** Closes the link as soon as it opens, and reports why it ended. */
     private record Ended(CompletableFuture<LinkEnd> end) implements LinkListener {
         @Override
         public void opened(Link link) {
@@ -76,8 +76,8 @@ final class ClusterNameProbe implements AutoCloseable {
         }
 
         @Override
-        public void closed(LinkEnd how) {
-            end.complete(how);
+        public void closed(LinkEnd cause) {
+            end.complete(cause);
         }
     }
 

@@ -24,9 +24,8 @@ public final class CongestionCheck {
                                         ? refusal(name, process, machine)
                                         : Optional.of("selecting it requires Linux and the epoll transport"))
                                 .map(
-                                        reason -> new Finding(
+                                        reason -> Finding.note(
                                                 NAME,
-                                                false,
                                                 "transfers cannot use the TCP congestion control " + name
                                                         + ", and may be slower on long paths with packet loss: "
                                                         + reason

@@ -11,9 +11,8 @@ final class DeploymentCheck {
     static List<Finding> run(List<NodeStatus.Deployment> deployments) {
         return deployments.stream()
                 .flatMap(one -> fault(one)
-                        .map(fault -> new Finding(
+                        .map(fault -> Finding.problem(
                                 "deployment",
-                                true,
                                 one.name() + " " + fault + "; 'banyan deployment status " + one.name()
                                         + environmentOption(one) + "' shows the cause"))
                         .stream())

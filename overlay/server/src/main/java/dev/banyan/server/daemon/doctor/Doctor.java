@@ -34,10 +34,10 @@ import java.util.Optional;
  * may be running.
  */
 public final class Doctor {
-    /** Below that a node soon cannot write what it has to remember. */
+    /** With less free space, a node will soon fail to write its state. */
     private static final long FREE_BYTES_MIN = 100L << 20;
 
-    /** What a node has open besides its connections: libraries, files that come and go, what they wait with. */
+    /** The file descriptors that a node needs besides its connections: jars, transferred files and selectors. */
     private static final long OTHER_FILES = 256;
 
     private final Machine machine;
@@ -57,9 +57,9 @@ public final class Doctor {
         return examine(settings, running, Machine.THIS);
     }
 
-    static List<Finding> examine(OverlaySettings asked, Optional<NodeStatus> running, Machine machine) {
+    static List<Finding> examine(OverlaySettings configured, Optional<NodeStatus> running, Machine machine) {
         Doctor doctor = new Doctor(machine);
-        doctor.examineAll(running.map(status -> inRoleOf(status, asked)).orElse(asked), running);
+        doctor.examineAll(running.map(status -> inRoleOf(status, configured)).orElse(configured), running);
         return List.copyOf(doctor.findings);
     }
 
@@ -69,63 +69,63 @@ public final class Doctor {
         return isEdge ? configured.withEdgeSeeds(running.membership().seeds()) : configured;
     }
 
-    private void examineAll(OverlaySettings asked, Optional<NodeStatus> running) {
-        if (Enrolment.isPending(asked.config(), System.getenv())) {
-            findings.addAll(IssuerCheck.beforeJoining(asked));
+    private void examineAll(OverlaySettings configured, Optional<NodeStatus> running) {
+        if (Enrolment.isPending(configured.config(), System.getenv())) {
+            findings.addAll(IssuerCheck.beforeJoining(configured));
             return;
         }
-        Section banyan = Section.at(asked.config(), "banyan");
+        Section banyan = Section.at(configured.config(), "banyan");
         NodeSettings settings;
         AdminSettings admin;
         try {
-            NodeConfig.refuseUnknownKeys(asked.config());
-            settings = NodeSettings.of(asked.config());
-            admin = ServerSettings.from(asked).admin();
+            NodeConfig.refuseUnknownKeys(configured.config());
+            settings = NodeSettings.of(configured.config());
+            admin = ServerSettings.from(configured).admin();
         } catch (ConfigException e) {
             problem("configuration", String.valueOf(e.getMessage()));
             return;
         }
-        boolean certified = certificate(banyan, settings);
+        boolean certified = checkCertificate(banyan, settings);
         boolean isEdge = settings.edge().isEdge();
-        boolean controlHost = isEdge || host("banyan.control", settings.control());
+        boolean controlHost = isEdge || checkHost("banyan.control", settings.control());
         boolean linkHost = !settings.edge().inbound()
-                || host("banyan.link", settings.link().listen());
+                || checkHost("banyan.link", settings.link().listen());
         boolean hosts = controlHost && linkHost;
-        directories(banyan, settings);
-        openFiles(settings, running);
+        checkDirectories(banyan, settings);
+        checkOpenFiles(settings, running);
         findings.addAll(
                 PlatformCheck.run(settings.stateDirectory(), settings.group().receiveDirectory()));
         CongestionCheck.run(settings.link(), running.map(NodeStatus::pid), machine)
                 .ifPresent(findings::add);
-        boolean free = running.isEmpty() && hosts && ports(settings, admin);
-        running.ifPresent(this::node);
+        boolean free = running.isEmpty() && hosts && checkPorts(settings, admin);
+        running.ifPresent(this::checkNode);
         running.filter(status -> linkHost && settings.edge().inbound())
                 .flatMap(status -> AddressCheck.run(
                         status.dataAddress(), settings.link().listen(), Hosts::isAbsent, Doctor::isFree))
                 .ifPresent(findings::add);
-        findings.addAll(MirrorCheck.run(ServerSettings.from(asked).mirror(), running.isPresent()));
+        findings.addAll(MirrorCheck.run(ServerSettings.from(configured).mirror(), running.isPresent()));
         running.map(NodeStatus::deployments).map(DeploymentCheck::run).ifPresent(findings::addAll);
         running.map(NodeStatus::durable)
                 .map(DurableStatus::store)
                 .map(StoreCheck::run)
                 .ifPresent(findings::addAll);
-        signatures(settings, running);
+        checkSignatures(settings, running);
         findings.addAll(IssuerCheck.run(banyan, settings, running));
         running.filter(status -> !isEdge)
                 .flatMap(status ->
                         CoreDirectory.advice(status.membership().members().size()))
-                .ifPresent(advice -> findings.add(new Finding("node", false, advice)));
+                .ifPresent(advice -> findings.add(Finding.note("node", advice)));
         if (certified && hosts && isEdge) {
             boolean hasParent = running.filter(status ->
                             status.place().attached() && status.place().parent() != null)
                     .isPresent();
-            findings.addAll(EdgeCheck.run(asked, settings, hasParent, machine));
+            findings.addAll(EdgeCheck.run(configured, settings, hasParent, machine));
         } else if (certified && hosts) {
-            findings.addAll(new ClusterCheck(asked, settings, running, machine).run(free));
+            findings.addAll(new ClusterCheck(configured, settings, running, machine).run(free));
         }
     }
 
-    private void signatures(NodeSettings settings, Optional<NodeStatus> running) {
+    private void checkSignatures(NodeSettings settings, Optional<NodeStatus> running) {
         List<String> durable = new ArrayList<>(settings.topic().durable().patterns());
         boolean hasOthers = running.map(NodeStatus::place)
                 .filter(place -> place.attached()
@@ -142,11 +142,11 @@ public final class Doctor {
     }
 
     private void problem(String check, String text) {
-        findings.add(new Finding(check, true, text));
+        findings.add(Finding.problem(check, text));
     }
 
-    /** Whether other nodes would take it. */
-    private boolean certificate(Section banyan, NodeSettings settings) {
+    /** Checks the certificate, and returns whether it is usable. */
+    private boolean checkCertificate(Section banyan, NodeSettings settings) {
         Section security = banyan.section("security");
         String renew = IssuerCheck.renews(settings)
                 ? "; the node renews it when it runs and reaches the issuer"
@@ -163,9 +163,8 @@ public final class Doctor {
             }
             NodeTls.of(security, settings.name()).ifPresent(NodeTls::close);
             expiry.filter(end -> end.isNear(machine.now()))
-                    .ifPresent(end -> findings.add(new Finding(
+                    .ifPresent(end -> findings.add(Finding.note(
                             "certificate",
-                            false,
                             "the certificate of " + end.subject() + " expires in " + end.daysLeft(machine.now())
                                     + " days, at " + end.at() + renew)));
             return true;
@@ -175,8 +174,8 @@ public final class Doctor {
         }
     }
 
-    /** Whether the node can listen there and others know the way. */
-    private boolean host(String section, ListenSettings listen) {
+    /** Checks that the node can listen on the host, and that the advertised host resolves. */
+    private boolean checkHost(String section, ListenSettings listen) {
         try {
             InetAddress own = InetAddress.getByName(listen.host());
             Optional<String> loopback = Exposure.loopbackWarning(section + ".host", listen, own);
@@ -184,7 +183,7 @@ public final class Doctor {
                 problem("host", loopback.get());
                 return false;
             }
-            if (bind(own, 0).isPresent()) {
+            if (bindError(own, 0).isPresent()) {
                 problem(
                         "host",
                         section + ".host is " + listen.host() + ", which is not an address of this machine; use one of "
@@ -215,8 +214,8 @@ public final class Doctor {
                 .toList();
     }
 
-    /** Why nobody can listen there now; empty if one can. */
-    private static Optional<String> bind(InetAddress host, int port) {
+    /** Tries to bind the address, and returns the error; empty on success. */
+    private static Optional<String> bindError(InetAddress host, int port) {
         try (ServerSocket probe = new ServerSocket()) {
             probe.bind(new InetSocketAddress(host, port));
             return Optional.empty();
@@ -227,24 +226,26 @@ public final class Doctor {
 
     private static boolean isFree(ListenSettings listen) {
         try {
-            return bind(InetAddress.getByName(listen.host()), listen.port()).isEmpty();
+            return bindError(InetAddress.getByName(listen.host()), listen.port())
+                    .isEmpty();
         } catch (IOException unresolved) {
             return false;
         }
     }
 
-    private boolean ports(NodeSettings settings, AdminSettings admin) {
+    private boolean checkPorts(NodeSettings settings, AdminSettings admin) {
         ListenSettings control = settings.control();
         ListenSettings link = settings.link().listen();
-        boolean controlFree = settings.edge().isEdge() || port("banyan.control.port", control.host(), control.port());
-        boolean linkFree = !settings.edge().inbound() || port("banyan.link.port", link.host(), link.port());
-        boolean adminFree = port("banyan.admin.port", admin.host(), admin.port());
+        boolean controlFree =
+                settings.edge().isEdge() || checkPort("banyan.control.port", control.host(), control.port());
+        boolean linkFree = !settings.edge().inbound() || checkPort("banyan.link.port", link.host(), link.port());
+        boolean adminFree = checkPort("banyan.admin.port", admin.host(), admin.port());
         return controlFree && linkFree && adminFree;
     }
 
-    private boolean port(String key, String host, int port) {
+    private boolean checkPort(String key, String host, int port) {
         try {
-            Optional<String> why = bind(InetAddress.getByName(host), port);
+            Optional<String> why = bindError(InetAddress.getByName(host), port);
             why.ifPresent(reason -> problem(
                     "port",
                     key + " is " + port + ", which cannot be bound: " + reason + "; 'ss -ltnp sport = :" + port
@@ -256,7 +257,7 @@ public final class Doctor {
         }
     }
 
-    private void directories(Section banyan, NodeSettings settings) {
+    private void checkDirectories(Section banyan, NodeSettings settings) {
         if (settings.stateDirectory().isEmpty()) {
             problem(
                     "directory",
@@ -270,10 +271,10 @@ public final class Doctor {
             return;
         }
         directories.faults(machine::mayUse).forEach(fault -> problem("directory", String.valueOf(fault.getMessage())));
-        directories.existingPaths().forEach(this::disk);
+        directories.existingPaths().forEach(this::checkDisk);
     }
 
-    private void disk(String key, Path directory) {
+    private void checkDisk(String key, Path directory) {
         try {
             long free = machine.freeBytes(directory);
             if (free < FREE_BYTES_MIN) {
@@ -289,7 +290,7 @@ public final class Doctor {
         }
     }
 
-    private void openFiles(NodeSettings settings, Optional<NodeStatus> running) {
+    private void checkOpenFiles(NodeSettings settings, Optional<NodeStatus> running) {
         long needed = settings.link().maxConnections() + OTHER_FILES;
         long process =
                 running.map(NodeStatus::pid).orElse(ProcessHandle.current().pid());
@@ -305,7 +306,7 @@ public final class Doctor {
         });
     }
 
-    private void node(NodeStatus status) {
+    private void checkNode(NodeStatus status) {
         if (!status.membership().state().equals("MEMBER")) {
             problem(
                     "node",

@@ -23,9 +23,8 @@ final class EdgeCheck {
         if (settings.edge().inbound()
                 && ClusterCheck.isLoopback(host)
                 && seeds.stream().anyMatch(seed -> ClusterCheck.isRemote(ClusterCheck.hostOf(seed)))) {
-            findings.add(new Finding(
+            findings.add(Finding.problem(
                     "host",
-                    true,
                     "this node advertises " + host + ", which other machines cannot reach; set banyan.link.host to this"
                             + " machine's network address, or set banyan.link.inbound = off"));
             return findings;

@@ -7,4 +7,12 @@ package dev.banyan.server.daemon.doctor;
  * @param problem true if it prevents the node from working; false for a warning
  * @param text one line: the fault, the value and the next step
  */
-public record Finding(String check, boolean problem, String text) {}
+public record Finding(String check, boolean problem, String text) {
+    static Finding problem(String check, String text) {
+        return new Finding(check, true, text);
+    }
+
+    static Finding note(String check, String text) {
+        return new Finding(check, false, text);
+    }
+}

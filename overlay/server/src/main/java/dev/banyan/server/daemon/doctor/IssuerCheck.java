@@ -42,10 +42,10 @@ final class IssuerCheck {
                                     .issuer(),
                             ProxySettings.from(Section.at(settings.config(), "banyan.link")))
                     .probe();
-            return List.of(new Finding(
-                    CHECK, false, "the node has not joined yet; start it, and run this again for the other checks"));
+            return List.of(Finding.note(
+                    CHECK, "the node has not joined yet; start it, and run this again for the other checks"));
         } catch (ConfigException | IOException e) {
-            return List.of(new Finding(CHECK, true, "the node cannot join: " + e.getMessage()));
+            return List.of(Finding.problem(CHECK, "the node cannot join: " + e.getMessage()));
         }
     }
 
@@ -87,9 +87,8 @@ final class IssuerCheck {
                         .toRealPath();
                 if (!Files.isWritable(Objects.requireNonNull(certificate.getParent()))) {
                     findings.add(
-                            new Finding(
+                            Finding.note(
                                     CHECK,
-                                    false,
                                     "the node cannot renew " + certificate
                                             + ", because its directory is not writable; move the file, for example to the state directory"));
                 }
@@ -105,7 +104,7 @@ final class IssuerCheck {
                             ? foreignIdentity("the server at its issuer's address has another key", running)
                             : unreachable(settings, e));
         } catch (IOException e) {
-            findings.add(new Finding(CHECK, true, String.valueOf(e.getMessage())));
+            findings.add(Finding.problem(CHECK, String.valueOf(e.getMessage())));
         }
         return findings;
     }
@@ -114,18 +113,16 @@ final class IssuerCheck {
         if (settings.stateDirectory()
                 .filter(state -> IssuerDirectory.in(state).exists())
                 .isPresent()) {
-            return new Finding(
+            return Finding.note(
                     CHECK,
-                    false,
                     "this issuer cannot reach its own address; if a router forwards that address, enable hairpin NAT on it so that machines on this network can join: "
                             + failure.getMessage());
         }
         // A proxy that rejects this node rejects its links too.
         return failure.kind() == EnrolResponse.Cause.RETRY && !failure.mayRetry()
-                ? new Finding(CHECK, true, String.valueOf(failure.getMessage()))
-                : new Finding(
+                ? Finding.problem(CHECK, String.valueOf(failure.getMessage()))
+                : Finding.note(
                         CHECK,
-                        false,
                         "joins and renewals are waiting, but transfers do not need the issuer: "
                                 + failure.getMessage());
     }

@@ -13,9 +13,8 @@ import java.util.OptionalLong;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** What {@link Doctor} asks of the machine that it runs on. */
+/** The properties of the machine that {@link Doctor} examines; tests replace them. */
 interface Machine {
-    /** The one that this process runs on. */
     Machine THIS = new Machine() {
         private static final Pattern OPEN_FILES = Pattern.compile("(?m)^Max open files +([0-9]+)");
 
@@ -60,19 +59,17 @@ interface Machine {
         }
     };
 
-    /** By its clock. */
     Instant now();
 
-    /** What this user can write to the disk of a directory. */
+    /** The space that is available to this user on the file system of a directory. */
     long freeBytes(Path directory) throws IOException;
 
     /** Whether this user may read, write and enter a directory. */
     boolean mayUse(Path directory);
 
-    /** How many files and connections a process may have open; empty if that is not known or without bound. */
+    /** A process's limit of file descriptors; empty if it is unknown or unlimited. */
     OptionalLong openFilesMax(long process);
 
-    /** Whether links with these settings use epoll. */
     boolean usesEpoll(LinkSettings settings);
 
     /** Whether this command can load native libraries. A node may still be able to, from its state directory. */

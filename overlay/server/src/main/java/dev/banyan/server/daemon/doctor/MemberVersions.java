@@ -10,6 +10,7 @@ import java.util.stream.Collectors;
 
 /** The members of a group by the version of Banyan that they run. */
 public final class MemberVersions {
+    private static final String CHECK = "versions";
     private static final int NAMES_MAX = 3;
 
     private final SortedMap<String, List<String>> byVersion = new TreeMap<>();
@@ -39,17 +40,18 @@ public final class MemberVersions {
                     .map(entry -> entry.getValue().size() + " on " + entry.getKey() + " ("
                             + NameList.abbreviated(entry.getValue(), NAMES_MAX) + ")")
                     .collect(Collectors.joining(", "));
-            findings.add(note("the members run different versions: " + counts
-                    + "; 'banyan member list --except-version VERSION' lists those that remain to be upgraded"));
+            findings.add(
+                    Finding.note(
+                            CHECK,
+                            "the members run different versions: " + counts
+                                    + "; 'banyan member list --except-version VERSION' lists those that remain to be upgraded"));
         }
         if (!unknown.isEmpty()) {
-            findings.add(note("this node does not know the version of " + NameList.abbreviated(unknown, NAMES_MAX)
-                    + "; a member reports it once it is attached to the tree"));
+            findings.add(Finding.note(
+                    CHECK,
+                    "this node does not know the version of " + NameList.abbreviated(unknown, NAMES_MAX)
+                            + "; a member reports it once it is attached to the tree"));
         }
         return findings;
-    }
-
-    private static Finding note(String text) {
-        return new Finding("versions", false, text);
     }
 }

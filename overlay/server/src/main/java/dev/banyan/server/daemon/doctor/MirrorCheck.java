@@ -50,9 +50,8 @@ final class MirrorCheck {
             var unused = socket.getInputStream().read();
             return Optional.empty();
         } catch (SocketTimeoutException e) {
-            return Optional.of(new Finding(
+            return Optional.of(Finding.problem(
                     CHECK,
-                    true,
                     "image pulls hang, because port " + port + " is open but does not respond; resume or kill the"
                             + " process that 'ss -ltnp sport = :" + port + "' shows"));
         } catch (IOException refused) {
@@ -76,25 +75,21 @@ final class MirrorCheck {
         }
         for (MirrorProbe probe : probes) {
             probe.failure()
-                    .ifPresent(reason -> findings.add(new Finding(
-                            CHECK,
-                            true,
-                            "the mirror of " + probe.registry() + " fails, so runtimes bypass it: " + reason)));
+                    .ifPresent(reason -> findings.add(Finding.problem(
+                            CHECK, "the mirror of " + probe.registry() + " fails, so runtimes bypass it: " + reason)));
         }
         if (probes.isEmpty() || !probes.stream().allMatch(MirrorProbe::isUnused)) {
             return findings;
         }
         String unused = "no runtime has pulled through the mirror since the node started";
         if (seen.isEmpty()) {
-            findings.add(new Finding(
+            findings.add(Finding.note(
                     CHECK,
-                    false,
                     unused + ", and no runtime's configuration is visible here; see"
                             + " 'banyan mirror setup', or set containerd.configure=true in the Helm chart"));
         } else if (findings.isEmpty()) {
-            findings.add(new Finding(
+            findings.add(Finding.note(
                     CHECK,
-                    false,
                     unused + "; if this host has pulled an image, check that "
                             + settings.hostsDirectory()
                                     .map(path -> "containerd's config_path is " + path + ", and that ")

@@ -29,7 +29,7 @@ public final class PlatformCheck {
                 loadsLibraries ? Optional.empty() : Optional.of(NativeLibraries.warning(temporary));
         return Stream.of(libraries, receiveDirectory.flatMap(Links.system()::obstacle))
                 .flatMap(Optional::stream)
-                .map(text -> new Finding(NAME, false, text))
+                .map(text -> Finding.note(NAME, text))
                 .toList();
     }
 }

@@ -28,19 +28,17 @@ public final class ReachabilityCheck {
                 .filter(member -> member.name().equals(node))
                 .findFirst()
                 .flatMap(ReachabilityCheck::describe)
-                .ifPresent(text -> findings.add(new Finding(NAME, false, text)));
+                .ifPresent(text -> findings.add(Finding.note(NAME, text)));
         if (!unreachablePeers.isEmpty()) {
-            findings.add(new Finding(
+            findings.add(Finding.note(
                     NAME,
-                    false,
                     "this node could not connect to " + NameList.abbreviated(unreachablePeers, NAMES_MAX)
                             + " in the last hour, so the other end dials or the data is relayed along the tree; for a"
                             + " direct path, allow TCP to banyan.link.port there"));
         }
         if (!members.isEmpty() && members.stream().allMatch(MemberLine::needsRelay)) {
-            findings.add(new Finding(
+            findings.add(Finding.note(
                     "relay",
-                    false,
                     "no member that accepts connections from other networks is left, so nothing is relayed between"
                             + " sites behind NAT; check this site's uplink, and that a core node or another public"
                             + " member is running"));

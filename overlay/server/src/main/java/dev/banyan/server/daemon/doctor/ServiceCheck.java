@@ -40,9 +40,8 @@ public final class ServiceCheck {
         List<Finding> findings = new ArrayList<>();
         if (unit.isPresent() && !unit.get().isEnabled()) {
             findings.add(
-                    new Finding(
+                    Finding.problem(
                             "service",
-                            true,
                             "banyan.service is not enabled, so the node does not start at boot; run 'systemctl enable --now banyan'"));
         }
         try {
@@ -58,7 +57,7 @@ public final class ServiceCheck {
                 }
             }
         } catch (IOException | ConfigException e) {
-            findings.add(new Finding("ownership", false, "the owners of the node's files were not checked: " + e));
+            findings.add(Finding.note("ownership", "the owners of the node's files were not checked: " + e));
         }
         return findings;
     }

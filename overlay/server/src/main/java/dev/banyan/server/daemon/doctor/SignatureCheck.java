@@ -27,26 +27,23 @@ public final class SignatureCheck {
         List<Finding> findings = new ArrayList<>();
         if (!status.unsignedMembers().isEmpty()) {
             findings.add(
-                    new Finding(
+                    Finding.note(
                             NAME,
-                            false,
                             "this node has no signed state of "
                                     + NameList.abbreviated(status.unsignedMembers(), NAMES_MAX)
                                     + ", so it ignores their labels, values and responses; search its log for 'rejected' to see why"));
         }
         if (hasOthers && !status.absentNodes().isEmpty()) {
-            findings.add(new Finding(
+            findings.add(Finding.note(
                     ADVICE,
-                    false,
                     "banyan.topic.from, stores or purge-from lists nodes that are not members now: "
                             + NameList.abbreviated(status.absentNodes(), NAMES_MAX)
                             + "; check the spelling, unless they are offline"));
         }
         if (!status.restrictedElsewhere().isEmpty()) {
             findings.add(
-                    new Finding(
+                    Finding.note(
                             ADVICE,
-                            false,
                             "other members restrict " + NameList.abbreviated(status.restrictedElsewhere(), NAMES_MAX)
                                     + ", but this node accepts any publisher there; if it subscribes to or stores these topics, add them to banyan.topic.from"));
         }
@@ -56,9 +53,8 @@ public final class SignatureCheck {
                 .map(kind -> kind.getKey() + " " + kind.getValue())
                 .collect(Collectors.joining(", "));
         if (!rejected.isEmpty()) {
-            findings.add(new Finding(
+            findings.add(Finding.note(
                     NAME,
-                    false,
                     "the node has rejected messages since it started (" + rejected
                             + "); search its log for 'rejected' to see why"));
         }
@@ -71,9 +67,8 @@ public final class SignatureCheck {
                         || settings.authorized().isPresent()
                 ? List.of()
                 : List.of(
-                        new Finding(
+                        Finding.note(
                                 ADVICE,
-                                false,
                                 "this node names no deployers, so every member may send it files, purge its store and run its responders; set banyan.deploy.from"));
     }
 
@@ -92,9 +87,8 @@ public final class SignatureCheck {
         return open.isEmpty()
                 ? List.of()
                 : List.of(
-                        new Finding(
+                        Finding.note(
                                 NAME,
-                                false,
                                 "banyan.topic.from restricts the durable topics "
                                         + NameList.abbreviated(List.copyOf(open), NAMES_MAX)
                                         + ", but banyan.topic.stores lists no node for them; list their stores there, or any member can pose as one"));

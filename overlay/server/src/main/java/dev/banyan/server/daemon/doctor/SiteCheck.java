@@ -34,17 +34,15 @@ public final class SiteCheck {
         sites.forEach((site, inSite) -> {
             if (site.isEmpty()) {
                 findings.add(
-                        new Finding(
+                        Finding.note(
                                 CHECK,
-                                false,
                                 names(inSite) + (inSite.size() == 1 ? " has" : " have")
                                         + " no site, so data reaches them as if they were one more site; set the label that banyan.site-label names"));
             } else if (inSite.size() > 1
                     && inSite.stream().allMatch(member -> member.address().equals(NodeId.OUTBOUND))) {
                 findings.add(
-                        new Finding(
+                        Finding.note(
                                 CHECK,
-                                false,
                                 "all " + inSite.size() + " members of site " + site
                                         + " only dial out, so each receives its own copy from another site; remove banyan.link.inbound = off from their configuration, since nodes behind NAT do not need it"));
             }

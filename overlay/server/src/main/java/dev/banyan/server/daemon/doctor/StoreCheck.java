@@ -13,16 +13,14 @@ final class StoreCheck {
     static List<Finding> run(DurableStatus.Store store) {
         List<Finding> findings = new ArrayList<>();
         if (!store.failure().isEmpty()) {
-            findings.add(new Finding(
+            findings.add(Finding.problem(
                     NAME,
-                    true,
                     "the store of durable topics is failing: " + store.failure()
                             + "; it resumes by itself once the cause is removed"));
         }
         if (!store.damagedCopy().isEmpty()) {
-            findings.add(new Finding(
+            findings.add(Finding.note(
                     NAME,
-                    false,
                     "the store of durable topics was damaged and has been replaced; check the disk, then delete "
                             + store.damagedCopy()));
         }

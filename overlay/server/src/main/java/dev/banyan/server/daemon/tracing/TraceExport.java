@@ -8,7 +8,7 @@ import io.opentelemetry.sdk.autoconfigure.spi.ConfigurationException;
 import java.util.HashMap;
 import java.util.Map;
 
-/** Sends spans by OTLP over HTTP. The usual {@code OTEL_*} variables hold for whatever Banyan has no setting for. Any thread. */
+/** Sends spans by OTLP over HTTP. The usual {@code OTEL_*} variables apply where Banyan has no setting. Any thread. */
 public final class TraceExport implements AutoCloseable {
     private static final Map<String, String> DEFAULTS = Map.of("otel.service.name", "banyan");
 
@@ -26,9 +26,9 @@ public final class TraceExport implements AutoCloseable {
     }
 
     /**
-     * Starts a thread that sends what is recorded.
+     * Starts a thread that exports the spans.
      *
-     * @throws OverlayException if a variable of the environment has a wrong value
+     * @throws OverlayException if an environment variable is invalid
      */
     public static TraceExport start(TracingSettings settings) {
         Map<String, String> own = new HashMap<>(FIXED);
@@ -46,12 +46,11 @@ public final class TraceExport implements AutoCloseable {
         }
     }
 
-    /** What the node records its spans with. */
     public OpenTelemetry openTelemetry() {
         return sdk;
     }
 
-    /** Sends what is left, for some seconds at most. */
+    /** Flushes the remaining spans, waiting a few seconds at most. */
     @Override
     public void close() {
         sdk.close();

@@ -11,24 +11,19 @@ import org.slf4j.LoggerFactory;
 /**
  * Settings of {@code banyan.tracing}.
  *
- * @param endpoint where spans go, by OTLP over HTTP; empty: where the environment says
- * @param enabled whether they go anywhere
+ * @param endpoint the collector's URL for OTLP over HTTP; empty to take it from the environment
+ * @param enabled whether spans are exported
  */
 public record TracingSettings(Optional<URI> endpoint, boolean enabled) {
-    /** The only protocol of OTLP that a node speaks. */
+    /** The only supported OTLP protocol. */
     static final String PROTOCOL = "http/protobuf";
 
     private static final Logger LOG = LoggerFactory.getLogger(TracingSettings.class);
 
-    /** Whoever sets one of these wants the process to send traces. */
+    /** Setting one of these enables tracing. */
     private static final List<String> VARIABLES =
             List.of("OTEL_EXPORTER_OTLP_ENDPOINT", "OTEL_EXPORTER_OTLP_TRACES_ENDPOINT");
 
-    /**
-     * Reads and checks the section.
-     *
-     * @param environment variables of the process
-     */
     public static TracingSettings from(Section section, Map<String, String> environment) {
         String text = section.optionalText("endpoint");
         if (text.isEmpty()) {
@@ -42,7 +37,7 @@ public record TracingSettings(Optional<URI> endpoint, boolean enabled) {
                 return new TracingSettings(Optional.of(endpoint), true);
             }
         } catch (IllegalArgumentException e) {
-            // The same answer.
+            // Reported below.
         }
         throw section.bad("endpoint", "must be a URL such as \"http://127.0.0.1:4318\", was '" + text + "'");
     }

@@ -1,8 +1,6 @@
 /**
- * Traces of a node that is a process of its own: sends them to where its operator wants them. The only package that needs the SDK of
- * OpenTelemetry; nothing of it is loaded unless the operator names an endpoint.
- *
- * <p>Flows in: settings and the environment. Flows out: an OpenTelemetry. Must not be here: what is traced.
+ * Exports the traces of a standalone node. Only this package needs the OpenTelemetry SDK, which is not loaded unless an
+ * endpoint is configured.
  */
 @NullMarked
 package dev.banyan.server.daemon.tracing;

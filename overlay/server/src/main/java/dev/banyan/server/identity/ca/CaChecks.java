@@ -25,7 +25,10 @@ final class CaChecks {
 
     private CaChecks() {}
 
-    /** Requires a CA that may sign certificates (4.2.1.3, 4.2.1.9). A root of version 1 has no extensions, and may. */
+    /**
+     * Requires a CA that may sign certificates (RFC 5280, 4.2.1.3 and 4.2.1.9). A version 1 root has no extensions, and
+     * is accepted.
+     */
     static void requireCa(X509Certificate ca) throws IOException {
         if (ca.getBasicConstraints() < 0 && !(ca.getVersion() == 1 && CertificateChain.hasIssued(ca, ca))) {
             throw unusable(ca, "its basic constraints lack CA:TRUE; use a CA certificate");
@@ -59,7 +62,7 @@ final class CaChecks {
         }
     }
 
-    /** 4.2.1.10. */
+    /** Enforces the CA's name constraints (RFC 5280, 4.2.1.10). */
     private static void requirePermittedNames(JcaX509CertificateHolder ca, JcaX509CertificateHolder issued)
             throws NameConstraintValidatorException {
         Extension extension = ca.getExtension(Extension.nameConstraints);

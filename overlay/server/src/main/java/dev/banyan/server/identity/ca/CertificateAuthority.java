@@ -55,7 +55,7 @@ public record CertificateAuthority(Signer signer) {
 
     private static final int TOLERANCE_PARTS = 10;
     private static final int SERIAL_BITS = 127;
-    private static final int MARK_BITS = 32;
+    private static final int NAME_SUFFIX_BITS = 32;
 
     /** RFC 5280, ub-common-name. */
     private static final int COMMON_NAME_MAX = 64;
@@ -64,9 +64,10 @@ public record CertificateAuthority(Signer signer) {
     private static final Pattern DNS_NAME = Pattern.compile(LABEL + "(\\." + LABEL + ")*");
 
     /**
-     * Whom a certificate is for.
+     * The subject of a node certificate.
      *
-     * @param node becomes a DNS subject alternative name; a name that is not valid in DNS, such as one with an underscore, is only the common name
+     * @param node becomes a DNS subject alternative name; a name that is not valid in DNS, such as one with an
+     *     underscore, is only the common name
      * @param edge whether the certificate is restricted to the edge role
      */
     public record Subject(String node, PublicKey key, boolean edge) {}
@@ -82,7 +83,7 @@ public record CertificateAuthority(Signer signer) {
      * @param cluster part of the subject; a random suffix distinguishes CAs of one cluster, since two are trusted during a rotation
      */
     public static CertificateAuthority create(String cluster, Duration lifetime, Instant now) {
-        X500Name name = name(cluster, " authority " + new BigInteger(MARK_BITS, new SecureRandom()).toString(16))
+        X500Name name = name(cluster, " authority " + new BigInteger(NAME_SUFFIX_BITS, new SecureRandom()).toString(16))
                 .build();
         return new CertificateAuthority(selfSigned(
                 name,
@@ -114,7 +115,6 @@ public record CertificateAuthority(Signer signer) {
         return new Signer(keys.getPrivate(), List.of(sign(builder, keys.getPublic(), extensions, keys.getPrivate())));
     }
 
-    /** The CA's certificate. */
     public X509Certificate certificate() {
         return signer.certificate();
     }

@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * What the issuer knows of the machine that has a name.
+ * The issuer's registry entry for the machine that holds a node name.
  *
  * @param keyId the ID of its key
  * @param validFromMillis the start of its latest certificate, since 1970
@@ -62,7 +62,10 @@ public record EnrolledNode(
                 first);
     }
 
-    /** This name with a certificate for an unregistered key. Only one that starts after all registered ones cannot descend from them. */
+    /**
+     * Returns the entry after a renewal with an unregistered key. A certificate that starts after all registered ones
+     * cannot descend from them, so it becomes the {@link First}.
+     */
     EnrolledNode continuedBy(X509Certificate certificate) {
         if (First.of(certificate).validFromMillis() <= validFromMillis) {
             return this;

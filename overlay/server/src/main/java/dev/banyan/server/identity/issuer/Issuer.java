@@ -81,7 +81,7 @@ public final class Issuer {
     /** By normalized name. Written under the lock of this object. */
     private final Map<String, EnrolledNode> nodes = new ConcurrentSkipListMap<>();
 
-    /** Why an entry of the registry could not be read, by normalized name. Written under the lock of this object. */
+    /** The read errors of damaged registry entries, by normalized name. Written under the lock of this object. */
     private final Map<String, String> damaged = new ConcurrentSkipListMap<>();
 
     /** Reads the registry. A damaged entry fails only the requests that depend on it. */
@@ -138,7 +138,7 @@ public final class Issuer {
         try {
             received = EnrolRequest.decode(bytes);
         } catch (IllegalArgumentException e) {
-            return limited(
+            return withFailureLimit(
                     from,
                     "a request from " + from,
                     () -> denied("the request is malformed; use the same Banyan version as the issuer"));
@@ -153,7 +153,7 @@ public final class Issuer {
                 boolean isKnown = enrolled(request.name())
                         .filter(node -> received.hasKey(node.keyId()))
                         .isPresent();
-                return limited(
+                return withFailureLimit(
                         from + " " + (isKnown ? CertificateNames.normalized(request.name()) : "?"),
                         what,
                         () -> renew(received));
@@ -164,14 +164,14 @@ public final class Issuer {
                     || !token.get().hasSecret(credential[0])
                     || failures.isExceeded(from + " #" + request.tokenId(), System.nanoTime())
                     || deleteTokensOfRevoked().contains(request.tokenId())) {
-                return limited(
+                return withFailureLimit(
                         from + " #" + token.map(TokenEntry::id).orElse(""),
                         what,
                         () -> denied(
                                 "the token is unknown or has been deleted, perhaps by 'banyan revoke' without --keep-token; create a new one with 'banyan token create'"));
             }
             // Machines behind one NAT address share a token, so the refusal of one must not delay the others.
-            return limited(
+            return withFailureLimit(
                     from + " #" + request.tokenId() + " " + CertificateNames.normalized(request.name()),
                     what,
                     () -> join(received, token.get(), credential.length > 1 ? credential[1] : "", from));
@@ -180,17 +180,17 @@ public final class Issuer {
         }
     }
 
-    private interface Handling {
+    private interface Handler {
         EnrolResponse run() throws IOException;
     }
 
-    private EnrolResponse limited(String key, String what, Handling handling) {
+    private EnrolResponse withFailureLimit(String key, String what, Handler handler) {
         if (failures.isExceeded(key, System.nanoTime())) {
             return new Refused(
                     Cause.RETRY, "too many requests from this address have failed; the issuer's log has the reasons");
         }
         try {
-            EnrolResponse response = handling.run();
+            EnrolResponse response = handler.run();
             if (response instanceof Refused refused && refused.cause() != Cause.RETRY) {
                 failures.count(key, System.nanoTime());
                 LOG.warn("refused {}: {}", what, refused.text());

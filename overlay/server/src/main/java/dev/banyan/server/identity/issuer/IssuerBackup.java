@@ -86,7 +86,6 @@ public final class IssuerBackup {
         return content.encode();
     }
 
-    /** When the backup was taken. */
     public Instant created() {
         return Instant.ofEpochMilli(content.createdMillis());
     }
@@ -102,7 +101,6 @@ public final class IssuerBackup {
                 content.files().get(ISSUER_KEY), other.content.files().get(ISSUER_KEY));
     }
 
-    /** Whether the backup contains join tokens. */
     public boolean hasTokens() {
         return content.files().keySet().stream().anyMatch(IssuerBackup::isToken);
     }

@@ -74,7 +74,6 @@ public record IssuerDirectory(Path path) {
 
     record Kept(String token) {}
 
-    /** The issuer's directory in that state directory. */
     public static IssuerDirectory in(Path stateDirectory) {
         return new IssuerDirectory(stateDirectory.toAbsolutePath().normalize().resolve("issuer"));
     }
@@ -97,7 +96,7 @@ public record IssuerDirectory(Path path) {
         return Signer.read(keyFile(), keyFile());
     }
 
-    /** Where tokens find this issuer. */
+    /** The location that join tokens carry: the addresses and the pinned key. */
     public IssuerLocation at(List<String> addresses) throws IOException {
         return new IssuerLocation(
                 addresses, Certificates.keyId(key().certificate().getPublicKey()));

@@ -60,12 +60,12 @@ import org.slf4j.LoggerFactory;
 public final class IssuerService implements EnrolmentPort, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(IssuerService.class);
 
-    /** More would time out at their clients before their turn. */
+    /** Further requests would time out at their clients while queued. */
     private static final int QUEUED_MAX = 128;
 
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
-    /** After a start, so that the issuer has received the records that were written while it was down. */
+    /** The first cutoff is delayed, so that the issuer has received the records that were written while it was down. */
     private static final Duration FIRST_CUTOFF = Duration.ofHours(1);
 
     private static final Duration CUTOFF_INTERVAL = Duration.ofDays(1);
@@ -264,7 +264,7 @@ public final class IssuerService implements EnrolmentPort, AutoCloseable {
     private void cutOffExpired(NodeHost host, Signer authority) throws IOException {
         if (host.node().trust().records().received().isDone()) {
             Instant now = Instant.now();
-            List<DurableRecord> known = host.await(host.node().trust().records().query(RecordTable::all));
+            List<DurableRecord> known = host.allRecords();
             for (DurableRecord record : Endorsements.withCutoff(known, authority, now)) {
                 host.publish(record);
             }
@@ -281,8 +281,7 @@ public final class IssuerService implements EnrolmentPort, AutoCloseable {
                 host.publish(RecordSignatures.of(revocation.get(), authority));
             }
         }
-        for (DurableRecord record :
-                Endorsements.missing(host.await(host.node().trust().records().query(RecordTable::all)), authority)) {
+        for (DurableRecord record : Endorsements.missing(host.allRecords(), authority)) {
             host.publish(record);
         }
     }
@@ -358,6 +357,10 @@ public final class IssuerService implements EnrolmentPort, AutoCloseable {
             } catch (CompletionException e) {
                 throw new IOException("the node's records are unavailable: " + e.getCause(), e);
             }
+        }
+
+        List<DurableRecord> allRecords() throws IOException {
+            return await(node.trust().records().query(RecordTable::all));
         }
 
         @Override

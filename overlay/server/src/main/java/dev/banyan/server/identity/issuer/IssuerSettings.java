@@ -9,13 +9,10 @@ import java.time.Duration;
  * @param renewalGrace how long after its expiry a certificate can be renewed
  */
 public record IssuerSettings(Duration certificateLifetime, Duration renewalGrace) {
-    /** The shortest lifetime of a certificate. */
     public static final Duration LIFETIME_MIN = Duration.ofSeconds(10);
 
-    /** The longest lifetime of a certificate. */
     public static final Duration LIFETIME_MAX = Duration.ofDays(3650);
 
-    /** Reads the section {@code banyan.issuer}. */
     public static IssuerSettings from(Section issuer) {
         return new IssuerSettings(
                 issuer.durationBetween(LIFETIME_MIN, LIFETIME_MAX, "certificate-lifetime"),

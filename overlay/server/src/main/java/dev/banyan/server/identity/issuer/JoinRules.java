@@ -18,7 +18,7 @@ final class JoinRules {
     private JoinRules() {}
 
     /**
-     * What is known of the requested name.
+     * The state of the requested name.
      *
      * @param enrolled the machine that has or last had it
      * @param isMember whether a running member has it
@@ -32,7 +32,6 @@ final class JoinRules {
             boolean isIssuer,
             Optional<String> reservedBy) {}
 
-    /** The outcome. */
     sealed interface Decision {}
 
     /**

@@ -4,14 +4,16 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** Limits the rate of events for each key, such as the failures of an address with a token. Not thread-safe. */
+/**
+ * A token bucket (GCRA) for the events of each key, such as the failures of an address with a token. Not thread-safe.
+ */
 final class RateLimit {
     private static final int KEYS_MAX = 10_000;
 
     private final int burst;
     private final long intervalNanos;
 
-    /** Until when the past events of a key use up its rate; least recent first. */
+    /** By key, the time at which its bucket is full again; least recently used first. */
     private final Map<String, Long> untilNanos = new LinkedHashMap<>();
 
     /** Allows a burst of events, and then one per interval. */

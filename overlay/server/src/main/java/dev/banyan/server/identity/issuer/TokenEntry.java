@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * What the issuer stores of a join token.
+ * The stored form of a join token.
  *
  * @param secretHash the SHA-256 of the secret, which has 128 random bits and therefore needs no slow hash
  * @param createdMillis since 1970
@@ -19,14 +19,15 @@ import java.util.Objects;
  */
 public record TokenEntry(String id, String secretHash, long createdMillis, long expiresMillis, Terms terms) {
     /**
-     * What a token allows.
+     * The permissions of a token.
      *
      * @param uses the maximum number of machines; 0 for no limit
      * @param core whether it enrols core nodes rather than edge nodes
      * @param names the allowed names in lower case, in which {@code *} matches any text; empty for all
      * @param replace whether it may take the name of an enrolled node
      * @param deployers the nodes whose deployments the machines follow
-     * @param serviceAccount as {@code NAMESPACE:NAME}, if only the Kubernetes pods of this account may join, each under its own name; otherwise empty
+     * @param serviceAccount as {@code NAMESPACE:NAME}, if only the Kubernetes pods of this account may join, each under
+     *     its own name; otherwise empty
      */
     public record Terms(
             int uses,
@@ -55,12 +56,10 @@ public record TokenEntry(String id, String secretHash, long createdMillis, long 
                 hash(secret).getBytes(StandardCharsets.US_ASCII), secretHash.getBytes(StandardCharsets.US_ASCII));
     }
 
-    /** Whether its time is over. */
     public boolean isExpired(Instant now) {
         return expiresMillis != 0 && now.toEpochMilli() >= expiresMillis;
     }
 
-    /** Whether it has no uses left. */
     public boolean isUsedUp(int used) {
         return terms.uses() != 0 && used >= terms.uses();
     }

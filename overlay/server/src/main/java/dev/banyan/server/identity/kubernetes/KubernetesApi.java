@@ -14,7 +14,6 @@ public interface KubernetesApi {
         }
     }
 
-    /** Reads an object. */
     ObjectNode get(String path) throws IOException;
 
     /** Fails if the object has changed since it was read. */

@@ -36,12 +36,10 @@ public record ByteRange(long from, long to) {
         return digits.length() > DIGITS_MAX ? Long.MAX_VALUE - 1 : Long.parseLong(digits);
     }
 
-    /** The length of the range. */
     public long bytes() {
         return to - from;
     }
 
-    /** Whether the range contains at least one byte. */
     public boolean isSatisfiable() {
         return from < to;
     }

@@ -10,7 +10,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 
 /**
- * How long a shared cache may use a response without its origin (RFC 9111; RFC 5861, 4). Times are milliseconds since the epoch.
+ * The times until which a shared cache may use a response without its origin (RFC 9111; RFC 5861, section 4). Times are
+ * milliseconds since the epoch.
  *
  * @param generatedMillis when the response had the age 0
  * @param staleMillis when it becomes stale
@@ -29,7 +30,7 @@ public record Freshness(long generatedMillis, long staleMillis, long expiryMilli
 
     private record ParsedDate(String text, Optional<Instant> date) {}
 
-    /** The responses of one second have the same date, and parsing it is the most expensive step here. */
+    /** Caches the last date: the responses of one second share it, and parsing it is the most expensive step here. */
     private static volatile ParsedDate lastDate = new ParsedDate("", Optional.empty());
 
     /** The strictest limits of a response and of the redirects that led to it. */

@@ -11,8 +11,8 @@ import java.util.OptionalInt;
 import java.util.regex.Pattern;
 
 /**
- * The local users who may read what no origin authorizes with the client's own credentials. Root and the node's user always may, because they
- * can read it on disk. All methods block.
+ * The local users who may read content for which no origin checks the client's own credentials. Root and the node's
+ * user always may, because they can read it on disk. All methods block.
  *
  * @param listed {@code banyan.mirror.users}: names, user IDs, or {@code *} for all
  */
@@ -29,7 +29,7 @@ public record MirrorUsers(List<String> listed) {
                     .orElse("0"));
 
     /**
-     * Returns why the client is refused, or empty if it is allowed.
+     * Returns the reason for refusing the client, or empty if it is allowed.
      *
      * @param what the subject of the message, such as "pushed images are"
      */

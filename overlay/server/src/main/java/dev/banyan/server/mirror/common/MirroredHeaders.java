@@ -11,7 +11,7 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Selects the header fields that pass a mirror. Cookies and the Xet fields of the Hugging Face Hub do not. */
+/** Selects the header fields that pass a mirror. Cookies and the Xet fields of the Hugging Face Hub are dropped. */
 public final class MirroredHeaders {
     /** The response header that reports where the node got the content. */
     public static final String SOURCE = "Banyan-From";
@@ -30,7 +30,7 @@ public final class MirroredHeaders {
     private static final Pattern NOT_SELECTORS = Pattern.compile(
             String.join(
                     "|",
-                    // Of the connection.
+                    // Hop-by-hop fields.
                     "host|connection|keep-alive|te|trailer|transfer-encoding|upgrade|http2-settings|expect|proxy-.*",
                     // Forwarded separately.
                     "range|if-.*|cache-control|pragma|accept-encoding|via|content-.*",
@@ -64,7 +64,10 @@ public final class MirroredHeaders {
             "X-PyPI-Last-Serial",
             "Npm-Notice");
 
-    /** The target of a redirect must not ask for credentials, or make the requested URL cacheable. */
+    /**
+     * Taken from the requested server only: the target of a redirect must not ask for credentials, or make the URL
+     * cacheable.
+     */
     private static final List<String> OF_ORIGIN =
             List.of("WWW-Authenticate", "Cache-Control", "Age", "Expires", "RateLimit", "RateLimit-Policy");
 

@@ -61,7 +61,6 @@ public record StoredResponse(
         return new String(start, StandardCharsets.ISO_8859_1).indexOf('\n') + 1;
     }
 
-    /** Encodes the cache entry. */
     public byte[] entry(byte[] body) throws IOException {
         byte[] line = JSON.writeValueAsBytes(this);
         return ByteBuffer.allocate(line.length + 1 + body.length)

@@ -41,7 +41,6 @@ public final class StoredResponses {
     private long writeCount;
     private boolean isFailing;
 
-    /** Uses the cache of the current group. */
     public StoredResponses(Supplier<FetchRequests> group) {
         this.group = group;
     }
@@ -82,7 +81,7 @@ public final class StoredResponses {
         }
     }
 
-    /** Replaces the entry, unless that is of a later response. */
+    /** Replaces the entry, unless it holds a later response. */
     public void put(OriginRequest request, StoredResponse response, byte[] body) {
         write(request, keyOf(request), response, body);
     }

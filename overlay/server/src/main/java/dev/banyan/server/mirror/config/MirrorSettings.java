@@ -47,7 +47,6 @@ public record MirrorSettings(
 
     private static final int PORT_MAX = 65_535;
 
-    /** Reads and checks the section. */
     public static MirrorSettings from(Section section) {
         TreeMap<String, Registry> registries = new TreeMap<>();
         for (String text : section.texts("registries")) {
@@ -120,14 +119,16 @@ public record MirrorSettings(
         }
     }
 
-    /** The registry of that name, if the mirror has it. */
     public Optional<Registry> registry(String name) {
         return Stream.concat(registries.values().stream(), ports.values().stream())
                 .filter(registry -> registry.name().equals(name))
                 .findFirst();
     }
 
-    /** Whether a URL is below the API of a mirrored registry, and has no segment with which the server could resolve it to another place. */
+    /**
+     * Whether a URL is below the API of a mirrored registry, and has no segment with which the server could resolve it
+     * to another path.
+     */
     public boolean isAtRegistry(HttpUrl url) {
         return !url.path().matches(".*(/\\.|%(?i:2e|2f|5c|25)|[;\\\\]).*")
                 && Stream.concat(registries.values().stream(), ports.values().stream())
@@ -153,7 +154,6 @@ public record MirrorSettings(
         return found;
     }
 
-    /** The ports of the registry mirror. */
     public List<Integer> allPorts() {
         List<Integer> all = new ArrayList<>(ports.keySet());
         if (port > 0) {

@@ -12,7 +12,6 @@ import java.util.regex.Pattern;
  * @param base an HTTP URL without login, query or trailing slash
  */
 public record MirroredOrigin(String base) {
-    /** The base URL of the public npm registry. */
     public static final String NPM_REGISTRY = "https://registry.npmjs.org";
 
     /** Includes the forms that some servers normalize: backslashes, path parameters and a second level of percent-encoding. */

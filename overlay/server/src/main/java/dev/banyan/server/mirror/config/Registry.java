@@ -90,7 +90,6 @@ public record Registry(String name, URI base) {
         return base.getRawAuthority().equals(parse(name).base().getRawAuthority());
     }
 
-    /** Whether the server is reached over HTTPS. */
     public boolean usesTls() {
         return base.getScheme().equals("https");
     }

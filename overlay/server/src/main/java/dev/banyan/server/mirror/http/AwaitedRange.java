@@ -13,14 +13,18 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * A range that the shared download has not reached. That can take longer than a client waits for a silent connection, so the range's
- * first bytes are taken from the origin and returned one at a time meanwhile. Used by the handler's thread only.
+ * A range that the shared download has not reached. Reaching it can take longer than a client waits for a silent
+ * connection, so the range's first bytes are taken from the origin and returned one at a time meanwhile. Used by the
+ * handler's thread only.
  */
 final class AwaitedRange extends BlockInputStream {
     /** Well below the read timeouts of clients. */
     static final Duration BYTE_INTERVAL = Duration.ofSeconds(2);
 
-    /** Lasts for two hours. A range must be longer, so that a mismatch can still abort its response. */
+    /**
+     * At one byte per interval, enough for two hours. A range must be longer, so that a mismatch can still abort its
+     * response.
+     */
     static final int LEAD_BYTES = 4096;
 
     /** Requests the first bytes of the range from the origin. */

@@ -79,7 +79,7 @@ final class HubChecks {
             Duration age = Duration.ofNanos(Math.max(0, own.startNanos() - known.startNanos()));
             boolean isSigned = known.step() == Step.HUB_CLIENT_HEAD
                     && own.step() == Step.HUB_CLIENT_GET
-                    && answer.filter(HubRedirect::isOne).isPresent();
+                    && answer.filter(HubRedirect::isRedirectToFile).isPresent();
             if ((age.compareTo(lifetime) < 0
                             && (answer.isPresent() || !known.answer().isDone()))
                     || (isSigned && age.compareTo(SIGNED_URL_REUSE) < 0)) {

@@ -12,7 +12,10 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** The Hugging Face Hub's redirect to its CDN. It has all that the hub's client wants of a HEAD request, so that need not wait for the CDN. */
+/**
+ * The Hugging Face Hub's redirect to its CDN. It has all the metadata that the hub's client reads from a HEAD request,
+ * so that request need not wait for the CDN.
+ */
 final class HubRedirect {
     private HubRedirect() {}
 
@@ -26,7 +29,7 @@ final class HubRedirect {
         return agent.contains("hf_hub/") || agent.contains("huggingface_hub/");
     }
 
-    static boolean isOne(OriginAnswer answer) {
+    static boolean isRedirectToFile(OriginAnswer answer) {
         return describesFile(answer.responses().get(answer.responses().size() - 1));
     }
 

@@ -185,7 +185,7 @@ final class MirroredRequest {
         boolean isPlain = extra.keySet().equals(Set.of("Via"));
         OriginAnswer answer =
                 isPlain ? mirror.hubChecks().head(request, HubChecks.Step.of(exchange), head) : head.send();
-        if (!HubRedirect.isOne(answer) || HubRedirect.sufficesFor(exchange)) {
+        if (!HubRedirect.isRedirectToFile(answer) || HubRedirect.sufficesFor(exchange)) {
             return answer;
         }
         answer.close();
@@ -233,7 +233,7 @@ final class MirroredRequest {
     }
 
     private void onResponse(OriginAnswer answer) throws IOException {
-        if (exchange.isHead() && HubRedirect.isOne(answer)) {
+        if (exchange.isHead() && HubRedirect.isRedirectToFile(answer)) {
             copy.ifPresent(known -> known.observeLinked(answer));
             HubRedirect.send(answer, response);
             return;
@@ -284,7 +284,7 @@ final class MirroredRequest {
             if (unsized.isPresent() && MirroredResponse.peek(body, SHARED_BYTES_MIN) == SHARED_BYTES_MIN) {
                 serveShared(probe, offered, unsized.get());
             }
-            // A single byte may be the requested range, sent without saying so.
+            // A body of one byte may be the requested range, sent with the status 200.
             if (!exchange.isCommitted() && MirroredResponse.peek(body, 2) != 1) {
                 relay(probe, body);
             }

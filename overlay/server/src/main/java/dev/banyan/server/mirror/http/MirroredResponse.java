@@ -24,10 +24,10 @@ import java.util.zip.GZIPInputStream;
 /**
  * Writes a response of the HTTP mirror, whatever its source. Used by the handler's thread only.
  *
- * @param index what the client expects; its links are rewritten
+ * @param index the kind of index that the client expects; its links are rewritten
  */
 record MirroredResponse(HttpExchange exchange, MirrorLinks links, Optional<PackageIndex> index) {
-    /** They do not hold for a rewritten page. */
+    /** These fields are invalid for a rewritten page. */
     private static final List<String> OF_ORIGINAL_BYTES =
             List.of("Content-Encoding", "Accept-Ranges", "X-Checksum-Sha1", "X-Checksum-Sha256", "X-Checksum-Md5");
 
@@ -89,7 +89,7 @@ record MirroredResponse(HttpExchange exchange, MirrorLinks links, Optional<Packa
     /**
      * Sends a body, which the caller closes.
      *
-     * @param bytes how much of it to send, or {@link HttpExchange#UNKNOWN_LENGTH}
+     * @param bytes the number of bytes to send, or {@link HttpExchange#UNKNOWN_LENGTH}
      */
     void send(ResponseHead head, long bytes, InputStream body) throws IOException {
         setFields(head);
@@ -110,7 +110,7 @@ record MirroredResponse(HttpExchange exchange, MirrorLinks links, Optional<Packa
         }
     }
 
-    /** Waits for the next bytes of a stream that supports marks, without consuming them. Returns how many there are. */
+    /** Waits for the next bytes of a stream that supports marks, without consuming them. Returns their number. */
     static int peek(InputStream body, int bytesMax) throws IOException {
         body.mark(bytesMax);
         int count = body.readNBytes(bytesMax).length;

@@ -16,10 +16,10 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /** Waits for the origin of one port. Clients give up long before a silent origin times out, so a stored response can end the wait. Thread-safe. */
 final class OriginWait {
-    /** Below the 10 s of huggingface_hub and the 15 s of pip. */
-    private static final Duration PATIENCE = Duration.ofSeconds(5);
+    /** The wait after which a stored response may be served. Below the 10 s of huggingface_hub and the 15 s of pip. */
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
-    private static final Duration PATIENCE_IN_OUTAGE = Duration.ofSeconds(1);
+    private static final Duration TIMEOUT_IN_OUTAGE = Duration.ofSeconds(1);
 
     /** An origin that responds to no request for this long is down. Below the 30 s of apt; pip repeats its request. */
     private static final Duration SILENCE_MAX = Duration.ofSeconds(20);
@@ -33,7 +33,6 @@ final class OriginWait {
     /** At that limit, a request with a stored response goes to the origin only this often, to notice its recovery. */
     private static final Duration RETRY_INTERVAL = Duration.ofSeconds(30);
 
-    /** A request to the origin. */
     @FunctionalInterface
     interface Call {
         OriginAnswer send() throws OriginException;
@@ -44,7 +43,7 @@ final class OriginWait {
     private final AtomicLong responseCount = new AtomicLong();
     private volatile long sentNanos;
 
-    /** When a request last timed out or met silence, unless the origin has responded since. */
+    /** When a request last timed out or found the origin silent, unless the origin has responded since. */
     private volatile OptionalLong failedNanos = OptionalLong.empty();
 
     OriginWait(Executor threads) {
@@ -68,7 +67,7 @@ final class OriginWait {
         }
         boolean isTaken = false;
         try {
-            boolean isPrompt = arrivesWithin(answer, isDown() ? PATIENCE_IN_OUTAGE : PATIENCE);
+            boolean isPrompt = arrivesWithin(answer, isDown() ? TIMEOUT_IN_OUTAGE : TIMEOUT);
             if (!isPrompt && !isAtLimit) {
                 overdueCount.incrementAndGet();
                 var unused = answer.whenComplete((late, failure) -> overdueCount.decrementAndGet());
@@ -76,7 +75,7 @@ final class OriginWait {
                     return Optional.empty();
                 }
             }
-            if (!arrivesWithin(answer, SILENCE_MAX.minus(PATIENCE)) && responseCount.get() == responsesBefore) {
+            if (!arrivesWithin(answer, SILENCE_MAX.minus(TIMEOUT)) && responseCount.get() == responsesBefore) {
                 failedNanos = OptionalLong.of(System.nanoTime());
                 if (copy.serve()) {
                     return Optional.empty();
@@ -119,7 +118,7 @@ final class OriginWait {
             answer.complete(response);
         } catch (OriginException e) {
             // A prompt failure needs no shorter wait.
-            if (e.isTimeout() || (e.isOutage() && System.nanoTime() - startNanos > PATIENCE.toNanos())) {
+            if (e.isTimeout() || (e.isOutage() && System.nanoTime() - startNanos > TIMEOUT.toNanos())) {
                 failedNanos = OptionalLong.of(System.nanoTime());
             }
             answer.completeExceptionally(e);

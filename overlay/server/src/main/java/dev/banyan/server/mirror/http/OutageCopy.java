@@ -33,7 +33,7 @@ record OutageCopy(OriginRequest request, MirroredResponse response, HttpMirrorHa
 
     private static final Set<Integer> CONFIRMING_STATUSES = Set.of(Status.PARTIAL_CONTENT, Status.NOT_MODIFIED);
 
-    /** They say nothing about the resource. */
+    /** These errors concern the request, and say nothing about the resource. */
     private static final Set<Integer> REQUEST_ERRORS = Set.of(
             Status.BAD_REQUEST, Status.METHOD_NOT_ALLOWED, Status.PRECONDITION_FAILED, Status.RANGE_NOT_SATISFIABLE);
 
@@ -53,15 +53,16 @@ record OutageCopy(OriginRequest request, MirroredResponse response, HttpMirrorHa
                 : Optional.empty();
     }
 
-    /** Returns whether this URL was last served from the group. */
-    boolean isOfSharedFile() {
-        return mirror.stored()
-                .local(request)
-                .filter(known -> !known.contentKey().isEmpty())
-                .isPresent();
+    private Optional<StoredResponse> local() {
+        return mirror.stored().local(request);
     }
 
-    /** Withdraws the stored response unless this one confirms it. Any thread. */
+    /** Returns whether this URL was last served from the group. */
+    boolean isOfSharedFile() {
+        return local().filter(known -> !known.contentKey().isEmpty()).isPresent();
+    }
+
+    /** Withdraws the stored response unless the origin's new response confirms it. Any thread. */
     void observe(OriginAnswer answer) {
         int status = answer.status();
         if (ResponseHead.isTransient(status) || REQUEST_ERRORS.contains(status)) {
@@ -70,9 +71,7 @@ record OutageCopy(OriginRequest request, MirroredResponse response, HttpMirrorHa
         long now = System.currentTimeMillis();
         boolean isAllowed = (STORED_STATUSES.contains(status) || CONFIRMING_STATUSES.contains(status))
                 && freshness(answer, now).isUsableAt(now);
-        boolean withdraws = mirror.stored()
-                .local(request)
-                .map(known -> known.freshness().isUsableAt(now)
+        boolean withdraws = local().map(known -> known.freshness().isUsableAt(now)
                         && !(isAllowed && known.isConfirmedBy(MirroredHeaders.ofResponse(answer))))
                 .orElse(!isAllowed);
         if (withdraws) {
@@ -82,9 +81,7 @@ record OutageCopy(OriginRequest request, MirroredResponse response, HttpMirrorHa
 
     /** Like {@link #observe}, for a {@link HubRedirect} that was not followed. */
     void observeLinked(OriginAnswer redirect) {
-        if (mirror.stored()
-                .local(request)
-                .filter(known ->
+        if (local().filter(known ->
                         !redirect.headers("X-Linked-Etag").equals(known.fields().get("X-Linked-Etag")))
                 .isPresent()) {
             observe(redirect);
@@ -92,7 +89,7 @@ record OutageCopy(OriginRequest request, MirroredResponse response, HttpMirrorHa
     }
 
     private Freshness freshness(OriginAnswer answer, long now) {
-        // The requested server is known to have none.
+        // Only redirect targets are checked: of() has excluded a client certificate for the requested server.
         boolean hasCertificate = answer.responses().stream()
                 .skip(1)
                 .map(ResponseHead::url)
@@ -111,7 +108,7 @@ record OutageCopy(OriginRequest request, MirroredResponse response, HttpMirrorHa
         // A body that ends with its connection may be truncated.
         boolean hasEnd = answer.contentLength().isPresent()
                 || answer.header("Transfer-Encoding").isPresent();
-        // Some servers send a range with the status 200, and without saying so.
+        // Some servers send a range with the status 200 and no Content-Range.
         boolean mayBePart = response.exchange().header("Range").isPresent();
         return update(answer, answer.status(), "")
                 .filter(update -> hasEnd && !mayBePart && !response.exchange().isHead())
@@ -129,9 +126,7 @@ record OutageCopy(OriginRequest request, MirroredResponse response, HttpMirrorHa
         ResponseHead head = MirroredHeaders.ofResponse(answer).withStatus(status);
         // Only a cache key proves that the body is unchanged.
         boolean isCurrent = !contentKey.isEmpty()
-                && mirror.stored()
-                        .local(request)
-                        .filter(known -> known.contentKey().equals(contentKey)
+                && local().filter(known -> known.contentKey().equals(contentKey)
                                 && known.freshness().isUsableAt(now + REFRESH.toMillis())
                                 && now - known.receivedMillis() < REFRESH.toMillis())
                         .isPresent();
@@ -146,9 +141,7 @@ record OutageCopy(OriginRequest request, MirroredResponse response, HttpMirrorHa
     boolean serveFresh() throws IOException {
         return !clientDemands("max-age")
                 && !clientDemands("min-fresh")
-                && mirror.stored()
-                        .local(request)
-                        .filter(known -> known.freshness().isFreshAt(System.currentTimeMillis()))
+                && local().filter(known -> known.freshness().isFreshAt(System.currentTimeMillis()))
                         .isPresent()
                 && serve();
     }

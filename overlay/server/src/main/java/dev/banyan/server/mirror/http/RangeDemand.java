@@ -11,8 +11,8 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Tells a client that downloads a whole file in ranges from one that reads only parts, such as the index of an archive: its requests cover
- * the start of the file without a gap. Thread-safe.
+ * Distinguishes a client that downloads a whole file in ranges from one that reads only parts, such as the index of an
+ * archive. The requests of the former cover the start of the file without a gap. Thread-safe.
  */
 final class RangeDemand {
     static final int FILES_MAX = 1024;

@@ -7,10 +7,8 @@ import java.util.stream.Stream;
 
 /** The media types of manifests and indexes. */
 public final class ManifestTypes {
-    /** The manifest of one platform. */
     public static final String OCI_MANIFEST = "application/vnd.oci.image.manifest.v1+json";
 
-    /** A list of manifests. */
     public static final String OCI_INDEX = "application/vnd.oci.image.index.v1+json";
 
     /** The size up to which the specification expects clients and registries to support manifests. */
@@ -38,7 +36,10 @@ public final class ManifestTypes {
                 manifest.path("layers").valueStream());
     }
 
-    /** Whether a descriptor states a type that is neither a manifest nor an index. In an index, that must not cause an error. */
+    /**
+     * Whether a descriptor states a type that is neither a manifest nor an index. Such an entry of an index must not
+     * cause an error.
+     */
     public static boolean isOther(JsonNode descriptor) {
         String type = descriptor.path("mediaType").asText("");
         return !type.isEmpty() && !MANIFESTS.contains(type) && !INDEXES.contains(type);

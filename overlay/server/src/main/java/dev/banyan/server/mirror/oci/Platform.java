@@ -20,7 +20,7 @@ public record Platform(String os, String osVersion, String architecture, String 
     private static final Pattern FORM =
             Pattern.compile("(?:([\\w-]+)(?:\\(([\\w.-]+)\\))?/)?([\\w-]+)(?:/([\\w.-]+))?");
     private static final Pattern LEVEL = Pattern.compile("(?:v|power|rva)(\\d{1,3})(?:\\.(\\d{1,2})|u64)?");
-    private static final int MINORS = 100;
+    private static final int MINORS_PER_MAJOR = 100;
     private static final int LAST_RESORT = 1_000_000;
 
     public Platform {
@@ -105,7 +105,7 @@ public record Platform(String os, String osVersion, String architecture, String 
         if (!level.matches()) {
             return variant.isEmpty() ? 0 : -1;
         }
-        return MINORS * Integer.parseInt(level.group(1))
+        return MINORS_PER_MAJOR * Integer.parseInt(level.group(1))
                 + Integer.parseInt(Objects.requireNonNullElse(level.group(2), "0"));
     }
 

@@ -51,7 +51,7 @@ record Blob(Pull pull, RegistryPath path) implements Resource {
             return;
         }
         if (answer.status() == Status.OK || answer.status() == Status.PARTIAL_CONTENT) {
-            // The storage server that a registry redirects to does not send it.
+            // The storage server that a registry redirects to omits this header.
             exchange().responseHeaders().set(Relay.DIGEST, path.reference());
         }
         Relay.send(exchange(), answer);
@@ -95,7 +95,7 @@ record Blob(Pull pull, RegistryPath path) implements Resource {
                     .responseHeaders()
                     .set(MirroredHeaders.SOURCE, reader.source().name());
             asked.ifPresent(part -> exchange().responseHeaders().set("Content-Range", part.response(content.bytes())));
-            describe();
+            setHeaders();
             exchange()
                     .respond(
                             asked.isPresent() ? Status.PARTIAL_CONTENT : Status.OK,
@@ -110,11 +110,11 @@ record Blob(Pull pull, RegistryPath path) implements Resource {
     }
 
     private void respond(int status, long bytes) throws IOException {
-        describe();
+        setHeaders();
         exchange().respond(status, bytes);
     }
 
-    private void describe() {
+    private void setHeaders() {
         exchange()
                 .responseHeaders()
                 .set("Accept-Ranges", "bytes")

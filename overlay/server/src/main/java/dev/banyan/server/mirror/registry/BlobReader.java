@@ -28,7 +28,7 @@ final class BlobReader implements Closeable {
 
     /** A range that starts within this distance of the download waits for it. */
     private static final long NEAR_BYTES = 256 * 1024;
-    /** So does a range that the download reaches within this time at its current rate. */
+    /** A range also waits if the download reaches it within this time at its current rate. */
     private static final Duration NEAR = Duration.ofSeconds(2);
 
     private static final Duration RATE_SAMPLE = Duration.ofMillis(200);
@@ -41,7 +41,10 @@ final class BlobReader implements Closeable {
     private final ByteRange range;
     private final boolean onlyCached;
     private final boolean isUnverified;
-    /** Of a whole blob that is still being downloaded. If that fails its check, continuing from the registry must not hide it. */
+    /**
+     * Present for a whole blob that is still being downloaded, so that continuing from the registry does not hide
+     * corrupt bytes from the group.
+     */
     private final Optional<MessageDigest> digest;
 
     private InputStream stream = InputStream.nullInputStream();
@@ -63,7 +66,7 @@ final class BlobReader implements Closeable {
         this.position = range.from();
     }
 
-    /** Where the bytes come from at the moment. */
+    /** The current source of the bytes. */
     From source() {
         return isFromRegistry ? From.ORIGIN : content.from();
     }

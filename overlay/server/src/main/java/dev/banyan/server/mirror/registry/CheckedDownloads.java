@@ -33,7 +33,7 @@ record CheckedDownloads(Supplier<FetchRequests> group, FetchResources origins, P
         implements GroupDownloads {
     private static final Pattern MANIFEST_PATH = Pattern.compile(".*/" + RegistryPath.MANIFESTS + "/[^/]*");
 
-    /** They may concern the range, and not the client. */
+    /** These statuses may refuse the range rather than the client. */
     private static final Set<Integer> RANGE_REFUSED =
             Set.of(Status.BAD_REQUEST, Status.RANGE_NOT_SATISFIABLE, Status.NOT_IMPLEMENTED);
 
@@ -139,7 +139,7 @@ record CheckedDownloads(Supplier<FetchRequests> group, FetchResources origins, P
                                 if (!isGranted(answer)) {
                                     throw new RefusedException(answer);
                                 }
-                                // A single byte may be the range, sent without saying so.
+                                // A body of one byte may be the requested range, sent with the status 200.
                                 return Optional.of(origins.origin().describe(request, answer))
                                         .filter(found -> found.restriction().isEmpty()
                                                 && found.length().orElse(0) > 1)

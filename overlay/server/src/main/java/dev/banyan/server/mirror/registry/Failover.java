@@ -93,7 +93,7 @@ final class Failover {
         serveFromRegistry();
     }
 
-    /** Of the clients that get a blob request refused, only containerd, which names the registry, tries the next host. */
+    /** After a refused blob request, only containerd tries the next host. It is recognized by naming the registry. */
     private boolean canClientFallBack() {
         return !(resource instanceof Blob) || RegistryQuery.namespace(exchange).isPresent();
     }
@@ -203,7 +203,7 @@ final class Failover {
     private boolean serveCached(String outage, int status) throws IOException {
         // A rate limit concerns one client, whose other routes may know the current tag.
         boolean isAllowed =
-                withoutOrigin || (pull.client().publicImages().areKept() && status != Status.TOO_MANY_REQUESTS);
+                withoutOrigin || (pull.client().publicImages().isEnabled() && status != Status.TOO_MANY_REQUESTS);
         if (!isAllowed || hasTriedCache || MirroredHeaders.demands(exchange, "no-cache")) {
             return false;
         }

@@ -24,7 +24,7 @@ final class ImageLayers {
     private static final int LAYERS_MAX = 1024;
     private static final Duration REMEMBERED = Duration.ofMinutes(10);
 
-    /** Together, these bound what is downloaded in vain if a client stops. */
+    /** Together, these bound the wasted downloads if a client stops. */
     private static final int READ_AHEAD_LAYERS = 32;
 
     private static final long READ_AHEAD_LAYER_BYTES = 1 << 20;
@@ -92,9 +92,8 @@ final class ImageLayers {
     private final Deque<Image> images = new ArrayDeque<>();
 
     /**
-     * Creates an empty record.
-     *
-     * @param readsAhead whether layers are checked before their request, which is useful only if that can reuse the check
+     * @param readsAhead whether layers are checked before their request, which is useful only if the request can reuse
+     *     the check
      * @param startBundle runs under this object's lock, so that no request for a part overtakes it
      */
     ImageLayers(LongSupplier nanoClock, boolean readsAhead, Consumer<List<Bundle.Part>> startBundle) {

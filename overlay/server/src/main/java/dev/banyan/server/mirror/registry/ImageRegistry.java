@@ -30,7 +30,7 @@ import java.util.stream.Collectors;
 
 /** Lists the manifests and blobs of an image, as a client that pulls it would. Blocking; used by one thread. */
 public final class ImageRegistry {
-    /** Of the indexes below an image's index. */
+    /** The limit of indexes nested in an image's index. */
     private static final int NESTED_MAX = 64;
 
     /** The platform of attestations. */
@@ -89,7 +89,7 @@ public final class ImageRegistry {
     }
 
     /**
-     * Everything that clients download of the image.
+     * Lists all files that clients download for the image.
      *
      * @param platforms empty for all entries of an index, including attestations
      * @throws OriginException if the registry does not respond

@@ -111,7 +111,10 @@ record Manifest(Pull pull, RegistryPath path, Tags tags) implements Resource {
         return send(resolution, pull.fetch(byDigest(resolution.digest()), onlyCached), onlyCached);
     }
 
-    /** Reads the whole manifest first, so that a failure, such as a digest that does not match, can still be answered otherwise. */
+    /**
+     * Reads the whole manifest first, so that a failure, such as a digest that does not match, can still fall back to
+     * the registry's response.
+     */
     private boolean send(Tags.Resolution resolution, FetchedContent content, boolean onlyCached) throws IOException {
         if (content.bytes() > ManifestTypes.BYTES_MAX) {
             return false;

@@ -49,7 +49,7 @@ final class PublicImages {
     /** A record is renewed after its lifetime divided by this, and a private repository is checked again. */
     private static final int REFRESH_DIVISOR = 24;
 
-    /** Further checks are dropped. */
+    /** Checks beyond this limit are dropped. */
     private static final int QUEUED_MAX = 256;
 
     private static final int REPOSITORIES_MAX = 256;
@@ -62,7 +62,7 @@ final class PublicImages {
     private final boolean resolvesTags;
     private final FetchResources origins;
     private final StoredResponses stored;
-    private final Function<String, CompletionStage<FetchedContent>> kept;
+    private final Function<String, CompletionStage<FetchedContent>> cache;
     private final Executor checker = new ThreadPoolExecutor(
             0,
             1,
@@ -91,22 +91,25 @@ final class PublicImages {
             boolean resolvesTags,
             FetchResources origins,
             StoredResponses stored,
-            Function<String, CompletionStage<FetchedContent>> kept) {
+            Function<String, CompletionStage<FetchedContent>> cache) {
         this.registry = registry;
         this.lifetimeMillis = lifetime.toMillis();
         this.resolvesTags = resolvesTags;
         this.origins = origins;
         this.stored = stored;
-        this.kept = kept;
+        this.cache = cache;
     }
 
-    boolean areKept() {
+    boolean isEnabled() {
         return lifetimeMillis > 0;
     }
 
-    /** Takes note of the registry's response to a client. For a digest, a success must be that of {@link CheckedDownloads#check}. */
+    /**
+     * Records the registry's response to a client. For a digest, a success must be that of
+     * {@link CheckedDownloads#check}.
+     */
     void observe(OriginRequest request, OriginAnswer answer) {
-        if (!areKept()
+        if (!isEnabled()
                 || Status.isOutage(answer.status())
                 || request.url().query().isPresent()) {
             return;
@@ -115,11 +118,11 @@ final class PublicImages {
         Optional<Grant> granted = granted(request, answer);
         // Any forwarded header may be a key.
         if (request.headers().keySet().stream().anyMatch(name -> !name.equalsIgnoreCase("Accept"))) {
-            boolean isNews = !isLatest(request) && current(request, granted).isEmpty();
-            if (isNews && stored.local(key(request.url())).isPresent()) {
+            boolean isChanged = !isLatest(request) && current(request, granted).isEmpty();
+            if (isChanged && stored.local(key(request.url())).isPresent()) {
                 withdraw(request);
             }
-            if (isRefusal(answer) || (isNews && granted.isPresent() && login.matches("(?i)bearer .*"))) {
+            if (isRefusal(answer) || (isChanged && granted.isPresent() && login.matches("(?i)bearer .*"))) {
                 checker.execute(() -> checkAnonymously(request));
             }
         } else if (!offersToken(answer)) {
@@ -153,7 +156,7 @@ final class PublicImages {
     }
 
     private FetchedContent cached(String key) {
-        return kept.apply(key).toCompletableFuture().join();
+        return cache.apply(key).toCompletableFuture().join();
     }
 
     /** Clients use 'latest' to get what is current, so an earlier digest would be a wrong result. */
@@ -228,7 +231,7 @@ final class PublicImages {
                 || response.elements("Cache-Control").contains(TlsFiles.AUTHENTICATED);
     }
 
-    /** Returns this node's record if it is recent and says the same. */
+    /** Returns this node's record if it is recent and matches the grant. */
     private Optional<StoredResponse> current(OriginRequest request, Optional<Grant> granted) {
         return stored.local(key(request.url()))
                 .filter(known -> isRecent(known.receivedMillis())

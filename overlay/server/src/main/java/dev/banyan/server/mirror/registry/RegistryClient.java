@@ -34,7 +34,10 @@ import org.slf4j.LoggerFactory;
 final class RegistryClient {
     private static final Logger LOG = LoggerFactory.getLogger(RegistryClient.class);
 
-    /** Requests without an outcome, each of which holds a thread. More than the server has handlers, so only abandoned ones exceed it. */
+    /**
+     * The limit of pending requests, each of which holds a thread. More than the server has handlers, so only abandoned
+     * ones exceed it.
+     */
     private static final int PENDING_MAX = 512;
 
     private static final Duration WARNING_INTERVAL = Duration.ofSeconds(10);
@@ -129,7 +132,7 @@ final class RegistryClient {
     CompletableFuture<FetchedContent> fetchGranted(URI uri, FetchOptions options, OriginAnswer grant) {
         OriginRequest request = Origin.request(uri, options);
         Representation found = origins.origin().describe(request, grant);
-        // A single byte may be the range, sent without saying so.
+        // A body of one byte may be the requested range, sent with the status 200.
         if (found.restriction().isPresent() || found.length().orElse(0) <= 1) {
             return fetch(uri, options);
         }
@@ -180,11 +183,11 @@ final class RegistryClient {
                 .thenCompose(Supplier::get)
                 .whenComplete((result, fault) -> {
                     pending.release();
-                    record(fault, startNanos);
+                    recordOutcome(fault, startNanos);
                 });
     }
 
-    private void record(@Nullable Throwable fault, long startNanos) {
+    private void recordOutcome(@Nullable Throwable fault, long startNanos) {
         Optional<OriginException> failure = Optional.ofNullable(fault).flatMap(OriginException::in);
         if (failure.isPresent() && isUnanswered(failure.get())) {
             health.failed(startNanos);

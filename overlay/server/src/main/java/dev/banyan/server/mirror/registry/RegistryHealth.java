@@ -7,8 +7,9 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * A circuit breaker that spares requests the wait for a registry that does not respond. It opens only after a request has waited in vain,
- * since a quick failure costs nothing to repeat. While it is open, requests share one probe, and the first response closes it. Thread-safe.
+ * A circuit breaker that spares requests the wait for a registry that does not respond. It opens only after a request
+ * has failed slowly, since a quick failure costs nothing to repeat. While it is open, requests share one probe, and the
+ * first response closes it. Thread-safe.
  */
 final class RegistryHealth {
     /** A failure that takes this long opens the breaker, and requests wait this long from the start of a probe. */

@@ -78,7 +78,7 @@ final class RegistrySession {
      * @throws OverlayException if the registry does not grant access
      */
     OriginAnswer ask(URI uri, String method) throws OriginException {
-        OriginAnswer answer = askPatiently(uri, method);
+        OriginAnswer answer = askWithRetries(uri, method);
         if (answer.status() != Status.UNAUTHORIZED) {
             return answer;
         }
@@ -89,7 +89,7 @@ final class RegistrySession {
         }
         Optional<String> authorization = authorization(answer);
         headers.put(AUTHORIZATION, authorization.orElseThrow(this::denied));
-        OriginAnswer second = askPatiently(uri, method);
+        OriginAnswer second = askWithRetries(uri, method);
         if (second.status() == Status.UNAUTHORIZED) {
             second.close();
             throw denied();
@@ -98,7 +98,7 @@ final class RegistrySession {
     }
 
     /** Repeats a request for as long as the registry asks for short delays. */
-    private OriginAnswer askPatiently(URI uri, String method) throws OriginException {
+    private OriginAnswer askWithRetries(URI uri, String method) throws OriginException {
         for (int attempt = 1; ; attempt++) {
             OriginAnswer answer = origin.ask(uri, options(), method);
             Optional<Duration> delay = answer.retryAfter().filter(any -> Status.isOutage(answer.status()));

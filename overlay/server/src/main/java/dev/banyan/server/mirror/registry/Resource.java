@@ -5,16 +5,15 @@ import dev.banyan.server.mirror.common.Relay;
 import java.io.IOException;
 import java.net.URI;
 
-/** What one request asks for, and the ways to serve it. {@link Failover} chooses among them. */
+/** The target of one request, and the ways to serve it. {@link Failover} chooses among them. */
 interface Resource {
-    /** The request. */
     Pull pull();
 
-    /** Its URL at the registry. */
+    /** The resource's URL at the registry. */
     URI uri();
 
     /**
-     * Serves it from the group, after the registry has authorized this client.
+     * Serves the resource from the group, after the registry has authorized this client.
      *
      * @return false if nothing was sent because it cannot be shared
      * @throws GroupException if the group cannot deliver it
@@ -29,7 +28,7 @@ interface Resource {
     }
 
     /**
-     * Serves it without contacting the registry.
+     * Serves the resource without contacting the registry.
      *
      * @return false if nothing was sent because it is not cached
      * @throws GroupException if the group cannot deliver it

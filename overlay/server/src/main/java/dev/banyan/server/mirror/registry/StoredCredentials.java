@@ -39,7 +39,10 @@ public final class StoredCredentials {
     private final Map<String, String> environment;
     private final Consumer<String> warnings;
 
-    /** @param warnings is told about files and helpers that cannot be used; public images are still pulled without them */
+    /**
+     * @param warnings receives messages about files and helpers that cannot be used; public images are still pulled
+     *     without them
+     */
     public StoredCredentials(Map<String, String> environment, Consumer<String> warnings) {
         this.environment = Map.copyOf(environment);
         this.warnings = warnings;

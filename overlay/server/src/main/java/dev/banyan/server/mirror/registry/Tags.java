@@ -20,15 +20,15 @@ import org.slf4j.LoggerFactory;
 /**
  * The last known digests of tags, kept for registry outages. Blocking; any thread.
  *
- * @param areKept whether {@code serve-without-origin} is on
+ * @param isEnabled whether {@code serve-without-origin} is on
  */
-record Tags(boolean areKept, Function<String, CompletionStage<FetchedContent>> kept, FetchResources origins) {
+record Tags(boolean isEnabled, Function<String, CompletionStage<FetchedContent>> cache, FetchResources origins) {
     private static final Logger LOG = LoggerFactory.getLogger(Tags.class);
 
     private static final int BYTES_MAX = 4096;
 
     /**
-     * What a tag resolves to.
+     * The manifest that a tag resolves to.
      *
      * @param digest of the manifest
      * @param type its media type; empty if the registry sent none
@@ -39,10 +39,10 @@ record Tags(boolean areKept, Function<String, CompletionStage<FetchedContent>> k
         return "tag " + registry.at(tag.toString());
     }
 
-    /** Records what the registry has just reported. */
+    /** Stores the registry's latest resolution of a tag. */
     void remember(Registry registry, RegistryPath tag, Resolution resolution) {
         Optional<ContentCache> store = origins.store();
-        if (!areKept || store.isEmpty()) {
+        if (!isEnabled || store.isEmpty()) {
             return;
         }
         try {
@@ -54,7 +54,7 @@ record Tags(boolean areKept, Function<String, CompletionStage<FetchedContent>> k
 
     /** The last resolution by this node, or else by another member; empty if there is none. */
     Optional<Resolution> last(Registry registry, RegistryPath tag) {
-        try (InputStream content = kept.apply(key(registry, tag)).toCompletableFuture().join().stream(0)) {
+        try (InputStream content = cache.apply(key(registry, tag)).toCompletableFuture().join().stream(0)) {
             return Optional.of(JSON.readValue(content.readNBytes(BYTES_MAX), Resolution.class));
         } catch (CompletionException e) {
             if (e.getCause() instanceof OverlayException) {

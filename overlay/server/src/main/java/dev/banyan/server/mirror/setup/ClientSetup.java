@@ -13,25 +13,19 @@ import java.util.stream.Stream;
 
 /** Generates the configuration files that make a container client pull through the mirror. */
 public final class ClientSetup {
-    /** A client of a mirror. */
     public enum Client {
         /** Also under Kubernetes. */
         CONTAINERD,
-        /** The Docker engine. */
         DOCKER,
         /** Also CRI-O, buildah and skopeo. */
         PODMAN,
         /** The huggingface_hub library and the programs that use it. */
         HUGGINGFACE,
-        /** Debian's package manager. */
         APT,
-        /** Apache Maven. */
         MAVEN,
         /** Also any other HTTP client. */
         CURL,
-        /** Python's package installer. */
         PIP,
-        /** The package manager of Node.js. */
         NPM;
 
         /** Whether this client uses the registry mirror, as opposed to the HTTP mirror. */

@@ -12,7 +12,7 @@ import java.util.NavigableSet;
 import java.util.TreeSet;
 
 /**
- * What containerd's {@code config.toml} and its imports say about the pulls of Kubernetes.
+ * The settings for Kubernetes' image pulls in containerd's {@code config.toml} and its imports.
  *
  * @param configPath of the CRI plugin; empty if it reads no hosts.toml
  * @param discardsLayers whether layers leave the content store once they are unpacked

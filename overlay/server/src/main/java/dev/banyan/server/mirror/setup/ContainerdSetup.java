@@ -195,7 +195,7 @@ public final class ContainerdSetup {
         }
     }
 
-    /** Encodes anew, because the file may also hold a key, or have a form that containerd rejects. */
+    /** Re-encodes the certificates, because the file may also hold a key, or have a form that containerd rejects. */
     private List<String> certificates(Path file) {
         List<String> blocks = new ArrayList<>();
         try {

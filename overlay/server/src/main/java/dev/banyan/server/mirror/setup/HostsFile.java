@@ -114,7 +114,7 @@ record HostsFile(Path folder, String text, ObjectNode root) {
         return "[host." + Toml.quoted(url) + "]";
     }
 
-    /** Without one, containerd 1 ignores the file and finds certificates by their extension. */
+    /** Without a host table, containerd 1 ignores the file and finds certificates by their extension. */
     boolean hasHostTable() {
         return root.has(HOST);
     }
@@ -170,11 +170,11 @@ record HostsFile(Path folder, String text, ObjectNode root) {
      * @throws IOException if the table would change the meaning of the rest
      */
     String withFirstHost(String table) throws IOException {
-        Matcher place = TABLE_OR_END.matcher(text);
-        while (place.find()) {
-            String before = text.substring(0, place.start());
+        Matcher position = TABLE_OR_END.matcher(text);
+        while (position.find()) {
+            String before = text.substring(0, position.start());
             String changed = before.isEmpty() || before.endsWith("\n")
-                    ? before + table + "\n" + text.substring(place.start())
+                    ? before + table + "\n" + text.substring(position.start())
                     : before + "\n" + table;
             if (addsOnlyAFirstHost(changed)) {
                 return changed;

@@ -17,7 +17,8 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * How the mirror is added to containerd's configuration of one registry. All routes that apply without Banyan remain as fallbacks.
+ * The plan for adding the mirror to containerd's configuration of one registry. All routes that apply without Banyan
+ * remain as fallbacks.
  *
  * @param target the folder that gets the mirror's entry
  * @param source the folder that applies without Banyan; the target if there is none
@@ -140,7 +141,7 @@ record HostsPlan(Registry registry, int port, HostsFolder target, HostsFolder so
         return found;
     }
 
-    /** What the operator must know about the result. */
+    /** Notes for the operator about the result. */
     List<String> notes() {
         List<String> notes = new ArrayList<>();
         if (configured.text().isEmpty()) {

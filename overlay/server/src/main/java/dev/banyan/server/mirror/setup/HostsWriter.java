@@ -30,19 +30,19 @@ record HostsWriter(Path root, AtomicFile.Opener opener) {
      */
     boolean write(HostsFolder folder, String text, String authorities, Path model) throws IOException {
         boolean isNew = Files.notExists(folder.path());
-        Path place = isNew ? root.resolve(STAGING) : folder.path();
+        Path destination = isNew ? root.resolve(STAGING) : folder.path();
         if (isNew) {
             discardStaging();
             // The model's directory may be all that protects its passwords.
-            Path like = Objects.requireNonNull(model.getParent());
-            at(place)
+            Path modelDirectory = Objects.requireNonNull(model.getParent());
+            at(destination)
                     .withSetup(
                             Files.exists(model)
-                                    ? created -> Permissions.copyAccess(like, created)
+                                    ? created -> Permissions.copyAccess(modelDirectory, created)
                                     : Permissions::makeReadableByAll)
                     .createDirectories();
         }
-        Path copy = place.resolve(HostsFolder.CA_COPY);
+        Path copy = destination.resolve(HostsFolder.CA_COPY);
         boolean hasNewCopy = !authorities.isEmpty()
                 && !(Files.isRegularFile(copy, LinkOption.NOFOLLOW_LINKS)
                         && Files.size(copy) == authorities.length()
@@ -52,7 +52,7 @@ record HostsWriter(Path root, AtomicFile.Opener opener) {
         }
         boolean hasNewText = !folder.text().equals(Optional.of(text));
         if (hasNewText) {
-            Path draft = place.resolve(HostsFolder.DRAFT);
+            Path draft = destination.resolve(HostsFolder.DRAFT);
             at(draft)
                     .withPermissions("rw-------")
                     .withSetup(
@@ -60,10 +60,10 @@ record HostsWriter(Path root, AtomicFile.Opener opener) {
                                     ? created -> Permissions.copyAccess(model, created)
                                     : Permissions::makeReadableByAll)
                     .write(text);
-            at(place.resolve(HostsFile.NAME)).moveFrom(draft);
+            at(destination.resolve(HostsFile.NAME)).moveFrom(draft);
         }
         if (isNew) {
-            at(folder.path()).moveFrom(place);
+            at(folder.path()).moveFrom(destination);
         }
         removeUnused(folder, text);
         return hasNewCopy || hasNewText;

@@ -14,7 +14,7 @@ record HttpClientSetup(int port, MirroredOrigin origin) {
     /** A proxy on another machine cannot reach the mirror. */
     private static final String NO_PROXY = "export no_proxy=\"127.0.0.1,${no_proxy:-${NO_PROXY:-localhost}}\"";
 
-    /** What an origin serves, as far as the words in its URL tell. */
+    /** The kind of an origin, guessed from the words in its URL. */
     private enum Kind {
         HUB("huggingface\\w*|hf"),
         PYTHON("pypi|python\\w*|devpi|simple|whl"),

@@ -16,7 +16,6 @@ import java.util.stream.Stream;
 
 /** Reads the configuration of a machine's container runtimes, and reports where they bypass the mirror. Blocking. */
 public final class RuntimeSurvey {
-    /** The kind of an observation. */
     public enum Kind {
         /** A runtime pulls from a registry through the mirror. */
         USES,

@@ -62,8 +62,8 @@ final class FetchLeases {
      */
     private static final Duration REPAIRS_MAX = Duration.ofSeconds(20);
 
-    /** How long a download is remembered after its last report. */
-    private static final Duration REMEMBERED = Duration.ofMinutes(1);
+    /** The retention of a download after its last report. */
+    private static final Duration RETENTION = Duration.ofMinutes(1);
     /**
      * The maximum number of keys with a pending claim. Also the number of remembered downloads at which this node stops
      * recording progress reports for further keys.
@@ -269,7 +269,7 @@ final class FetchLeases {
         leases.values().removeIf(claim -> isStale(claim, nowNanos));
         if (nowNanos - sweptNanos >= REPEAT.toNanos()) {
             sweptNanos = nowNanos;
-            fetches.values().removeIf(fetch -> nowNanos - fetch.receivedNanos() >= REMEMBERED.toNanos());
+            fetches.values().removeIf(fetch -> nowNanos - fetch.receivedNanos() >= RETENTION.toNanos());
             bundleOfPart.values().removeIf(bundle -> !fetches.containsKey(bundle));
         }
     }

@@ -21,7 +21,7 @@ public final class QueryRouter {
     private static final int SEEN_MAX = 1000;
     /** The number of ended queries that are remembered, to recognise a copy that a lossy link has delayed. */
     private static final int ENDED_MAX = 4096;
-    /** How long after the end of a query this member's response is kept. */
+    /** This member's response is kept for this long after its query has ended. */
     private static final long LATE_NANOS = 10_000_000_000L;
     /** Responses are forwarded in batches, at most this often. */
     private static final long GATHER_NANOS = 20_000_000L;

@@ -25,7 +25,9 @@ final class ClusterSearch {
     /** How long a node searches before it diagnoses the first candidates. */
     private static final Duration FIRST_DIAGNOSIS = Duration.ofSeconds(3);
 
-    /** The seeds and former members that have a founding turn of their own. The rest share a staggered last turn. */
+    /**
+     * Only this many seeds and former members have a founding turn of their own. The rest share a staggered last turn.
+     */
     private static final int TURNS_MAX = 10;
 
     /** A join that has not completed in this time is replaced by one at the next member that responds. */
@@ -123,7 +125,7 @@ final class ClusterSearch {
         } else {
             probes.probe(nowNanos, candidates);
             if (!wasMember && isOutOfReachOf(candidates)) {
-                warn("is looking for its cluster at " + shortened(candidates) + ", but " + outOfReach());
+                warn("is looking for its cluster at " + abbreviated(candidates) + ", but " + outOfReach());
             }
         }
     }
@@ -294,7 +296,10 @@ final class ClusterSearch {
         }
     }
 
-    /** Seeds that can never admit this node count only as a majority, which suggests that this node is the misconfigured one. */
+    /**
+     * Returns the seeds that may be in a cluster. Those that can never admit this node are included only if they are
+     * the majority, which suggests that this node is the misconfigured one.
+     */
     private List<String> silentSeeds() {
         boolean outvoted = 2 * obstacles.size() > Math.min(candidates.size(), DIAGNOSED_AT_ONCE) + 1;
         return candidates.stream()
@@ -373,7 +378,7 @@ final class ClusterSearch {
     /** Describes the search, to follow the name of the node. */
     String waitsFor(long nowNanos) {
         return "has not been in a cluster for " + TimeUnit.NANOSECONDS.toSeconds(nowNanos - sinceNanos) + " s: none of "
-                + shortened(candidates) + " has admitted it; still trying"
+                + abbreviated(candidates) + " has admitted it; still trying"
                 + describeObstacles().map(known -> ". " + known).orElse("")
                 + (isOutOfReachOf(candidates) ? ", but " + outOfReach() : "")
                 + unresponsive(nowNanos)
@@ -388,7 +393,7 @@ final class ClusterSearch {
                 .toList();
         return open.isEmpty() || isAnswered(nowNanos)
                 ? ""
-                : ". It founds no cluster yet, because connections to " + shortened(open)
+                : ". It founds no cluster yet, because connections to " + abbreviated(open)
                         + " succeed; responses must be able to reach " + self.address()
                         + ", which after a change of IP address takes until DNS caches expire";
     }
@@ -408,11 +413,11 @@ final class ClusterSearch {
         return known.isEmpty() ? Optional.empty() : Optional.of(String.join("; ", known));
     }
 
-    private static String shortened(List<String> addresses) {
-        int most = 10;
-        return addresses.size() <= most
+    private static String abbreviated(List<String> addresses) {
+        int shownMax = 10;
+        return addresses.size() <= shownMax
                 ? addresses.toString()
-                : addresses.subList(0, most) + " and " + (addresses.size() - most) + " more";
+                : addresses.subList(0, shownMax) + " and " + (addresses.size() - shownMax) + " more";
     }
 
     /** Resolves no host name, so it recognises only the usual spellings. */

@@ -15,7 +15,7 @@ import java.util.TreeMap;
  * <p>A pure state machine, not thread-safe.
  */
 public final class CoreDirectory {
-    /** Beyond so many core nodes, operators are advised to run the others as edge nodes. */
+    /** Beyond this many core nodes, operators are advised to run the others as edge nodes. */
     public static final int ADVISED_MAX = 20;
 
     /** The number of hubs, and the most members that are probed at once. */
@@ -46,7 +46,7 @@ public final class CoreDirectory {
         this.epoch = epoch;
     }
 
-    /** The advice for a cluster of so many core nodes; empty if it is small enough. */
+    /** The advice for a cluster of this many core nodes; empty if it is small enough. */
     public static Optional<String> advice(int coreNodes) {
         return coreNodes <= ADVISED_MAX
                 ? Optional.empty()
@@ -60,7 +60,6 @@ public final class CoreDirectory {
         return epoch;
     }
 
-    /** Whether edge nodes have been admitted. */
     public boolean hasEdges() {
         return epoch % 2 == 1;
     }

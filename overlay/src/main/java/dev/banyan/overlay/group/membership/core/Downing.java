@@ -33,7 +33,7 @@ final class Downing {
     /** By member: since when it has been continuously unreachable. */
     private final Map<String, Long> lostSince = new TreeMap<>();
     /** By member: when it was last known to have seen the latest gossip. */
-    private final Map<String, Long> heardAt = new TreeMap<>();
+    private final Map<String, Long> seenGossipAt = new TreeMap<>();
 
     private long unreachableSince = Long.MAX_VALUE;
     private long blockedSince = Long.MAX_VALUE;
@@ -52,7 +52,7 @@ final class Downing {
     /** All members reach each other again. */
     void allReachable() {
         lostSince.clear();
-        heardAt.clear();
+        seenGossipAt.clear();
         unreachableSince = Long.MAX_VALUE;
         blockedSince = Long.MAX_VALUE;
     }
@@ -68,7 +68,7 @@ final class Downing {
         lostSince.forEach((member, since) -> {
             if (nowNanos - since < downAfterNanos) {
                 doubtful.add(member);
-            } else if (!member.equals(picture.self()) && !isHeard(nowNanos, member)) {
+            } else if (!member.equals(picture.self()) && !hasSeenRecentGossip(nowNanos, member)) {
                 gone.add(member);
             }
         });
@@ -91,9 +91,9 @@ final class Downing {
         lostSince.keySet().retainAll(subjects);
         subjects.forEach(subject -> lostSince.putIfAbsent(subject, nowNanos));
 
-        heardAt.keySet().retainAll(picture.members().keySet());
-        picture.seenBy().forEach(member -> heardAt.put(member, nowNanos));
-        heardAt.remove(picture.self());
+        seenGossipAt.keySet().retainAll(picture.members().keySet());
+        picture.seenBy().forEach(member -> seenGossipAt.put(member, nowNanos));
+        seenGossipAt.remove(picture.self());
         unreachableSince = Math.min(unreachableSince, nowNanos);
 
         boolean waiting = picture.members().values().stream()
@@ -102,9 +102,9 @@ final class Downing {
     }
 
     /** Each loss of a member changes the gossip. A live member soon sees the new version, and a dead one never does. */
-    private boolean isHeard(long nowNanos, String member) {
-        Long heard = heardAt.get(member);
-        return heard != null && nowNanos - heard < downAfterNanos / 2;
+    private boolean hasSeenRecentGossip(long nowNanos, String member) {
+        Long seenNanos = seenGossipAt.get(member);
+        return seenNanos != null && nowNanos - seenNanos < downAfterNanos / 2;
     }
 
     /** @param doubtful unreachable for less than {@code down-after}: in the other partition, or on an unreliable network */
@@ -117,9 +117,9 @@ final class Downing {
         Set<String> otherSide = active(picture);
         otherSide.retainAll(gone);
         ownSide.removeAll(gone);
-        Set<String> sure = new TreeSet<>(ownSide);
-        sure.removeAll(doubtful);
-        boolean waits = sure.size() < ownSide.size() && 2 * sure.size() <= all;
+        Set<String> certain = new TreeSet<>(ownSide);
+        certain.removeAll(doubtful);
+        boolean waits = certain.size() < ownSide.size() && 2 * certain.size() <= all;
         if (waits && nowNanos - firstLoss(gone) < 2 * downAfterNanos) {
             return Verdict.NOTHING;
         }
@@ -141,8 +141,9 @@ final class Downing {
 
     /** Detects an isolated node early. Each node monitors only a few members, so it is slow to mark all as unreachable. */
     private boolean isIsolated(long nowNanos) {
-        long heard = heardAt.values().stream().mapToLong(Long::longValue).max().orElse(unreachableSince);
-        return nowNanos - heard >= downAfterNanos;
+        long seenNanos =
+                seenGossipAt.values().stream().mapToLong(Long::longValue).max().orElse(unreachableSince);
+        return nowNanos - seenNanos >= downAfterNanos;
     }
 
     private long firstLoss(Set<String> gone) {

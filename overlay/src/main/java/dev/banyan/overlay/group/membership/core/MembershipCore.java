@@ -17,18 +17,18 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides where a node joins its cluster, and how it returns. A node that is cut off from the majority ({@link Downing}) or
- * downed gets a new ActorSystem, and searches again.
+ * Decides where a node joins its cluster, and how it returns. A node that is cut off from the majority
+ * ({@link Downing}) or downed gets a new ActorSystem, and searches again.
  *
  * <ul>
- *   <li>A searching node probes its seeds and the members that it has known ({@link ProbeSchedule}), and joins the first
- *       compatible node that is in a cluster.
- *   <li>If none is at startup, the seeds and former members found one in turn. A silent seed that may be running postpones
- *       this ({@link FoundingCheck}).
- *   <li>If none is after a downing, the root of the tree founds one, because each partition has exactly one root. A node in
- *       no group founds one itself, after a staggered delay.
- *   <li>A member probes the known addresses outside its cluster, a few at a time. When two clusters meet, the members of
- *       the smaller one move to the larger one. If the clusters have downed each other, one member moves first
+ *   <li>A searching node probes its seeds and the members that it has known ({@link ProbeSchedule}), and joins the
+ *       first compatible node that is in a cluster.
+ *   <li>If none is at startup, the seeds and former members found one in turn. A silent seed that may be running
+ *       postpones this ({@link FoundingCheck}).
+ *   <li>If none is after a downing, the root of the tree founds one, because each partition has exactly one root. A
+ *       node in no group founds one itself, after a staggered delay.
+ *   <li>A member probes the known addresses outside its cluster, a few at a time. When two clusters meet, the members
+ *       of the smaller one move to the larger one. If the clusters have downed each other, one member moves first
  *       ({@link #portChecked}).
  *   <li>A node that is short of CPU time waits longer before it downs others ({@link #elapsed}).
  * </ul>
@@ -54,7 +54,7 @@ public final class MembershipCore {
     /** The root that this node follows in each group; the first group's root is the one that founds. */
     private final TreeMap<String, NodeId> roots = new TreeMap<>();
 
-    /** The members that were downed while this ActorSystem has run, and have not been heard from since. */
+    /** The members that were downed while this ActorSystem has run, and have sent no probe or response since. */
     private final Set<String> downedPeers = new LinkedHashSet<>();
     /** By address of a downed member: since when its port has been open although it does not respond. */
     private final TreeMap<String, Long> silentSince = new TreeMap<>();
@@ -84,7 +84,7 @@ public final class MembershipCore {
     private long discountedNanos;
 
     /**
-     * Creates the core. A node without seeds and former members founds a cluster.
+     * A node without seeds and former members founds a cluster.
      *
      * @param former the control addresses of the members that the node's previous incarnation knew
      * @param firstTurn how long the first seed waits for a response before it founds the cluster
@@ -247,7 +247,6 @@ public final class MembershipCore {
         }
     }
 
-    /** The groups that this node is in. */
     public Set<String> groups() {
         return new TreeSet<>(roots.keySet());
     }
@@ -279,15 +278,15 @@ public final class MembershipCore {
 
     /** Another node has responded to a probe. {@code other} is its cluster, with no members if it is in none. */
     public List<MembershipEffect> met(long nowNanos, String address, ClusterSize other) {
-        return heardFrom(nowNanos, address, other, true);
+        return onGreeting(nowNanos, address, other, true);
     }
 
     /** Another node has sent a probe. The parameters are those of {@link #met}. */
     public List<MembershipEffect> probedBy(long nowNanos, String address, ClusterSize other) {
-        return heardFrom(nowNanos, address, other, false);
+        return onGreeting(nowNanos, address, other, false);
     }
 
-    private List<MembershipEffect> heardFrom(long nowNanos, String address, ClusterSize other, boolean isResponse) {
+    private List<MembershipEffect> onGreeting(long nowNanos, String address, ClusterSize other, boolean isResponse) {
         downedPeers.remove(address);
         search.met(nowNanos, address, other.members() > 0, isSearching(), isResponse);
         boolean stranger = !addresses.contains(address) && !address.equals(self.address());
@@ -479,11 +478,11 @@ public final class MembershipCore {
     }
 
     private void checkName(long nowNanos) {
-        ClusterPeer namesake = peers.stream()
+        ClusterPeer sameName = peers.stream()
                 .filter(p -> p.name().equals(self.name()) && p.older() && p.active() && p.reachable())
                 .findFirst()
                 .orElse(null);
-        if (namesake == null) {
+        if (sameName == null) {
             conflictNanos = Long.MAX_VALUE;
         } else if (conflictNanos == Long.MAX_VALUE) {
             conflictNanos = nowNanos;
@@ -491,7 +490,7 @@ public final class MembershipCore {
             conflictNanos = Long.MAX_VALUE;
             effects.add(
                     new MembershipEffect.GiveUp(
-                            "another node named " + self.name() + " is running at " + namesake.address()
+                            "another node named " + self.name() + " is running at " + sameName.address()
                                     + "; names must be unique in a cluster: rename this node (banyan.name) or stop the other"
                                     + " one; if this machine is a clone of an enrolled one, run 'banyan node reset' here, and join again"));
         }

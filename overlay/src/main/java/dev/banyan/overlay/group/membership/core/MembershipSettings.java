@@ -25,7 +25,6 @@ public record MembershipSettings(
     /** Each takes about 200 bytes. */
     private static final int REMEMBERED_MEMBERS = 2000;
 
-    /** Reads {@code banyan.membership}. */
     public static MembershipSettings from(Section section) {
         return new MembershipSettings(
                 section.positiveDuration("down-after"),

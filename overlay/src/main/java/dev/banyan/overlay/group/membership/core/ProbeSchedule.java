@@ -27,7 +27,7 @@ final class ProbeSchedule {
     private static final long CHECK_NANOS = Duration.ofSeconds(1).toNanos() / CHECKS_PER_SECOND;
     private static final Duration FIRST_PAUSE = Duration.ofMillis(500);
 
-    /** With so many nodes in reach, one of them soon has a cluster, and the scan slows to one address per pause. */
+    /** With this many nodes in reach, one of them soon has a cluster, and the scan slows to one address per pause. */
     private static final int OPEN_MAX = 12;
 
     private final Backoff pauses;
@@ -64,7 +64,7 @@ final class ProbeSchedule {
     void probe(long nowNanos, List<String> addresses) {
         int always = Math.min(PROBED_AT_ONCE, addresses.size());
         Set<String> probed = new LinkedHashSet<>(addresses.subList(0, always));
-        open.values().removeIf(heardNanos -> nowNanos - heardNanos > pauses.maxNanos());
+        open.values().removeIf(answeredNanos -> nowNanos - answeredNanos > pauses.maxNanos());
         for (String address : open.keySet().stream().limit(PROBED_AT_ONCE).toList()) {
             open.put(address, open.remove(address));
             probed.add(address);

@@ -17,7 +17,7 @@ final class DialBackLimits {
     /** How long a node must wait before it may name another address. */
     private static final long ADDRESS_NANOS = Duration.ofSeconds(20).toNanos();
 
-    /** Beyond this number, the oldest request is forgotten. */
+    /** Beyond this number of nodes, the oldest request is forgotten. */
     private static final int NODES_MAX = 4096;
 
     private static final Pattern LOCAL =

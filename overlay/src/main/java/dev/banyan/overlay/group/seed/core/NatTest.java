@@ -9,9 +9,9 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds out whether an edge node is behind NAT. A seed reports the address from which it saw the node connect. If that is not the address of
- * the node's own socket, the node asks the seed to connect back, and counts as behind NAT unless that connection arrives. Such a node repeats
- * the test, since its address may change and a port may be opened.
+ * Detects whether an edge node is behind NAT. A seed reports the address from which it saw the node connect. If that is
+ * not the address of the node's own socket, the node asks the seed to connect back, and counts as behind NAT unless
+ * that connection arrives. Such a node repeats the test, since its address may change and a port may be opened.
  */
 final class NatTest {
     /** Covers a TLS handshake over the longest paths on earth. A later connection still corrects the result. */

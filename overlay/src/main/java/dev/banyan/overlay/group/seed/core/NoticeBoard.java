@@ -53,11 +53,11 @@ final class NoticeBoard {
     /** Records a root's announcement. Beyond the limit the youngest root is dropped, because it will join an older one. */
     void root(long nowNanos, String group, NodeId root, List<NodeId> members) {
         Map<String, Notice> roots = of(nowNanos, group).roots();
-        List<NodeId> some = members.stream()
+        List<NodeId> sample = members.stream()
                 .filter(NodeId::isDialable)
                 .limit(MEMBERS_PER_ROOT)
                 .toList();
-        roots.put(root.name(), new Notice(root, some, nowNanos + LIFETIME_NANOS));
+        roots.put(root.name(), new Notice(root, sample, nowNanos + LIFETIME_NANOS));
         if (roots.size() > ROOTS_MAX) {
             roots.values().stream()
                     .max(Comparator.comparingLong(notice -> notice.node().incarnation()))

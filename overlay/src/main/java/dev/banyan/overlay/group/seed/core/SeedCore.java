@@ -43,10 +43,10 @@ public final class SeedCore {
         /** Saves link addresses and the public address for the node's next start. */
         void remember(RememberedNetwork network);
 
-        /** Logs a message that needs no action, which follows the node's name. */
+        /** Logs a message that needs no action, prefixed with the node's name. */
         void inform(String message);
 
-        /** Logs a warning, which follows the node's name. */
+        /** Logs a warning, prefixed with the node's name. */
         void warn(String message);
     }
 
@@ -69,7 +69,7 @@ public final class SeedCore {
     /** The IP addresses of the two ends of the connection on which a message has arrived, as this node sees them. */
     public record Endpoints(String localHost, String remoteHost) {}
 
-    /** When an edge node asks again after a core node could not admit it. */
+    /** The delay before an edge node asks again after a core node could not admit it. */
     private static final long NOT_ADMITTED_MILLIS = 2_000;
 
     private final String linkAddress;

@@ -12,10 +12,10 @@ import java.util.stream.Collectors;
 
 /** Records why an edge node's seeds have not introduced it, and logs that at growing intervals. */
 final class SeedObstacles {
-    /** When a wait is first logged. It is a warning only if a seed has rejected the node. */
+    /** The delay before a wait is first logged. That line is a warning only if a seed has rejected the node. */
     private static final long NOTICE_NANOS = TimeUnit.SECONDS.toNanos(3);
 
-    /** How long all seeds may be down or unready before it is a warning. A restart takes less. */
+    /** How long all seeds may be down or unready before a warning is logged. A restart takes less. */
     private static final long WARNING_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     /** Applies while a seed may only be slow. When 1,000 nodes start on two cores, the last ones wait for over a minute. */
@@ -42,7 +42,7 @@ final class SeedObstacles {
     private long logNanos = TreeProtocol.NEVER;
     private long intervalNanos;
 
-    /** When a member of a group next warns that all its seeds fail. */
+    /** The time at which a member of a group next warns that all its seeds fail. */
     private long cutOffNanos = TreeProtocol.NEVER;
 
     private long cutOffIntervalNanos;
@@ -76,7 +76,7 @@ final class SeedObstacles {
         }
     }
 
-    /** Call it after a failure. A member of a group needs no seed, but may be in a tree that is cut off if it reaches none. */
+    /** Call after a failure. A member of a group needs no seed, but if it reaches none, its tree may be cut off. */
     void warnIfCutOff(long nowNanos, SeedCore.Actions actions) {
         if (isWaiting() || seeds.isEmpty() || !obstacles.keySet().containsAll(seeds)) {
             return;

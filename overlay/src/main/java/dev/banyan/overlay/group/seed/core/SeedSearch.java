@@ -15,8 +15,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 
 /**
- * Decides whom this node asks for the members of one group, and when. A member without a parent asks a few addresses at a time, with a
- * randomised exponential back-off. A root announces itself periodically. An attached member sends nothing, unless its tree may be cut off.
+ * Decides which addresses this node asks for the members of one group, and when. A member without a parent asks a few
+ * addresses at a time, with a randomised exponential back-off. A root announces itself periodically. An attached member
+ * sends nothing, unless its tree may be cut off.
  */
 final class SeedSearch {
     static final long ANNOUNCE_EVERY_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -27,7 +28,7 @@ final class SeedSearch {
     /** How long a member searches among its contacts before it asks for others. */
     private static final long CONTACTS_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(8);
 
-    /** How long a node that was told of no members waits for the other seeds before it founds the tree. */
+    /** How long a node whose seed knows no members waits for the other seeds before it founds the tree. */
     private static final long FOUNDING_DELAY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private static final int ASKED_AT_ONCE = 3;
@@ -213,7 +214,7 @@ final class SeedSearch {
         }
     }
 
-    /** A node has named members. Returns all that were named in this round, if the group must be told. */
+    /** A node has named members. Returns all that were named in this round, if any is new. */
     Optional<List<NodeId>> named(long nowNanos, List<NodeId> members) {
         answeredInRound = true;
         if (responsesWanted > 0 && --responsesWanted == 0 && position == Position.ATTACHED) {
