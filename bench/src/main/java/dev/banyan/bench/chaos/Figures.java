@@ -4,7 +4,6 @@ import dev.banyan.bench.chaos.history.Event;
 import dev.banyan.bench.chaos.history.FaultKind;
 import dev.banyan.bench.chaos.history.Feature;
 import dev.banyan.bench.chaos.history.History;
-import dev.banyan.bench.chaos.history.Incident;
 import dev.banyan.bench.chaos.history.Observation;
 import dev.banyan.bench.chaos.history.Operation;
 import java.util.ArrayList;
@@ -21,7 +20,9 @@ final class Figures {
 
     private Figures() {}
 
-    /** Returns whether the length of an operation is a latency. A publisher pauses between its messages. */
+    /**
+     * Returns whether an operation's duration is a latency. That of a batch includes the pauses between its messages.
+     */
     static boolean hasLatency(Event<Operation> event) {
         return event.fact().result().succeeded()
                 && !(event.fact() instanceof Operation.Published batch && batch.count() > 1);
@@ -30,8 +31,7 @@ final class Figures {
     static List<ChaosReport.Workload> workloads(History history) {
         List<ChaosReport.Workload> workloads = new ArrayList<>();
         for (Feature feature : Feature.values()) {
-            List<Event<Operation>> all =
-                    history.all(Operation.class, event -> event.fact().feature() == feature);
+            List<Event<Operation>> all = history.operations(feature);
             List<Long> millis = all.stream()
                     .filter(Figures::hasLatency)
                     .map(event -> event.end() - event.start())
@@ -52,8 +52,7 @@ final class Figures {
     static List<ChaosReport.Fault> faults(History history, Set<FaultKind> wanted, Map<FaultKind, String> unavailable) {
         List<ChaosReport.Fault> faults = new ArrayList<>();
         for (FaultKind kind : wanted.stream().sorted().toList()) {
-            int count = history.all(Incident.Fault.class, fault -> fault.fact().kind() == kind)
-                    .size();
+            int count = history.faults(kind).size();
             faults.add(new ChaosReport.Fault(
                     kind.toString(),
                     count,

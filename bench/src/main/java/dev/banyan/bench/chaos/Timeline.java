@@ -42,7 +42,7 @@ final class Timeline {
                     .forEach(fault -> add(lanes, node, 2, fault));
         }
         for (Feature feature : Feature.values()) {
-            List<Event<Operation>> operations = operations(history, feature);
+            List<Event<Operation>> operations = history.operations(feature);
             for (boolean succeeded : List.of(true, false)) {
                 thinned(operations.stream()
                                 .filter(event -> event.fact().result().succeeded() == succeeded)
@@ -73,10 +73,6 @@ final class Timeline {
                 (event.node() + " " + event.fact().text()).strip());
     }
 
-    private static List<Event<Operation>> operations(History history, Feature feature) {
-        return history.all(Operation.class, event -> event.fact().feature() == feature);
-    }
-
     private static <T> List<T> thinned(List<T> items) {
         int step = 1 + items.size() / MARKS_PER_LANE_MAX;
         return IntStream.range(0, items.size())
@@ -91,7 +87,7 @@ final class Timeline {
         long interval = 1_000 + history.healedAt() / (MARKS_PER_LANE_MAX / 4);
         for (Feature feature : features) {
             Map<Long, Long> slowest = new TreeMap<>();
-            operations(history, feature).stream()
+            history.operations(feature).stream()
                     .filter(Figures::hasLatency)
                     .forEach(event -> slowest.merge(event.start() / interval, event.end() - event.start(), Math::max));
             plot.curve(

@@ -1,9 +1,12 @@
 /**
  * {@code bench chaos}: runs real nodes under faults, and checks what their clients saw against the documented
- * guarantees.
+ * guarantees. It uses only commands, HTTP and the file system, never the nodes' classes, so that it can test any build.
  *
- * <p>Flows in: a seed, a duration and a build. Flows out: the violations, and a timeline. Must not be here: any use of
- * the nodes' classes. The run uses commands, HTTP and the file system, so that it can test any build.
+ * <dl>
+ * <dt>permanent node<dd>A node that is a member throughout the run.
+ * <dt>guest<dd>A node that joins during the run, and is then revoked.
+ * <dt>steady node<dd>A permanent node that is never restarted, and is checked for leaks.
+ * </dl>
  */
 @NullMarked
 package dev.banyan.bench.chaos;

@@ -68,12 +68,12 @@ final class AllowedStates {
             case "CURRENT" -> !isBroken(version);
             case "DRIFTED" ->
                 !isBroken(version) && history.corrupted(member, view.fact().name(), 0, view.end());
-            case "UNCHANGED" -> hasNothingToReturnTo(view, member);
+            case "UNCHANGED" -> lacksRollbackTarget(view, member);
             case "WAITING" -> hasNoIntactHolder(view, member);
             case "FAILED" ->
                 cannotDownload(target)
                         ? hasNoIntactHolder(view, member)
-                        : isBroken(version) && hasNothingToReturnTo(view, member);
+                        : isBroken(version) && lacksRollbackTarget(view, member);
             default -> false;
         };
     }
@@ -89,31 +89,28 @@ final class AllowedStates {
     }
 
     private boolean isBroken(int version) {
-        return history.last(
-                        Deployed.class,
-                        deploy -> deploy.fact().version() == version
-                                && deploy.fact().broken())
-                .isPresent();
+        return history.any(
+                Deployed.class,
+                deploy -> deploy.fact().version() == version && deploy.fact().broken());
     }
 
     private boolean hadFullDisk(String member, Event<?> during) {
         return history.had(FaultKind.DISK_FULL, member, during.start(), during.end());
     }
 
-    private boolean hasNothingToReturnTo(Event<Rollout> view, String member) {
+    private boolean lacksRollbackTarget(Event<Rollout> view, String member) {
         return view.fact().state().equals("ROLLED_BACK") && !hasStableVersion(member, view);
     }
 
     /** A rollback never withdraws the only stable version of a selector, but a concurrent command can replace it. */
     private boolean hasStableVersion(String member, Event<?> at) {
-        return history.last(
-                        Deployed.class,
-                        deploy -> deploy.end() <= at.end()
-                                && deploy.fact().result().succeeded()
-                                && deploy.fact().targets().contains(member)
-                                && history.last(Operation.class, other -> mayConflict(deploy, other))
-                                        .isEmpty())
-                .isPresent();
+        return history.any(
+                Deployed.class,
+                deploy -> deploy.end() <= at.end()
+                        && deploy.fact().result().succeeded()
+                        && deploy.fact().targets().contains(member)
+                        && history.last(Operation.class, other -> mayConflict(deploy, other))
+                                .isEmpty());
     }
 
     private boolean mayConflict(Event<Deployed> deploy, Event<Operation> other) {
@@ -124,7 +121,7 @@ final class AllowedStates {
                                 outages.separated(deploy.node(), other.node(), command.start(), command.end()));
     }
 
-    /** Whether copies were corrupted, including those of all current members that were targets of the same deployments. */
+    /** Returns whether the run corrupted some copy, and that of each current member in {@code member}'s target set. */
     private boolean hasNoIntactHolder(Event<Rollout> view, String member) {
         Predicate<String> damaged = node -> history.corrupted(node, view.fact().name(), 0, view.end());
         return history.nodes().stream().anyMatch(damaged)

@@ -45,22 +45,19 @@ final class ClusterChecks {
                 .toList();
         findings.eventually(
                 Promise.M1, views.size() == history.nodes().size(), () -> "not all nodes respond after the faults");
-        views.forEach(view -> oneTree(view, views.get(0)));
-        history.all(Revoked.class, revoke -> revoke.fact().result().succeeded())
-                .forEach(revoke -> enforced(revoke, views));
-        slowIsNotGone();
-        features.forEach(this::progress);
-        worksAgain();
+        views.forEach(view -> checkOneTree(view, views.get(0)));
+        history.succeeded(Revoked.class).forEach(revoke -> checkRevocation(revoke, views));
+        checkSlowLinks();
+        features.forEach(this::checkProgress);
+        checkLastOperations();
     }
 
     private boolean wasRevoked(Event<?> stop) {
-        return history.last(
-                        Revoked.class,
-                        revoke -> revoke.fact().name().equals(stop.node()) && revoke.start() <= stop.end())
-                .isPresent();
+        return history.any(
+                Revoked.class, revoke -> revoke.fact().name().equals(stop.node()) && revoke.start() <= stop.end());
     }
 
-    private void oneTree(Event<View> event, Event<View> other) {
+    private void checkOneTree(Event<View> event, Event<View> other) {
         View view = event.fact();
         findings.eventually(
                 Promise.M1,
@@ -72,7 +69,7 @@ final class ClusterChecks {
                 event);
     }
 
-    private void enforced(Event<Revoked> revoke, List<Event<View>> views) {
+    private void checkRevocation(Event<Revoked> revoke, List<Event<View>> views) {
         String name = revoke.fact().name();
         for (Event<View> view : views) {
             findings.eventually(
@@ -98,11 +95,10 @@ final class ClusterChecks {
         }
     }
 
-    /** A slow link can prolong the repair after another outage. */
-    private void slowIsNotGone() {
+    /** Checks M4. The search for another outage starts before the slow link, which can prolong a repair. */
+    private void checkSlowLinks() {
         Outages others = new Outages(history, kind -> kind != FaultKind.SLOW_LINK);
-        for (Event<Incident.Fault> slow :
-                history.all(Incident.Fault.class, fault -> fault.fact().kind() == FaultKind.SLOW_LINK)) {
+        for (Event<Incident.Fault> slow : history.faults(FaultKind.SLOW_LINK)) {
             Optional<Event<ReportedGone>> unexplained = history.last(
                     ReportedGone.class,
                     gone -> gone.overlaps(slow.start(), slow.end() + REPORT_DELAY_MILLIS)
@@ -122,9 +118,8 @@ final class ClusterChecks {
         }
     }
 
-    private void progress(Feature feature) {
-        List<Event<Operation>> operations =
-                history.all(Operation.class, event -> event.fact().feature() == feature);
+    private void checkProgress(Feature feature) {
+        List<Event<Operation>> operations = history.operations(feature);
         long healedAt = history.healedAt();
         Optional<Event<Operation>> last = operations.stream().reduce((a, b) -> b);
         findings.always(
@@ -140,8 +135,8 @@ final class ClusterChecks {
         return operation instanceof Asked || (operation instanceof Downloaded download && download.stored());
     }
 
-    /** The run starts its last operations only after convergence. */
-    private void worksAgain() {
+    /** Checks that the last operations succeed on all members. The run starts them only after convergence. */
+    private void checkLastOperations() {
         long healedAt = history.healedAt();
         for (Event<Operation> event :
                 history.all(Operation.class, each -> each.start() >= healedAt && !hasOwnCheck(each.fact()))) {

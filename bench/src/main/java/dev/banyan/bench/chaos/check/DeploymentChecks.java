@@ -53,9 +53,8 @@ final class DeploymentChecks {
         history.all(HookRan.class, hook -> hook.fact().name().equals(name))
                 .forEach(hook -> versionsById.putIfAbsent(
                         hook.fact().digest(), hook.fact().version()));
-        history.nodes().forEach(node -> selected(name, node));
-        for (Event<Deployed> deploy :
-                history.all(Deployed.class, event -> event.fact().result().succeeded())) {
+        history.nodes().forEach(node -> checkTargeted(name, node));
+        for (Event<Deployed> deploy : history.succeeded(Deployed.class)) {
             Deployed fact = deploy.fact();
             findings.always(
                     Promise.X1,
@@ -63,7 +62,7 @@ final class DeploymentChecks {
                     !fact.broken() && versionsById.containsValue(fact.version()),
                     () -> "deploy exited with 0, although no member runs v" + fact.version() + " successfully",
                     deploy);
-            fact.current().forEach(member -> current(deploy, name, member, fact.version()));
+            fact.current().forEach(member -> checkCurrent(deploy, name, member, fact.version()));
             for (String member : fact.targets()) {
                 findings.always(
                         Promise.D2,
@@ -72,14 +71,13 @@ final class DeploymentChecks {
                         deploy);
             }
         }
-        for (Event<RolledBack> rollback :
-                history.all(RolledBack.class, event -> event.fact().result().succeeded())) {
+        for (Event<RolledBack> rollback : history.succeeded(RolledBack.class)) {
             findings.always(
                     Promise.X1,
                     rollback.fact().finished(),
                     () -> "rollback exited with 0, although its report does not show success",
                     rollback);
-            rollback.fact().current().forEach((member, id) -> current(rollback, name, member, version(id)));
+            rollback.fact().current().forEach((member, id) -> checkCurrent(rollback, name, member, version(id)));
         }
         for (Event<Rollout> report : history.all(Rollout.class, this::isFinalReport)) {
             report.fact()
@@ -91,14 +89,14 @@ final class DeploymentChecks {
                             () -> "a command left " + member + " in the state " + target + ", which no fault explains",
                             report));
         }
-        converges(name);
+        checkConvergence(name);
     }
 
     private boolean isFinalReport(Event<Rollout> view) {
         return view.fact().ofCommand() && DRIVERLESS.contains(view.fact().state());
     }
 
-    private void selected(String name, String node) {
+    private void checkTargeted(String name, String node) {
         int previous = Copy.ABSENT;
         for (Event<Read> read : reads(name, node).toList()) {
             int version = read.fact().copy().version();
@@ -120,8 +118,8 @@ final class DeploymentChecks {
         }
     }
 
-    /** A concurrent command from the other side of a partition can replace the version at once. */
-    private void current(Event<?> command, String name, String member, int version) {
+    /** Checks D2. The member need not keep the version: a command from beyond a partition can replace it at once. */
+    private void checkCurrent(Event<?> command, String name, String member, int version) {
         Optional<Event<Read>> before =
                 reads(name, member).filter(read -> read.end() < command.start()).reduce((a, b) -> b);
         Optional<Event<Read>> after = reads(name, member)
@@ -148,7 +146,7 @@ final class DeploymentChecks {
                 after.get());
     }
 
-    private void converges(String name) {
+    private void checkConvergence(String name) {
         long healedAt = history.healedAt();
         List<Event<Rollout>> views = history.nodes().stream()
                 .flatMap(node -> history
@@ -162,9 +160,7 @@ final class DeploymentChecks {
         if (views.isEmpty()) {
             return;
         }
-        boolean deployed = !history.all(
-                        Deployed.class, deploy -> deploy.fact().result().succeeded())
-                .isEmpty();
+        boolean deployed = !history.succeeded(Deployed.class).isEmpty();
         Event<Rollout> first = views.get(0);
         for (Event<Rollout> view : views) {
             findings.eventually(
@@ -180,7 +176,7 @@ final class DeploymentChecks {
                     view);
         }
         if (DRIVERLESS.contains(first.fact().state())) {
-            first.fact().members().forEach((member, target) -> settled(first, member, target));
+            first.fact().members().forEach((member, target) -> checkFinalState(first, member, target));
         } else if (!first.fact().generation().isEmpty()) {
             findings.eventually(
                     Promise.D3,
@@ -190,7 +186,7 @@ final class DeploymentChecks {
         }
     }
 
-    private void settled(Event<Rollout> view, String member, Target target) {
+    private void checkFinalState(Event<Rollout> view, String member, Target target) {
         String name = view.fact().name();
         Optional<Event<Read>> read = reads(name, member).reduce((a, b) -> b);
         int running = read.map(event -> event.fact().copy().version()).orElse(Copy.ABSENT);

@@ -57,14 +57,16 @@ final class Findings {
 
     /** Checks a condition whose failure is final. */
     void always(Promise promise, boolean holds, Supplier<String> summary, Event<?>... evidence) {
-        if (!counted(promise, holds)) {
+        count(promise, 1);
+        if (!holds) {
             found.add(new Found(promise, summary.get(), List.of(evidence), 0));
         }
     }
 
     /** Checks a condition that later events can still satisfy. */
     void eventually(Promise promise, boolean holds, Supplier<String> summary, Event<?>... evidence) {
-        if (!counted(promise, holds)) {
+        count(promise, 1);
+        if (!holds) {
             found.add(new Found(promise, summary.get(), List.of(evidence), AFTERMATH_MILLIS));
             pending = true;
         }
@@ -82,11 +84,6 @@ final class Findings {
     /** Counts further checks, which one call of {@link #always} decides together. */
     void count(Promise promise, long count) {
         checks.merge(promise, count, Long::sum);
-    }
-
-    private boolean counted(Promise promise, boolean holds) {
-        count(promise, 1);
-        return holds;
     }
 
     Verdict verdict() {

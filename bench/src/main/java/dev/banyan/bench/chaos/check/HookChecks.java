@@ -28,16 +28,16 @@ final class HookChecks {
         Map<String, List<Event<HookRan>>> runs = history.byNode(HookRan.class);
         Map<String, List<Event<Read>>> reads = history.byNode(Read.class);
         for (String node : history.nodes()) {
-            Map<String, Event<HookRan>> lastRuns = inOrder(runs.getOrDefault(node, List.of()));
+            Map<String, Event<HookRan>> lastRuns = checkOrder(runs.getOrDefault(node, List.of()));
             Map<String, Event<Read>> lastReads = new LinkedHashMap<>();
             reads.getOrDefault(node, List.of())
                     .forEach(read -> lastReads.put(read.fact().name(), read));
-            lastReads.forEach((name, read) -> ranFor(read, Optional.ofNullable(lastRuns.get(name))));
+            lastReads.forEach((name, read) -> checkHookRan(read, Optional.ofNullable(lastRuns.get(name))));
         }
     }
 
-    /** Returns the last run of each name. */
-    private Map<String, Event<HookRan>> inOrder(List<Event<HookRan>> runs) {
+    /** Checks H2 for one node's runs, and returns the last run of each name. */
+    private Map<String, Event<HookRan>> checkOrder(List<Event<HookRan>> runs) {
         Map<String, Event<HookRan>> last = new HashMap<>();
         for (Event<HookRan> run : runs) {
             HookRan hook = run.fact();
@@ -56,7 +56,7 @@ final class HookChecks {
         return last;
     }
 
-    private void ranFor(Event<Read> read, Optional<Event<HookRan>> lastRun) {
+    private void checkHookRan(Event<Read> read, Optional<Event<HookRan>> lastRun) {
         int version = read.fact().copy().version();
         Optional<Event<Write>> write = order.write(read.fact().name(), version);
         // A node that cannot record the run reports the hook as failed, and the operator sends again.

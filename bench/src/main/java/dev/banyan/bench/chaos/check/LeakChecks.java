@@ -8,8 +8,8 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Checks R1. The first third of the samples is ignored, because caches and bounded tables fill. The median of the last
- * quarter of the others may exceed that of their first quarter by a tenth, or by a small fixed amount.
+ * Checks R1. The first third of the samples is ignored, because caches and bounded tables are still filling. Of the
+ * rest, the median of the last quarter may exceed that of the first quarter by a tenth, or by a small fixed amount.
  */
 final class LeakChecks {
     /** Versions and offers are kept for 10 minutes, so a shorter run has not levelled off in its first third. */
@@ -30,13 +30,13 @@ final class LeakChecks {
         history.byNode(Usage.class).forEach((node, samples) -> {
             if (samples.get(samples.size() - 1).end() - samples.get(0).start() >= SPAN_MIN.toMillis()) {
                 for (Resource resource : Resource.values()) {
-                    level(node, resource, samples.subList(samples.size() / 3, samples.size()));
+                    checkGrowth(node, resource, samples.subList(samples.size() / 3, samples.size()));
                 }
             }
         });
     }
 
-    private void level(String node, Resource resource, List<Event<Usage>> all) {
+    private void checkGrowth(String node, Resource resource, List<Event<Usage>> all) {
         List<Event<Usage>> samples = all.stream()
                 .filter(sample -> sample.fact().amounts().containsKey(resource))
                 .toList();

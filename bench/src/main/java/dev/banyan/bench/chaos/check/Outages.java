@@ -102,7 +102,10 @@ final class Outages {
                         && span.to() - span.from() - REPAIR_MILLIS >= minimum.toMillis());
     }
 
-    /** The tree bypasses a relay that has failed, and changes again when it returns. It may keep a degraded one. */
+    /**
+     * Returns the intervals in which traffic between two nodes may be delayed. The outage of another node counts only
+     * at its start and end, when the tree changes. A degraded node counts throughout, because it may remain a relay.
+     */
     private List<Span> disturbances(String one, String other) {
         return disturbances.computeIfAbsent(
                 ends(one, other),

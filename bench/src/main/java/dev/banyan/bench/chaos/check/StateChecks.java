@@ -24,19 +24,19 @@ final class StateChecks {
     }
 
     void run() {
-        history.byNode(Table.class).values().forEach(this::monotonic);
+        history.byNode(Table.class).values().forEach(this::checkMonotonic);
         for (String writer : history.nodes()) {
             history.last(
                             Put.class,
                             put -> put.node().equals(writer)
                                     && put.fact().result().succeeded())
                     .filter(put -> !history.stopped(writer, put.start(), Long.MAX_VALUE))
-                    .ifPresent(this::converges);
+                    .ifPresent(this::checkConvergence);
         }
-        queries();
+        checkQueries();
     }
 
-    private void monotonic(List<Event<Table>> reads) {
+    private void checkMonotonic(List<Event<Table>> reads) {
         Map<String, Event<Table>> last = new HashMap<>();
         for (Event<Table> read : reads) {
             read.fact().values().forEach((member, value) -> {
@@ -64,7 +64,7 @@ final class StateChecks {
         return value < other && (put == null || put.fact().result().succeeded());
     }
 
-    private void converges(Event<Put> put) {
+    private void checkConvergence(Event<Put> put) {
         for (String reader : history.nodes()) {
             Optional<Event<Table>> read =
                     history.last(Table.class, event -> event.node().equals(reader));
@@ -79,7 +79,7 @@ final class StateChecks {
         }
     }
 
-    private void queries() {
+    private void checkQueries() {
         for (Event<Asked> query : history.all(Asked.class)) {
             Asked asked = query.fact();
             asked.answers()

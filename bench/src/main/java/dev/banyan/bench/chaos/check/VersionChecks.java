@@ -31,14 +31,14 @@ final class VersionChecks {
     /** The time, apart from outages, in which a send must reach a member. */
     private static final Duration DELIVERY_MAX = Duration.ofMinutes(1);
 
-    private record Place(String node, String name) {}
+    private record Replica(String node, String name) {}
 
     private final History history;
     private final Findings findings;
     private final WriteOrder order;
     private final Outages outages;
-    private final Map<Place, List<Event<Held>>> held = new LinkedHashMap<>();
-    private final Map<Place, Event<Consumed>> consumed = new HashMap<>();
+    private final Map<Replica, List<Event<Held>>> held = new LinkedHashMap<>();
+    private final Map<Replica, Event<Consumed>> consumed = new HashMap<>();
 
     VersionChecks(History history, Findings findings) {
         this.history = history;
@@ -46,34 +46,33 @@ final class VersionChecks {
         order = new WriteOrder(history);
         outages = new Outages(history);
         for (Event<Held> event : history.all(Held.class)) {
-            held.computeIfAbsent(new Place(event.node(), event.fact().name()), place -> new ArrayList<>())
+            held.computeIfAbsent(new Replica(event.node(), event.fact().name()), replica -> new ArrayList<>())
                     .add(event);
         }
         history.all(Consumed.class)
                 .forEach(event ->
-                        consumed.put(new Place(event.node(), event.fact().name()), event));
+                        consumed.put(new Replica(event.node(), event.fact().name()), event));
     }
 
     void run() {
-        integrity();
-        held.forEach(this::neverGoesBack);
-        consumed.forEach(this::appliedOnce);
+        checkIntegrity();
+        held.forEach(this::checkMonotonic);
+        consumed.forEach(this::checkAppliedOnce);
         Map<String, Event<Write>> newest = new LinkedHashMap<>();
         for (Event<Write> write : history.all(Write.class)) {
-            write.fact().confirmed().forEach(member -> confirmed(write, member));
+            write.fact().confirmed().forEach(member -> checkConfirmed(write, member));
             if (write.fact().begun()) {
                 newest.put(write.fact().name(), write);
             }
         }
-        newest.values().forEach(this::converges);
+        newest.values().forEach(this::checkConvergence);
         for (Event<Write> send : history.all(Write.class, event -> event.fact() instanceof Sent sent && sent.begun())) {
             history.nodes().stream()
                     .filter(member -> !member.equals(send.node()))
-                    .forEach(member -> arrives(send, member));
+                    .forEach(member -> checkArrival(send, member));
         }
-        history.all(Sent.class).forEach(this::exitCode);
-        for (Event<Pushed> push :
-                history.all(Pushed.class, event -> event.fact().result().succeeded())) {
+        history.all(Sent.class).forEach(this::checkExitCode);
+        for (Event<Pushed> push : history.succeeded(Pushed.class)) {
             findings.always(
                     Promise.X1,
                     push.fact().failed() == 0 && !push.fact().confirmed().isEmpty(),
@@ -82,7 +81,7 @@ final class VersionChecks {
         }
     }
 
-    private void integrity() {
+    private void checkIntegrity() {
         Set<String> corrupted = history.all(Incident.Corrupted.class).stream()
                 .map(event -> event.node() + event.fact().file())
                 .collect(Collectors.toSet());
@@ -98,19 +97,19 @@ final class VersionChecks {
     }
 
     /** A power loss can undo a version that was visible but not yet synced. F2 covers those that were reported. */
-    private void neverGoesBack(Place place, List<Event<Held>> events) {
-        for (int i = 1; i < events.size() && !consumed.containsKey(place); i++) {
+    private void checkMonotonic(Replica replica, List<Event<Held>> events) {
+        for (int i = 1; i < events.size() && !consumed.containsKey(replica); i++) {
             Event<Held> before = events.get(i - 1);
             Event<Held> after = events.get(i);
-            Optional<Event<Write>> write = order.write(place.name(), version(before));
+            Optional<Event<Write>> write = order.write(replica.name(), version(before));
             if (write.isEmpty() || version(before) == version(after)) {
                 continue;
             }
             findings.always(
                     after.fact() instanceof Read ? Promise.F3 : Promise.I2,
-                    !order.precedes(place.name(), version(after), version(before))
-                            || history.lostPower(place.node(), before.start(), after.end()),
-                    () -> place.node() + " went from " + place.name() + " v" + version(before) + " back to "
+                    !order.precedes(replica.name(), version(after), version(before))
+                            || history.lostPower(replica.node(), before.start(), after.end()),
+                    () -> replica.node() + " went from " + replica.name() + " v" + version(before) + " back to "
                             + after.fact().copy(),
                     write.get(),
                     before,
@@ -118,22 +117,23 @@ final class VersionChecks {
         }
     }
 
-    private void appliedOnce(Place place, Event<Consumed> deletion) {
-        Optional<Event<Held>> again = heldAt(place).stream()
+    private void checkAppliedOnce(Replica replica, Event<Consumed> deletion) {
+        Optional<Event<Held>> again = heldAt(replica).stream()
                 .filter(event -> event.start() > deletion.end() && version(event) != Copy.ABSENT)
                 .findFirst();
         findings.always(
                 Promise.F4,
                 again.isEmpty(),
-                () -> place.node() + " received " + place.name() + " again after the application had deleted it",
+                () -> replica.node() + " received " + replica.name() + " again after the application had deleted it",
                 deletion,
                 again.isPresent() ? again.get() : deletion);
     }
 
-    private void confirmed(Event<Write> write, String member) {
-        Place place = new Place(member, write.fact().name());
-        long until = Optional.ofNullable(consumed.get(place)).map(Event::start).orElse(Long.MAX_VALUE);
-        List<Event<Held>> later = heldAt(place).stream()
+    private void checkConfirmed(Event<Write> write, String member) {
+        Replica replica = new Replica(member, write.fact().name());
+        long until =
+                Optional.ofNullable(consumed.get(replica)).map(Event::start).orElse(Long.MAX_VALUE);
+        List<Event<Held>> later = heldAt(replica).stream()
                 .filter(event -> event.start() >= write.end() && event.end() <= until)
                 .toList();
         if (later.isEmpty()) {
@@ -146,7 +146,7 @@ final class VersionChecks {
         findings.always(
                 write.fact() instanceof Pushed ? Promise.I2 : Promise.F2,
                 !isOlder(worst, write),
-                () -> member + " was reported to have " + place.name() + " v"
+                () -> member + " was reported to have " + replica.name() + " v"
                         + write.fact().version() + ", and then had "
                         + worst.fact().copy(),
                 write,
@@ -154,24 +154,23 @@ final class VersionChecks {
     }
 
     /** A send arrives in time, unless its offer ends first, a later one replaces it, or the member cannot store it. */
-    private void arrives(Event<Write> send, String member) {
+    private void checkArrival(Event<Write> send, String member) {
         String name = send.fact().name();
         long due = due(send, member);
         findings.by(
                 due,
                 Promise.F5,
-                heldAt(new Place(member, name)).stream()
+                heldAt(new Replica(member, name)).stream()
                                 .anyMatch(event -> event.start() <= due && !isOlder(event, send))
                         || history.stopped(send.node(), send.start(), due)
                         || due - send.start() > OFFER_AGE_MAX.toMillis()
-                        || history.last(
-                                        Sent.class,
-                                        later -> later.fact().name().equals(name)
-                                                && (later.fact().begun()
-                                                        || later.fact().result().code() == Result.UNKNOWN)
-                                                && later.start() > send.start()
-                                                && later.start() <= due)
-                                .isPresent()
+                        || history.any(
+                                Sent.class,
+                                later -> later.fact().name().equals(name)
+                                        && (later.fact().begun()
+                                                || later.fact().result().code() == Result.UNKNOWN)
+                                        && later.start() > send.start()
+                                        && later.start() <= due)
                         || cannotStore(send, member),
                 () -> member + " did not receive " + name + " v" + send.fact().version() + " in time",
                 send);
@@ -189,7 +188,7 @@ final class VersionChecks {
                         || history.corrupted(member, "received/." + send.fact().name() + ".", send.start(), due));
     }
 
-    private void converges(Event<Write> write) {
+    private void checkConvergence(Event<Write> write) {
         boolean image = write.fact() instanceof Pushed;
         if (!image
                 && (history.stopped(write.node(), write.start(), Long.MAX_VALUE)
@@ -200,11 +199,12 @@ final class VersionChecks {
             return;
         }
         for (String member : history.nodes()) {
-            Place place = new Place(member, write.fact().name());
-            if (!image && (member.equals(write.node()) || consumed.containsKey(place) || cannotStore(write, member))) {
+            Replica replica = new Replica(member, write.fact().name());
+            if (!image
+                    && (member.equals(write.node()) || consumed.containsKey(replica) || cannotStore(write, member))) {
                 continue;
             }
-            List<Event<Held>> events = heldAt(place);
+            List<Event<Held>> events = heldAt(replica);
             Optional<Event<Held>> last =
                     events.isEmpty() ? Optional.empty() : Optional.of(events.get(events.size() - 1));
             findings.eventually(
@@ -212,7 +212,7 @@ final class VersionChecks {
                     last.isPresent()
                             && !isOlder(last.get(), write)
                             && (!image || last.get().start() >= history.healedAt()),
-                    () -> member + " did not " + (image ? "serve " : "receive ") + place.name() + " v"
+                    () -> member + " did not " + (image ? "serve " : "receive ") + replica.name() + " v"
                             + write.fact().version() + " after the faults",
                     write,
                     last.isPresent() ? last.get() : write);
@@ -224,11 +224,12 @@ final class VersionChecks {
         return history.had(FaultKind.CORRUPT, push.node(), push.start(), Long.MAX_VALUE)
                 && history.nodes().stream()
                         .filter(member -> !member.equals(push.node()))
-                        .flatMap(member -> heldAt(new Place(member, push.fact().name())).stream())
+                        .flatMap(
+                                member -> heldAt(new Replica(member, push.fact().name())).stream())
                         .allMatch(held -> isOlder(held, push));
     }
 
-    private void exitCode(Event<Sent> send) {
+    private void checkExitCode(Event<Sent> send) {
         Sent sent = send.fact();
         if (sent.result().succeeded()) {
             findings.always(
@@ -246,8 +247,8 @@ final class VersionChecks {
         return order.precedes(write.fact().name(), version(event), write.fact().version());
     }
 
-    private List<Event<Held>> heldAt(Place place) {
-        return held.getOrDefault(place, List.of());
+    private List<Event<Held>> heldAt(Replica replica) {
+        return held.getOrDefault(replica, List.of());
     }
 
     private static int version(Event<Held> event) {

@@ -43,15 +43,15 @@ final class WaveChecks {
     void run() {
         for (Event<?> event : history.events()) {
             if (event.fact() instanceof Switched step) {
-                canariesFirst(event, step);
-                withinBatch(event, step);
+                checkCanariesFirst(event, step);
+                checkBatchLimit(event, step);
             } else if (event.fact() instanceof Passed step) {
-                healthy(event, step.version());
+                checkHealthGate(event, step.version());
             }
         }
     }
 
-    private void healthy(Event<?> event, int version) {
+    private void checkHealthGate(Event<?> event, int version) {
         members(passed, version).add(event.node());
         inService.add(event.node());
         active.remove(event.node());
@@ -67,7 +67,7 @@ final class WaveChecks {
     }
 
     /** No fault excuses a member that joins the first wave, or a second wave before the canaries have passed. */
-    private void canariesFirst(Event<?> event, Switched step) {
+    private void checkCanariesFirst(Event<?> event, Switched step) {
         Event<Deployed> deploy = deployments.get(step.version());
         Set<String> members = members(switched, step.version());
         if (deploy != null && members.add(event.node())) {
@@ -85,7 +85,7 @@ final class WaveChecks {
     }
 
     /** Each side of a partition has its own limit, and a member that is already out of service switches at once. */
-    private void withinBatch(Event<?> event, Switched step) {
+    private void checkBatchLimit(Event<?> event, Switched step) {
         active.remove(event.node());
         Optional<Event<Operation>> cause = history.last(
                 Operation.class,

@@ -4,7 +4,6 @@ import dev.banyan.bench.chaos.history.Copy;
 import dev.banyan.bench.chaos.history.Event;
 import dev.banyan.bench.chaos.history.FaultKind;
 import dev.banyan.bench.chaos.history.History;
-import dev.banyan.bench.chaos.history.Incident;
 import dev.banyan.bench.chaos.history.Operation.Write;
 import java.util.HashMap;
 import java.util.Map;
@@ -21,11 +20,10 @@ final class WriteOrder {
         history.all(Write.class)
                 .forEach(write ->
                         writes.put(new Key(write.fact().name(), write.fact().version()), write));
-        firstClockJump =
-                history.all(Incident.Fault.class, fault -> fault.fact().kind() == FaultKind.CLOCK_JUMP).stream()
-                        .mapToLong(Event::start)
-                        .min()
-                        .orElse(Long.MAX_VALUE);
+        firstClockJump = history.faults(FaultKind.CLOCK_JUMP).stream()
+                .mapToLong(Event::start)
+                .min()
+                .orElse(Long.MAX_VALUE);
     }
 
     Optional<Event<Write>> write(String name, int version) {

@@ -1,7 +1,6 @@
 /**
- * The checker: pure functions from a history to the promises that it violates.
- *
- * <p>Flows in: a history. Flows out: violations. Must not be here: I/O, or code that the nodes use too.
+ * The checker: pure functions from a history to the promises that it violates. IDs such as F1 are those of {@link
+ * dev.banyan.bench.chaos.check.Promise}. It does no I/O, and shares no code with the nodes.
  */
 @NullMarked
 package dev.banyan.bench.chaos.check;

@@ -6,9 +6,7 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import dev.banyan.bench.chaos.history.Result;
 
-/**
- * The result of a command or request, with its standard output or body.
- */
+/** The result of a command or request, with its standard output or body. */
 public record Reply(Result result, String output) {
     private static final JsonMapper MAPPER = JsonMapper.builder().build();
 

@@ -1,9 +1,4 @@
-/**
- * The nodes under test, with their hosts, disks and clocks.
- *
- * <p>Flows in: commands, requests and signals. Flows out: their results, and the starts and stops of nodes. Must not be
- * here: the choice of an operation or a fault.
- */
+/** The nodes under test, with their hosts, disks and clocks. Other packages choose the operations and faults. */
 @NullMarked
 package dev.banyan.bench.chaos.cluster;
 

@@ -1,9 +1,4 @@
-/**
- * Plans faults from a seed, and injects them.
- *
- * <p>Flows in: the seed and the faults that the machine can provide. Flows out: the faults, for the history. Must not be
- * here: anything that affects a process, disk or network of which the run is not the owner.
- */
+/** Plans faults from a seed, and injects them. They may affect only the processes, disks and networks of the run. */
 @NullMarked
 package dev.banyan.bench.chaos.fault;
 

@@ -3,7 +3,7 @@ package dev.banyan.bench.chaos.history;
 /**
  * A fact with its time and place. Times are milliseconds since the start of the run, by the clock of the run itself.
  *
- * @param start when the operation or fault began; for an observation, when the client began to look
+ * @param start when the operation or fault began; for an observation, when the client began to read
  * @param end when it ended; not before {@code start}
  * @param node the node that was used or observed; empty for a fault, which names its own
  */

@@ -1,12 +1,12 @@
 package dev.banyan.bench.chaos.history;
 
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /** The events of a run, indexed for the checker. All lists are in the order of the events' ends. Not thread-safe. */
 public final class History {
@@ -44,6 +44,23 @@ public final class History {
         return all(type).stream().filter(condition).toList();
     }
 
+    /** Returns whether any event of a type meets a condition. */
+    public <F extends Fact> boolean any(Class<F> type, Predicate<Event<F>> condition) {
+        return last(type, condition).isPresent();
+    }
+
+    public <F extends Operation> List<Event<F>> succeeded(Class<F> type) {
+        return all(type, event -> event.fact().result().succeeded());
+    }
+
+    public List<Event<Operation>> operations(Feature feature) {
+        return all(Operation.class, event -> event.fact().feature() == feature);
+    }
+
+    public List<Event<Incident.Fault>> faults(FaultKind kind) {
+        return all(Incident.Fault.class, fault -> fault.fact().kind() == kind);
+    }
+
     /** Returns the last event of a type that meets a condition. */
     public <F extends Fact> Optional<Event<F>> last(Class<F> type, Predicate<Event<F>> condition) {
         List<Event<F>> candidates = all(type);
@@ -57,11 +74,7 @@ public final class History {
 
     /** Returns the events of a type by node. */
     public <F extends Fact> Map<String, List<Event<F>>> byNode(Class<F> type) {
-        Map<String, List<Event<F>>> groups = new LinkedHashMap<>();
-        all(type)
-                .forEach(event -> groups.computeIfAbsent(event.node(), node -> new ArrayList<>())
-                        .add(event));
-        return groups;
+        return all(type).stream().collect(Collectors.groupingBy(Event::node, LinkedHashMap::new, Collectors.toList()));
     }
 
     /** Returns when the faults ended; {@link Long#MAX_VALUE} if they have not. */
@@ -76,37 +89,32 @@ public final class History {
 
     /** Returns whether a node's process ended in an interval. */
     public boolean stopped(String node, long from, long to) {
-        return last(Incident.Stopped.class, stop -> stop.node().equals(node) && stop.overlaps(from, to))
-                .isPresent();
+        return any(Incident.Stopped.class, stop -> stop.node().equals(node) && stop.overlaps(from, to));
     }
 
     /** Returns whether a node lost power in an interval. */
     public boolean lostPower(String node, long from, long to) {
-        return last(
-                        Incident.Stopped.class,
-                        stop -> stop.node().equals(node)
-                                && stop.fact().cause() == Incident.Cause.POWER_LOSS
-                                && stop.overlaps(from, to))
-                .isPresent();
+        return any(
+                Incident.Stopped.class,
+                stop -> stop.node().equals(node)
+                        && stop.fact().cause() == Incident.Cause.POWER_LOSS
+                        && stop.overlaps(from, to));
     }
 
     /** Returns whether a node had a fault of a kind in an interval. */
     public boolean had(FaultKind kind, String node, long from, long to) {
-        return last(
-                        Incident.Fault.class,
-                        fault -> fault.fact().kind() == kind
-                                && fault.fact().nodes().contains(node)
-                                && fault.overlaps(from, to))
-                .isPresent();
+        return any(
+                Incident.Fault.class,
+                fault ->
+                        fault.fact().kind() == kind && fault.fact().nodes().contains(node) && fault.overlaps(from, to));
     }
 
-    /** Returns whether the run damaged a file of a node, whose path contains a text, in an interval. */
+    /** Returns whether, in an interval, the run damaged a file of a node whose path contains {@code pathPart}. */
     public boolean corrupted(String node, String pathPart, long from, long to) {
-        return last(
-                        Incident.Corrupted.class,
-                        damage -> damage.node().equals(node)
-                                && damage.fact().path().contains(pathPart)
-                                && damage.overlaps(from, to))
-                .isPresent();
+        return any(
+                Incident.Corrupted.class,
+                damage -> damage.node().equals(node)
+                        && damage.fact().path().contains(pathPart)
+                        && damage.overlaps(from, to));
     }
 }
