@@ -11,6 +11,7 @@ import dev.banyan.overlay.PublisherOptions;
 import dev.banyan.overlay.SubscribeOptions;
 import dev.banyan.overlay.TopicCodec;
 import dev.banyan.overlay.base.platform.Scratch;
+import dev.banyan.overlay.engine.bulk.disk.RecursiveDelete;
 import dev.banyan.overlay.node.config.NodeConfig;
 import dev.banyan.server.cli.Console;
 import dev.banyan.server.cli.LogLevel;
@@ -26,7 +27,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
@@ -68,10 +68,7 @@ final class ClassArchiveWarmup {
         } catch (IOException | RuntimeException e) {
             System.err.println("warm-up failed: " + e);
         } finally {
-            try (Stream<Path> all = Files.walk(home)) {
-                all.sorted(Comparator.reverseOrder())
-                        .forEach(path -> path.toFile().delete());
-            }
+            RecursiveDelete.deleteOrWarn(home);
             Runtime.getRuntime().exit(code);
         }
     }

@@ -68,7 +68,6 @@ public final class FaultInjector {
         taps.put(nodeName, tap);
     }
 
-    /** Ends the partition. */
     public void heal() {
         partition((one, other) -> false);
     }

@@ -1,11 +1,10 @@
 package dev.banyan.testkit;
 
+import dev.banyan.overlay.engine.bulk.disk.RecursiveDelete;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.util.stream.Stream;
 
 /** Creates and deletes the directory of a cluster. */
 final class TemporaryDirectory {
@@ -22,13 +21,7 @@ final class TemporaryDirectory {
     /** Deletes a tree, including read-only directories, without following symbolic links. */
     static void delete(Path path) {
         try {
-            if (Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {
-                path.toFile().setWritable(true);
-                try (Stream<Path> entries = Files.list(path)) {
-                    entries.toList().forEach(TemporaryDirectory::delete);
-                }
-            }
-            Files.deleteIfExists(path);
+            RecursiveDelete.delete(path);
         } catch (IOException e) {
             throw new UncheckedIOException("cannot delete the temporary file " + path, e);
         }

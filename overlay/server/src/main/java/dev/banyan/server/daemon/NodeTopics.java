@@ -31,16 +31,7 @@ import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
 
 /** Executes the admin API's requests about topics. Thread-safe. */
-final class NodeTopics implements TopicBackend {
-
-    private final NodeSettings settings;
-    private final GroupMember group;
-
-    NodeTopics(NodeSettings settings, GroupMember group) {
-
-        this.settings = settings;
-        this.group = group;
-    }
+record NodeTopics(NodeSettings settings, GroupMember group) implements TopicBackend {
 
     @Override
     public Source<Delivery<byte[]>, Subscription> subscribe(String topic, ListenOptions options) {

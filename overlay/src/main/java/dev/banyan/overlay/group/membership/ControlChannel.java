@@ -8,23 +8,18 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 
 /** Sends the tree messages of one group: over Artery between core nodes, after any emulated delay, and otherwise over mail links. */
 public final class ControlChannel implements TreePost {
-    /** The emulated one-way delay to another node, for tests. */
-    @FunctionalInterface
-    public interface Delay {
-        /** 0 for none. */
-        long oneWayNanos(NodeId to);
-    }
 
     /** An ActorSystem and the references it resolved. */
     private record Carrier(ControlSystem control, ConcurrentHashMap<NodeId, ActorRef<TreeBuilder.Command>> known) {}
 
     private final String group;
-    private final Delay delay;
+    private final ToLongFunction<NodeId> delayNanos;
     private final ScheduledExecutorService delayTimer;
     private final int knownMax;
     private final EdgeChannel edges;
@@ -33,19 +28,22 @@ public final class ControlChannel implements TreePost {
     private volatile boolean cut;
 
     /**
+     * Creates a channel that has no ActorSystem yet.
+     *
+     * @param delayNanos the emulated one-way delay to a node, for tests; 0 for none
      * @param delayTimer one thread, so that equal delays keep the order
      * @param knownMax the capacity of the cache of resolved references
      * @param refused selects the nodes whose mail is dropped; must not block
      */
     public ControlChannel(
             String group,
-            Delay delay,
+            ToLongFunction<NodeId> delayNanos,
             ScheduledExecutorService delayTimer,
             int knownMax,
             EdgeChannel edges,
             Predicate<NodeId> refused) {
         this.group = group;
-        this.delay = delay;
+        this.delayNanos = delayNanos;
         this.delayTimer = delayTimer;
         this.knownMax = knownMax;
         this.edges = edges;
@@ -72,7 +70,7 @@ public final class ControlChannel implements TreePost {
             }
             return;
         }
-        long nanos = delay.oneWayNanos(mail.to());
+        long nanos = delayNanos.applyAsLong(mail.to());
         if (nanos == 0) {
             deliver(mail);
         } else if (!delayTimer.isShutdown()) {

@@ -217,7 +217,8 @@ final class MemberFeatures {
     private SessionFeatures createFeatures(GroupContext group, GroupFeatures.StateLinks links) {
         Lazy<SessionTransfers> transfers = new Lazy<>(() -> new SessionTransfers(
                 group, services, new SessionTransfers.Wiring(this, storage.get(), releases.get())));
-        SessionFeatures features = new SessionFeatures(group, transfers, state.actions(group, links), durableTopics);
+        SessionFeatures features = new SessionFeatures(
+                group, transfers, new LazyTransfers(transfers), state.actions(group, links), durableTopics);
         features.applyLimits(() -> upLimitBitsPerSecond, () -> crossSiteLimitBitsPerSecond);
         return features;
     }
@@ -235,7 +236,7 @@ final class MemberFeatures {
     }
 
     SessionTransfers transfers() {
-        return session().features().parts();
+        return session().features().parts().get();
     }
 
     void applyLimits(long upBitsPerSecond, long crossSiteBitsPerSecond) {

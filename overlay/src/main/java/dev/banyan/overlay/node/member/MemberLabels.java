@@ -36,7 +36,6 @@ final class MemberLabels {
         table.put(text);
     }
 
-    /** This member's labels. */
     Map<String, String> own() {
         return ownByName;
     }

@@ -13,40 +13,13 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.LongSupplier;
 
 /** The features that each session of a group has its own instance of. */
-public final class SessionFeatures implements GroupFeatures {
-    private final GroupContext group;
-    private final Lazy<SessionTransfers> parts;
-    private final TransferFeature transfers;
-    private final StateActions state;
-    private final PacketListener packets;
-
-    SessionFeatures(GroupContext group, Lazy<SessionTransfers> parts, StateActions state, PacketListener packets) {
-        this.packets = packets;
-        this.group = group;
-        this.parts = parts;
-        this.transfers = new LazyTransfers(parts);
-        this.state = state;
-    }
-
-    @Override
-    public TransferFeature transfers() {
-        return transfers;
-    }
-
-    @Override
-    public StateActions state() {
-        return state;
-    }
-
-    @Override
-    public PacketListener packets() {
-        return packets;
-    }
-
-    /** Starts the transfers if necessary. */
-    SessionTransfers parts() {
-        return parts.get();
-    }
+record SessionFeatures(
+        GroupContext group,
+        Lazy<SessionTransfers> parts,
+        TransferFeature transfers,
+        StateActions state,
+        PacketListener packets)
+        implements GroupFeatures {
 
     /** Passes the node's limits to the group's core. The values are read on the event loop, so the latest ones win. */
     void applyLimits(LongSupplier upBitsPerSecond, LongSupplier crossSiteBitsPerSecond) {

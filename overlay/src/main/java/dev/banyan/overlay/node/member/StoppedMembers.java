@@ -39,7 +39,6 @@ final class StoppedMembers {
         this.labels = labels;
     }
 
-    /** Announces that this node stops. */
     void announce() {
         var unused = tables.reserved(TABLE, TopicCodec.text()).put("signal");
     }

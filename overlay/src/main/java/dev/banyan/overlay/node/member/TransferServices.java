@@ -29,7 +29,6 @@ public record TransferServices(
         DiskPool disk,
         PatchMode patchMode,
         SourcePolicy sources) {
-    /** Returns the storage of one group. */
     ReceiveStorage storage(Supplier<Optional<Path>> receiveDirectory) {
         return new ReceiveStorage(directories, files, hooks, disk, receiveDirectory);
     }

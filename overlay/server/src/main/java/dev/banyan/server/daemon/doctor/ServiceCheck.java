@@ -31,7 +31,6 @@ public final class ServiceCheck {
         this.findings = findings;
     }
 
-    /** Examines the node of a configuration file. */
     public static List<Finding> examine(Path config, OverlaySettings settings) {
         return examine(config, Section.at(settings.config(), "banyan"), ServiceUnit.of(config));
     }

@@ -90,7 +90,6 @@ public final class IssuerBackup {
         return Instant.ofEpochMilli(content.createdMillis());
     }
 
-    /** The state directory of which the backup was taken. */
     public Path stateDirectory() {
         return Path.of(content.stateDirectory());
     }

@@ -45,7 +45,6 @@ public final class StoredResponses {
         this.group = group;
     }
 
-    /** Returns the cache key of the stored response to a request. */
     public static String keyOf(OriginRequest request) {
         String query = request.url().query().map("?"::concat).orElse("");
         return KEY_PREFIX

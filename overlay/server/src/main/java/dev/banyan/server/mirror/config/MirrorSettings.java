@@ -162,7 +162,6 @@ public record MirrorSettings(
         return all;
     }
 
-    /** Whether the registry mirror is enabled. */
     public boolean isOn() {
         return !allPorts().isEmpty();
     }

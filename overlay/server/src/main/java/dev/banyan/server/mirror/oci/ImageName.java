@@ -45,7 +45,6 @@ public record ImageName(String registry, String repository, String reference) {
         return name;
     }
 
-    /** The path of the manifest or index. */
     public RegistryPath manifest() {
         return new RegistryPath(repository, RegistryPath.MANIFESTS, reference);
     }

@@ -192,7 +192,6 @@ public final class MembershipCore {
         accountedNanos = nowNanos;
     }
 
-    /** All members reach each other. */
     public void allReachable() {
         downing.allReachable();
     }

@@ -136,7 +136,6 @@ public sealed interface MembershipEffect {
         }
     }
 
-    /** Logs a warning for the operator. */
     record Warn(String message) implements MembershipEffect {
         @Override
         public void accept(Visitor visitor) {

@@ -107,7 +107,6 @@ final class ProbeSchedule {
         }
     }
 
-    /** The node at this address has answered. */
     void answered(long nowNanos, String address) {
         open.replace(address, nowNanos);
     }

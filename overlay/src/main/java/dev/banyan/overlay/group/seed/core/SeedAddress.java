@@ -14,7 +14,6 @@ public record SeedAddress(String address, Optional<String> name) {
         return new SeedAddress(address, Optional.empty());
     }
 
-    /** The address of a known node. */
     public static SeedAddress of(String name, String address) {
         return new SeedAddress(address, Optional.of(name));
     }
