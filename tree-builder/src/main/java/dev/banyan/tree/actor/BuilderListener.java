@@ -6,18 +6,12 @@ import dev.banyan.tree.protocol.TreeEvent;
 import dev.banyan.tree.protocol.TreeMessage;
 import java.util.List;
 
-/**
- * Receives the output of a {@link TreeBuilder}, the actor that discovers nearby members as candidate parents in a
- * distribution tree. Called on the actor's thread; must not block.
- */
+/** Receives the output of a {@link TreeBuilder}. Called on the actor's thread; must not block. */
 public interface BuilderListener {
     /** Reports nearby members as candidate parents, nearest first. The list replaces the previous one. */
     void candidates(List<Candidate> nearestFirst);
 
-    /**
-     * Forwards a peer's {@link dev.banyan.tree.attach.AttachMessage}. These messages belong to the protocol that
-     * selects the parent, so the builder does not handle them itself.
-     */
+    /** Forwards a peer's {@link dev.banyan.tree.attach.AttachMessage}, which the builder does not handle itself. */
     void mail(NodeId from, TreeMessage message);
 
     /** Reports an event of the builder that should be shown to the node's operator. */

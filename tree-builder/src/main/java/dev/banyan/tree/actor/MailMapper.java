@@ -68,10 +68,7 @@ final class MailMapper {
                 });
     }
 
-    /**
-     * Returns Pekko's resolver. It is looked up on each use, because Pekko creates serializers before the actor system
-     * has started.
-     */
+    /** Looked up on each use, because Pekko creates serializers before the actor system has started. */
     private static ActorRefResolver resolver(ActorSystem system) {
         return ActorRefResolver.get(Adapter.toTyped(system));
     }

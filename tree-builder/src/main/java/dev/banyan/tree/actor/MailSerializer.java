@@ -43,9 +43,7 @@ public final class MailSerializer extends SerializerWithStringManifest {
                 });
     }
 
-    /**
-     * Returns the mapper. It is created on first use, because a node that is alone in its Pekko cluster never needs it.
-     */
+    /** Created on first use, because a node that is alone in its Pekko cluster never needs the mapper. */
     private synchronized ObjectMapper mapper() {
         if (mapper == null) {
             mapper = MailMapper.create(system);

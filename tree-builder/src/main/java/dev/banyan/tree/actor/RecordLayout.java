@@ -49,8 +49,7 @@ final class RecordLayout {
             for (int i = 0; i < components.length; i++) {
                 types[i] = components[i].getType();
                 shapes[i] = Shape.of(components[i].getGenericType());
-                // Use the field instead of the accessor method, because the JVM would generate a class to invoke that
-                // method reflectively.
+                // Not the accessor method, because the JVM would generate a class to invoke that reflectively.
                 fields[i] = type.getDeclaredField(components[i].getName());
                 fields[i].setAccessible(true);
             }

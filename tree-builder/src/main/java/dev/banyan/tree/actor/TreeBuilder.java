@@ -18,20 +18,15 @@ import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /**
- * The actor that discovers nearby members and offers them as candidate parents in the distribution tree of one
- * <em>group</em> (a named set of nodes). It does not select the parent; {@link dev.banyan.tree.attach.Attachment} does.
- * The {@code Attachment} and the group's connections run on another thread, so slow work in this actor does not delay
- * them. This actor also receives the control messages that other members send to the {@code Attachment}, and forwards
- * them to it.
+ * The actor that runs the tree builder of one group. It also forwards control messages to the
+ * {@link dev.banyan.tree.attach.Attachment}, which selects the parent. The attachment and the group's connections run
+ * on the group's event loop, so slow work in this actor does not delay them.
  */
 public final class TreeBuilder extends AbstractBehavior<TreeBuilder.Command> {
     /** A message to the actor. */
     public interface Command {}
 
-    /**
-     * An event from the local node, such as a change of the group's known members, a measured round-trip time, a closed
-     * connection or a request to leave the group.
-     */
+    /** An input from the local node. */
     public record FromHost(Input input) implements Command {}
 
     /** Stops the actor because this node has left the group. */
@@ -49,8 +44,6 @@ public final class TreeBuilder extends AbstractBehavior<TreeBuilder.Command> {
     /**
      * The actor's dependencies.
      *
-     * @param self this node
-     * @param core the state machine that the actor runs
      * @param post sends control messages to other nodes
      * @param group receives the builder's output
      * @param nanoClock a monotonic clock

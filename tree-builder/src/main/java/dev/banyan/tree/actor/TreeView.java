@@ -15,16 +15,13 @@ import java.util.OptionalDouble;
  * A snapshot of a node's position in the distribution tree.
  *
  * @param root the node that this node considers the root; empty if it knows of none
- * @param attached whether the node is the root, or has a parent and its last heartbeat has not timed out. The root
- *     sends these heartbeats down the tree
+ * @param attached whether the node is the root, or has a parent and a recent root heartbeat
  * @param parent empty at the root, and while the node searches for a parent
  * @param parentRttNanos the round-trip time to the parent; 0 without a parent
  * @param delayNanos the one-way delay from the root to this node along the tree
  * @param coordinateErrorP50 the median relative error of the node's recent predictions of round-trip times; empty
- *     before the first measurement. The predictions are distances between network coordinates, which are positions of
- *     nodes in a virtual space
- * @param slots the fan-out, which is the maximum number of children; children that accept no incoming connections have
- *     a separate limit
+ *     before the first measurement
+ * @param slots the fan-out
  * @param childRttNanos the round-trip time to each child, ordered by ID; 0 if not measured yet
  * @param subtree every descendant with its parent, ordered by ID
  */
@@ -41,7 +38,7 @@ public record TreeView(
     /** A member of the subtree and its parent. */
     public record Below(NodeId node, NodeId parent) {}
 
-    /** Takes a snapshot of an {@link Attachment}, the state machine that maintains a node's parent and children. */
+    /** Takes a snapshot of an {@link Attachment}. */
     public static TreeView of(Attachment attachment) {
         Map<NodeId, Long> children = new LinkedHashMap<>();
         for (NodeId child : attachment.children()) {

@@ -10,20 +10,11 @@ import dev.banyan.tree.protocol.Site;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * Responds to attach requests, in which another member asks to become this node's child. Every request is accepted,
- * redirected to this node's children, or refused with a reason.
- *
- * <p>A <i>slot</i> is the capacity for one child (see {@link Children.Slot}). An <i>orphan</i> is a member that has
- * lost its parent or must leave it. A <i>failover plan</i> is a parent's list of new parents for its children, for the
- * case that it fails. In a <i>handover</i>, a child moves away so that a requester can have its slot.
- */
+/** Responds to probes and attach requests. Every request is accepted, redirected, or refused with a reason. */
 final class Admission {
     /**
-     * The delay that a member on a metered connection adds to its advertised delay from the root, unless it is the root
-     * itself. It is half the penalty for a parent in another site (a data centre or zone). Other members therefore
-     * prefer an unmetered parent in the same site as the metered member, but do not switch to a more distant site to
-     * avoid that member.
+     * The delay that a metered member other than the root adds to its advertised delay. It is half the penalty for
+     * another site, so that others prefer an unmetered parent in the same site, but not one in a more distant site.
      */
     private static final long METERED_DELAY_NANOS = ParentCost.SITE_STEP_NANOS / 2;
 
@@ -39,10 +30,7 @@ final class Admission {
         this.children = parts.children;
     }
 
-    /**
-     * Responds to a probe, in which another member asks for this node's position in the tree and its free slots. If the
-     * sender is behind NAT, the response also lists members that may be on the sender's local network.
-     */
+    /** Responds to a probe. A sender behind NAT is also told of members that may be on its local network. */
     AttachMessage.ProbeReply probed(NodeId from, AttachMessage.ProbeRequest probe) {
         Optional<Site> site = probe.natSite();
         boolean needsNatSlot =
@@ -99,8 +87,7 @@ final class Admission {
             // The response has been sent, or will be sent when the handover completes or times out.
             return;
         } else if (children.dialable().isEmpty()) {
-            // All slots are reserved for accepted nodes that have not connected yet, so there is no child to redirect
-            // the requester to.
+            // All slots are reserved for nodes that have not dialled yet, so there is no child to redirect to.
             context.send(
                     from,
                     new AttachMessage.AttachRefused(request.sequence(), Refusal.MOVING, position(request.child())));
@@ -116,20 +103,14 @@ final class Admission {
                         request.sequence(), position(request.child()), children.hints(parts.roster)));
     }
 
-    /**
-     * Reserves a slot for a requester that has sent its attach request in the handshake of a new connection. Returns
-     * empty if no slot is free immediately or the request would be refused.
-     */
+    /** Reserves a slot for a request in a link handshake; empty if none is free now or the request is refused. */
     Optional<Children.Reservation> grantAtOnce(NodeId from, AttachRequest request) {
         return refusal(from, request).isEmpty() && mayReserve(from, request)
                 ? Optional.of(children.reserve(request))
                 : Optional.empty();
     }
 
-    /**
-     * Responds to a requester after a child has vacated its slot in a handover. Unless the request must now be refused,
-     * the requester gets the slot even if that slot would normally be kept free for orphans.
-     */
+    /** Responds after a handover. Unless it is refused, the requester may take a slot that is kept for orphans. */
     void answerAfterHandover(NodeId from, AttachRequest request) {
         if (refusal(from, request).isEmpty() && children.freeOrphanSlots() > 0) {
             accept(from, request);
@@ -174,9 +155,8 @@ final class Admission {
     }
 
     /**
-     * Whether the request must be refused because this node is itself trying to attach to the requester. If two nodes
-     * ask each other, only the one that ranks lower in the root election accepts. A node that is already opening a
-     * connection to the other, in order to become its child, never accepts.
+     * Whether the request must be refused because this node is trying to attach to the requester. If two nodes ask each
+     * other, only the lower-ranked one accepts. A node that is already dialling the other never accepts.
      */
     private boolean isCrossing(NodeId from, AttachRequest request) {
         boolean prevails = context.self.rank().isBetterThan(request.child().rank());
@@ -184,10 +164,9 @@ final class Admission {
     }
 
     /**
-     * Whether the requester is an orphaned sibling that the common parent's failover plan assigns to this node. Such a
-     * sibling is accepted even before this node has found a new parent itself. This applies only while the last
-     * heartbeat that this node received from the root is no older than the heartbeat timeout plus {@code orphanGrace}.
-     * Without that limit, the members of a tree that has lost its root would keep following outdated plans.
+     * Whether the requester is an orphaned sibling that the failover plan assigns to this node, and so is accepted even
+     * before this node has found a new parent. This ends when the last root heartbeat is older than its timeout plus
+     * {@code orphanGrace}; otherwise, a tree that has lost its root would keep following outdated plans.
      */
     private boolean isPlannedOrphan(NodeId from, AttachRequest request) {
         long bound = place.beaconTimeoutNanos() + context.settings.orphanGrace().toNanos();
@@ -197,10 +176,8 @@ final class Admission {
     }
 
     /**
-     * Gives an orphan the slot of the orphan's former parent, if that former parent is an unresponsive child of this
-     * node. That child's failover plan sends one of its children here to take the slot, which would otherwise stay
-     * occupied until the link times out. The unresponsive child is removed; if it is in fact alive, it searches for
-     * another parent.
+     * Gives an orphan the slot of its former parent, if that parent is an unresponsive child of this node. The failover
+     * plan relies on this slot, which would otherwise stay occupied until the link times out.
      *
      * @return whether a response has been sent
      */
@@ -213,8 +190,7 @@ final class Admission {
         boolean reserved = children.hasReservation(from);
         parts.changes.giveUp(lost.id(), "unresponsive, and its children are looking for new parents");
         if (!reserved && children.hasReservation(from)) {
-            // The requester was already waiting for a handover of that slot. Removing the child has completed the
-            // handover, which has sent the response.
+            // The requester was waiting for a handover of that slot, which the removal has completed and answered.
             return true;
         }
         if (children.freeOrphanSlots() == 0) {

@@ -14,36 +14,22 @@ import java.util.Optional;
 import java.util.random.RandomGenerator;
 
 /**
- * The state that the components of an {@link Attachment} share. An attachment is the state machine that maintains a
- * node's parent and children. In each <i>turn</i>, it handles one <i>input</i> (an event such as a received message)
- * and returns <i>effects</i> (actions for its caller to execute, such as sending a message). This class holds the
- * node's description, and the time and effects of the current turn.
+ * The state that the components of an {@link Attachment} share, including the time and effects of the current input.
  */
 final class AttachContext {
-    /**
-     * The description that this node advertises to the group. It is replaced when the node's {@link Site} (such as its
-     * data centre), rank in the root election, maximum number of children or connectivity changes.
-     */
+    /** This node's advertised description; replaced when its site, rank, fan-out or connectivity changes. */
     Member self;
 
     final AttachSettings settings;
     final RandomGenerator random;
 
-    /**
-     * Tracks signs of overload, such as late responses and late timers, for which {@link #patient} extends timeouts.
-     */
+    /** Signs of overload, such as late responses and late timers, for which {@link #patient} extends timeouts. */
     final FalseAlarms overload = new FalseAlarms();
 
-    /**
-     * Whether the node is <i>starved</i>, that is, short of CPU time. When it searches for a parent, it then probes
-     * only a few peers, and attaches to the first member it finds that has room for a child.
-     */
+    /** A starved node probes only a few peers, and takes the first free slot that it finds. */
     boolean starved;
 
-    /**
-     * Whether voluntary parent changes are suspended because they would disturb a running transfer. A node behind NAT
-     * may still move to a parent on its local network if it has no such parent yet.
-     */
+    /** Whether voluntary moves are suspended during a transfer. A node behind NAT may still seek a local parent. */
     boolean movesHeld;
 
     /** When this node last ceased to be starved. */
@@ -66,7 +52,7 @@ final class AttachContext {
         return self.siteOrNone();
     }
 
-    /** Whether this node is behind NAT and a peer in the given {@link Site} is outside this node's local network. */
+    /** Whether this node is behind NAT and a peer in the given site is outside its local network. */
     boolean isBehindNatFor(Optional<Site> peer) {
         return self.isBehindNatFor(peer.orElse(Site.NONE));
     }
@@ -109,9 +95,7 @@ final class AttachContext {
         return (starved ? FalseAlarms.MOST : overload.factor()) * usual.toNanos();
     }
 
-    /**
-     * Returns the period with a random jitter of up to 25 % in either direction, so that members do not act in step.
-     */
+    /** Returns the period with a random jitter of up to 25 % either way, so that members do not act in step. */
     long jittered(long periodNanos) {
         long quarter = Math.max(1, periodNanos / 4);
         return periodNanos - quarter + random.nextLong(2 * quarter);

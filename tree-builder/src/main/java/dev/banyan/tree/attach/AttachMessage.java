@@ -10,18 +10,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The messages by which members find a parent and maintain the tree. The messages from {@link ProbeRequest} to {@link
- * Abdicated}, in the order of this file, travel on the control channel between any two members. {@link RootHeartbeat}
- * and all later messages travel on the tree link between a parent and its child. As an exception, an {@link
- * AttachRequest} may be sent in the handshake of a new link, and is then accepted on that link.
- *
- * <p>A <i>slot</i> is a parent's capacity for one child. The <i>successor</i> is the member that replaces the root when
- * the root fails or leaves. A <i>failover plan</i> assigns each child a new parent for the case that its parent fails.
- * A <i>site</i> is a set of nearby members, such as a data centre. A member <i>follows</i> the root that it regards as
- * the root of its tree.
- *
- * <p>Root heartbeats are normally sent at the <i>full rate</i>. A link can become <i>idle</i> when the tree has not
- * changed and the link has carried no data for some time. Heartbeats are sent less often on an idle link.
+ * The messages by which members find a parent and maintain the tree. The messages from {@link ProbeRequest} to
+ * {@link Abdicated}, in the order of this file, travel on the control channel between any two members.
+ * {@link RootHeartbeat} and all later messages travel on the tree link between a parent and its child. As an exception,
+ * an {@link AttachRequest} may be sent in the handshake of a new link, and is then accepted on that link.
  */
 public sealed interface AttachMessage extends TreeMessage {
     /** Dispatches on the kind of message. */
@@ -35,10 +27,7 @@ public sealed interface AttachMessage extends TreeMessage {
         NOT_ATTACHED,
         /** The refusing node takes no children at all. */
         NO_SLOTS,
-        /**
-         * The refusing node cannot decide yet, because it or one of its children is changing parent, or because all its
-         * slots are reserved for nodes that have not connected yet.
-         */
+        /** The node or one of its children is moving, or all its slots are reserved for nodes that have not dialled. */
         MOVING,
         /** The refusing node is leaving the group. */
         LEAVING,
@@ -115,18 +104,14 @@ public sealed interface AttachMessage extends TreeMessage {
     /**
      * Asks the receiver to accept the sender as a child.
      *
-     * @param attachNumber the sequence number that the sender's {@link MembershipRecord} will have if the receiver
-     *     becomes its parent
+     * @param attachNumber the sender's attach number if the receiver becomes its parent
      * @param rttNanos the round-trip time to the receiver, as measured by the sender; 0 if unknown
      * @param subtreeSize the number of members in the sender's subtree, including the sender
      * @param displaces the receiver's child whose slot the sender wants to take; empty to request a free slot
-     * @param offers the new parent that the sender proposes for the displaced child; empty if the displaced child must
-     *     move directly below the sender. The sender proposes its current parent, or itself if its current parent is
-     *     the displaced child. The displaced child first moves to any free slot, and then probes the proposed parent
-     *     (see {@link VacateRequested})
-     * @param lastResort present if the sender cannot connect to any member that has a free slot. The receiver has extra
-     *     slots for children that accept no connections, and gives the sender one of them if one is free. A sender
-     *     behind NAT in another network gets a separate kind of slot, regardless of this flag
+     * @param offers in an exchange, the displaced child's new parent: the sender's parent, or the sender if it
+     *     displaces its own parent (see {@link VacateRequested}); empty if the child must move below the sender
+     * @param lastResort present if the sender cannot connect to any member that has a free slot. It then gets an
+     *     outbound slot if one is free. A sender behind NAT in another network gets a NAT slot in any case
      */
     record AttachRequest(
             long sequence,
@@ -152,10 +137,7 @@ public sealed interface AttachMessage extends TreeMessage {
             this(sequence, child, attachNumber, rttNanos, urgency, subtreeSize, displaces, offers, Optional.empty());
         }
 
-        /**
-         * Returns the displaced child if that child must move directly below the sender, that is, if no other parent is
-         * offered to it.
-         */
+        /** Returns the displaced child if it must move below the sender, that is, unless this is an exchange. */
         Optional<NodeId> movesUnderSender() {
             return offers.isPresent() ? Optional.empty() : displaces;
         }
@@ -201,10 +183,7 @@ public sealed interface AttachMessage extends TreeMessage {
         }
     }
 
-    /**
-     * Responds that the sender has no free slot, and lists its children as candidate parents, in ascending order of
-     * their round-trip time to the sender.
-     */
+    /** Responds that the sender is full, and lists its children, nearest first. */
     record AttachRedirected(long sequence, Position position, List<ChildHint> children) implements AttachMessage {
         public AttachRedirected {
             children = List.copyOf(children);
@@ -363,9 +342,6 @@ public sealed interface AttachMessage extends TreeMessage {
     /**
      * Reports changes in the sender's subtree to its parent.
      *
-     * @param slots the sender's total number of slots
-     * @param freeSlots the sender's free slots
-     * @param coordinate the sender's network coordinate
      * @param subtreeSize the number of members that the sender knows in its subtree, including itself; absent before
      *     protocol version 5
      */
@@ -401,10 +377,7 @@ public sealed interface AttachMessage extends TreeMessage {
         }
     }
 
-    /**
-     * Assigns each child of the sender a new parent for the case that the sender fails. If child A is to attach to its
-     * sibling B, the entry for B precedes the entry for A.
-     */
+    /** The sender's failover plan. If child A is to attach to its sibling B, the entry for B precedes that for A. */
     record FailoverPlan(List<Assignment> assignments) implements AttachMessage {
         public FailoverPlan {
             assignments = List.copyOf(assignments);
@@ -453,9 +426,7 @@ public sealed interface AttachMessage extends TreeMessage {
         }
     }
 
-    /**
-     * Announces that the sender is leaving the group. Its children move immediately, according to the failover plan.
-     */
+    /** Announces that the sender is leaving the group. Its children follow the failover plan immediately. */
     record Leaving(boolean root) implements AttachMessage {
         @Override
         public int wireBytes() {

@@ -6,10 +6,8 @@ import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
 
 /**
- * Creates and connects the components of one {@link Attachment}, which selects this node's parent in the tree and
- * admits its children. The components that hold state are created first, then those that act on that state. The latter
- * reach each other through this object, because their dependencies are cyclic. For example, the component that handles
- * the loss of the parent starts a search for a new one, and the search reports its success back to that component.
+ * Creates the components of one {@link Attachment}: first those that hold state, then those that act on it. The latter
+ * reach each other through this object, because their dependencies are cyclic.
  */
 final class AttachParts {
     final AttachContext context;

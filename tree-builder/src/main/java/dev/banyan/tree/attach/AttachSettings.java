@@ -5,14 +5,7 @@ import dev.banyan.tree.config.Section;
 import java.time.Duration;
 
 /**
- * The settings of the {@link Attachment} state machine, which finds and keeps a member's parent in the tree. They are
- * read from {@code banyan.tree.attach}. The comments in {@link #from} give the reasons for the defaults.
- *
- * <p>A <i>beacon</i> is a root heartbeat, and a <i>look</i> is a voluntary search for a better parent. A <i>slot</i> is
- * the capacity for one child, and a peer without a free slot is <i>full</i>. A full peer <i>redirects</i> an attach
- * request by listing its children. An <i>orphan</i> is a member that has lost its parent. A member <i>displaces</i>
- * another node's child by taking that child's slot. A <i>probe</i> measures the round-trip time to a peer and asks for
- * the peer's <i>position</i>, which includes its delay from the root and its free slots.
+ * The settings in {@code banyan.tree.attach}. The comments in {@link #from} give the reasons for the defaults.
  *
  * @param orphanSlots the slots reserved for orphans and displacements; ignored below a fan-out of 3
  * @param outboundSlots the maximum number of children, in addition to the fan-out, that accept no connections or cannot
@@ -23,8 +16,8 @@ import java.time.Duration;
  * @param beaconTimeout the age of the last heartbeat after which a member counts as detached
  * @param depthPatience the extension of the heartbeat timeout for each tree level below the first; at most half that
  *     timeout in total
- * @param orphanGrace the time that a member may be without a path to the root before it is evicted from the list of
- *     members. Also the time for which the descendants of an orphan wait for it to find a parent
+ * @param orphanGrace the time that a member may be without a path to the root before it is evicted from the roster.
+ *     Also the time for which the descendants of an orphan wait for it to find a parent
  * @param requestTimeout the timeout of an attach request; the timeout is extended to four round trips if that is longer
  * @param probeTimeout the minimum time to wait for responses to probes
  * @param claimAfter the search time after which the oldest reachable member may declare itself root
@@ -33,8 +26,7 @@ import java.time.Duration;
  * @param linkWeight the weight with which the delay of a member's own link is added to its delay from the root when
  *     parents are compared
  * @param leaveTimeout the maximum time that a graceful departure waits for the children to move
- * @param infersSites whether this node, as the root, infers sites (sets of nearby members, such as a data centre) from
- *     round-trip times if no member has a site label
+ * @param infersSites whether this node, as the root, infers sites from round-trip times if no member has a site label
  * @param idle the settings of links without recent activity
  */
 public record AttachSettings(
@@ -55,15 +47,10 @@ public record AttachSettings(
         boolean infersSites,
         IdleSettings idle) {
 
-    /**
-     * The time within which an accepted node must dial its new parent. About six times the longest round trip on Earth.
-     */
+    /** The time within which an accepted node must dial. About six times the longest round trip on Earth. */
     public static final Duration RESERVATION_TIME = Duration.ofSeconds(2);
 
-    /**
-     * The time that a node waits for a displaced child to vacate its slot. About eight times the longest round trip on
-     * Earth.
-     */
+    /** The time in which a displaced child must vacate its slot. About eight times the longest round trip on Earth. */
     static final Duration HANDOVER_TIME = Duration.ofSeconds(3);
 
     /**
@@ -90,10 +77,7 @@ public record AttachSettings(
      */
     static final int CANDIDATE_LIMIT = 96;
 
-    /**
-     * Each reserved slot lowers the tree's fan-out by one, which adds 6 % of delay at a fan-out of 4 and hardly speeds
-     * up repair.
-     */
+    /** Each such slot lowers the fan-out by one, which adds 6 % of delay at fan-out 4 and hardly speeds up repair. */
     private static final int ORPHAN_SLOTS = 0;
 
     private static final int BEACONS_PER_TIMEOUT = 4;
@@ -143,9 +127,8 @@ public record AttachSettings(
     }
 
     /**
-     * Returns the number of slots that a node with the fan-out {@code slots} reserves for orphans. At least two slots
-     * stay unreserved, because the tree would otherwise degenerate into chains. A node with a fan-out below 3 therefore
-     * reserves none.
+     * Returns the number of slots that a node with the fan-out {@code slots} reserves for orphans. At least two stay
+     * unreserved, because the tree would otherwise degenerate into chains.
      */
     int orphanSlotsOf(int slots) {
         return slots >= 3 ? Math.min(orphanSlots, slots - 2) : 0;

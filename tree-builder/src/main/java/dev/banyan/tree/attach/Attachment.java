@@ -20,14 +20,9 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Selects and maintains this node's parent, and admits children up to the fan-out bound. Each group has one shared,
- * undirected tree. A separate tree builder suggests nearby members as candidate parents, but this class makes the
- * choice. The root sends a periodic heartbeat down the tree. Transient cycles are possible while several nodes move;
- * the members of a cycle receive no heartbeat, time out and search for new parents.
- *
- * <p>Not thread-safe. A pure state machine: its host (a node's event loop or a simulator) passes the time and an input,
- * and executes the returned effects. A <i>slot</i> is the capacity for one child, and a <i>site</i> is a set of nearby
- * members, such as a data centre.
+ * Selects and maintains this node's parent, and admits children up to the fan-out. Each group has one shared,
+ * undirected tree. Transient cycles are possible while several nodes move; the members of a cycle receive no root
+ * heartbeat, time out and search for new parents. Not thread-safe.
  */
 public final class Attachment implements TreeProtocol {
     private final AttachParts parts;
@@ -39,10 +34,8 @@ public final class Attachment implements TreeProtocol {
     private long placeTurns;
 
     /**
-     * Creates the state machine of a node that is assumed to be reachable on its link port, the port on which it
-     * accepts connections from peers.
+     * Creates the state machine of a node that is assumed to be reachable on its link port.
      *
-     * @param self this node's description, as published to the group
      * @param random the source of jitter and random choices; seeded by the host
      */
     public Attachment(Member self, AttachSettings settings, RandomGenerator random) {
@@ -74,10 +67,7 @@ public final class Attachment implements TreeProtocol {
         return parts.context.endTurn();
     }
 
-    /**
-     * Detects a stall: a timer that fires late shows that this node is overloaded. Messages that arrived during the
-     * stall may still be unread, so timeouts are extended.
-     */
+    /** A late timer is a sign of overload. Messages may be waiting unread, so timeouts are extended. */
     private void noticeStall() {
         AttachContext context = parts.context;
         context.overload.forget(context.now());
@@ -137,10 +127,7 @@ public final class Attachment implements TreeProtocol {
         return Math.min(next, parts.improvement.nextWakeNanos());
     }
 
-    /**
-     * Returns the number of inputs so far that may have changed this node's position in the tree. As long as this
-     * number is unchanged, so are the parent, the children and the root.
-     */
+    /** Counts the inputs that may have changed the parent, the children or the root. */
     public long placeTurns() {
         return placeTurns;
     }
@@ -163,10 +150,7 @@ public final class Attachment implements TreeProtocol {
         return Optional.ofNullable(parts.place.root());
     }
 
-    /**
-     * Returns the member that takes over when the root fails. Of the other members that accept connections, it is the
-     * one with the best {@linkplain Member#rank rank} in the root election.
-     */
+    /** The member that takes over when the root fails: the highest-ranked other member that accepts connections. */
     public Optional<Member> successor() {
         return Optional.ofNullable(parts.place.successor());
     }
@@ -224,10 +208,7 @@ public final class Attachment implements TreeProtocol {
         return parts.place.isIdle();
     }
 
-    /**
-     * Whether tree builders may pause, because no member has joined, left or failed recently, or because this node
-     * expects root heartbeats at a reduced rate. Data may still flow.
-     */
+    /** Whether tree builders may pause: the membership is stable, or this node's link is idle. Data may still flow. */
     public boolean isSettled() {
         return parts.place.isIdle() || parts.idle.isSettled();
     }
@@ -237,10 +218,7 @@ public final class Attachment implements TreeProtocol {
         return parts.place.beaconIntervalNanos();
     }
 
-    /**
-     * Returns the time, in nanoseconds, by which the heartbeat timeout is extended because the root sends heartbeats at
-     * a reduced rate.
-     */
+    /** The extension of the heartbeat timeout because of a reduced heartbeat rate, in nanoseconds. */
     public long heartbeatSlackNanos() {
         return parts.place.slackNanos();
     }
@@ -264,34 +242,22 @@ public final class Attachment implements TreeProtocol {
         return List.copyOf(peers);
     }
 
-    /**
-     * Returns the fan-out: the maximum number of children in <i>ordinary</i> slots. Children that other members cannot
-     * connect to have separate limits; see {@link #usedOutboundSlots} and {@link #usedNatSlots}.
-     */
+    /** The fan-out: the number of ordinary slots. */
     public int slots() {
         return parts.context.self.slots();
     }
 
-    /**
-     * Returns the number of ordinary slots that are occupied, or reserved for an accepted child that has yet to
-     * connect; at most {@link #slots}.
-     */
+    /** The number of occupied or reserved ordinary slots; at most {@link #slots}. */
     public int usedSlots() {
         return parts.children.used();
     }
 
-    /**
-     * Returns the number of occupied or reserved outbound slots; at most {@link AttachSettings#outboundSlots}. These
-     * slots are for children that accept no connections, or that cannot reach any member with a free ordinary slot.
-     */
+    /** The number of occupied or reserved outbound slots; at most {@link AttachSettings#outboundSlots}. */
     public int usedOutboundSlots() {
         return parts.children.used(Children.Slot.OUTBOUND);
     }
 
-    /**
-     * Returns the number of occupied or reserved slots for children behind NAT in other networks; at most {@link
-     * AttachSettings#natSlots}.
-     */
+    /** The number of occupied or reserved NAT slots; at most {@link AttachSettings#natSlots}. */
     public int usedNatSlots() {
         return parts.children.used(Children.Slot.NAT);
     }
@@ -302,10 +268,7 @@ public final class Attachment implements TreeProtocol {
         return child != null ? child.rttNanos : parts.place.hasParent(neighbour) ? parts.place.parentRttNanos() : 0;
     }
 
-    /**
-     * The round-trip time to any node in nanoseconds, as measured on its tree link or by a recent probe; empty if
-     * unknown.
-     */
+    /** The round-trip time to any node in nanoseconds, from its link or a recent probe; empty if unknown. */
     public OptionalLong measuredRttNanos(NodeId node) {
         long neighbourNanos = rttNanos(node);
         long nanos = neighbourNanos == 0 ? parts.table.lateRttNanos(node) : neighbourNanos;
@@ -313,9 +276,8 @@ public final class Attachment implements TreeProtocol {
     }
 
     /**
-     * Returns the predicted round-trip time to a node in nanoseconds. The prediction is the distance between the two
-     * nodes' network coordinates (Vivaldi). It is empty if the given coordinate is implausible, or if either coordinate
-     * is too uncertain.
+     * Returns the round-trip time in nanoseconds that the coordinates predict; empty if the given coordinate is
+     * implausible, or if either is too uncertain.
      */
     public OptionalLong predictedRttNanos(Coordinate theirs) {
         Coordinate mine = coordinate();
@@ -324,10 +286,7 @@ public final class Attachment implements TreeProtocol {
                 : OptionalLong.empty();
     }
 
-    /**
-     * Visits every member of this node's subtree with its parent, in insertion order. At the root, these are all other
-     * members of the tree.
-     */
+    /** Visits every descendant with its parent, in insertion order. */
     public void forEachInSubtree(BiConsumer<Member, NodeId> visitor) {
         parts.roster.forEach(visitor);
     }
@@ -352,10 +311,7 @@ public final class Attachment implements TreeProtocol {
         return parts.context.site();
     }
 
-    /**
-     * Returns the site of the parent or of a descendant; empty for other members, and for members whose protocol
-     * version has no sites.
-     */
+    /** The site of the parent or of a descendant; empty for other members, and for versions without sites. */
     public Optional<Site> siteOf(NodeId member) {
         return parts.place.hasParent(member)
                 ? parts.place.parentSite()
@@ -364,10 +320,7 @@ public final class Attachment implements TreeProtocol {
                         .flatMap(known -> known.member().site());
     }
 
-    /**
-     * Returns the number of descendants that have lost their path to this node, but are still listed in its subtree for
-     * a grace period.
-     */
+    /** The number of descendants that have lost their path to this node and have not been evicted yet. */
     public int missingCount() {
         return parts.roster.missingCount();
     }
@@ -377,9 +330,7 @@ public final class Attachment implements TreeProtocol {
         return parts.roster.size();
     }
 
-    /**
-     * Returns how many records about members of this node's subtree were rejected because its roster was full.
-     */
+    /** The number of membership records that were rejected because the roster was full. */
     public long refusedMemberRecords() {
         return parts.roster.refusedCount();
     }

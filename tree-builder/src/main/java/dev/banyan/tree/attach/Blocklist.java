@@ -3,10 +3,7 @@ package dev.banyan.tree.attach;
 import dev.banyan.tree.protocol.NodeId;
 import java.util.LinkedHashMap;
 
-/**
- * A bounded set of peers that the search for a parent skips temporarily, because they refused or redirected a request,
- * did not respond, or have failed.
- */
+/** A bounded set of peers that a search skips temporarily, because they refused, redirected or did not respond. */
 final class Blocklist {
     private static final int BLOCKED_PER_CANDIDATE = 4;
 

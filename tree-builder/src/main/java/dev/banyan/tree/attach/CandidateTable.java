@@ -10,14 +10,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The round-trip times and positions of candidate parents. A {@link Position} states a peer's root, its delay from that
- * root and its room for children. The table exceeds {@link AttachSettings#CANDIDATE_LIMIT} by at most a third, and
- * evicts the least recently updated entries first.
+ * The round-trip times and positions of candidate parents. The table exceeds {@link AttachSettings#CANDIDATE_LIMIT} by
+ * at most a third, and evicts the least recently updated entries first.
  *
- * <p>Two kinds of entries are evicted last: the candidates that the tree builder (the protocol that finds nearby
- * members) offered most recently, and the peers that the current search for a parent has measured. A search proceeds in
- * rounds, each of which ends when no peer is left to ask. It probes each peer only once per round, so it would lose an
- * evicted peer as a candidate.
+ * <p>The tree builder's latest candidates and the peers that the current search has measured are evicted last. A search
+ * probes each peer only once per round, so it would lose an evicted peer as a candidate.
  */
 final class CandidateTable {
     /** The entry for one peer. */
@@ -48,19 +45,13 @@ final class CandidateTable {
             return rttNanos != 0;
         }
 
-        /**
-         * Whether the peer recently had no room for another child, and a search for a better parent has already
-         * obtained the list of its children.
-         */
+        /** Whether the peer was recently full, and a look has already obtained the list of its children. */
         boolean isFruitless(long nowNanos) {
             return nowNanos < fruitlessUntilNanos;
         }
     }
 
-    /**
-     * The maximum age of a measurement that {@link #lateRttNanos} returns: ten minutes. Network paths change, though
-     * rarely.
-     */
+    /** The maximum age of a measurement that {@link #lateRttNanos} returns. Network paths change, though rarely. */
     private static final long LATE_NANOS = 600_000_000_000L;
 
     private record Likely(NodeId node, long rttNanos) {}
@@ -113,10 +104,7 @@ final class CandidateTable {
         shrink();
     }
 
-    /**
-     * Records the round-trip time and position from a peer's response to a probe, or to an attach request (a request to
-     * become its child).
-     */
+    /** Records the round-trip time and position from a response to a probe or an attach request. */
     void answered(NodeId node, long rttNanos, Position position) {
         Known k = touch(node);
         k.searchNumber = searchNumber;
@@ -131,19 +119,13 @@ final class CandidateTable {
         shrink();
     }
 
-    /**
-     * Records the position and network coordinate of a peer's child. The peer had no room for this node, and listed its
-     * children as other possible parents. The round-trip time to the child is not updated.
-     */
+    /** Records the position of a child that a redirect has listed. Its round-trip time is not updated. */
     void hinted(Position parent, ChildHint hint) {
         touch(hint.child()).stands(hint.position(parent, context.settings), context.now());
         shrink();
     }
 
-    /**
-     * Marks a peer that has no room for another child and has listed its children instead. For the given time, searches
-     * for a better parent do not ask that peer for its children again. A time of 0 removes the mark.
-     */
+    /** Makes looks skip a full peer's children for the given time. A time of 0 removes the mark. */
     void fruitless(NodeId node, long nanos) {
         Known k = known.get(node);
         if (k != null) {
@@ -196,19 +178,15 @@ final class CandidateTable {
         return k.offerNumber == offerNumber || k.searchNumber == searchNumber;
     }
 
-    /** Returns all entries in insertion order. */
     Iterable<Known> all() {
         return known.values();
     }
 
-    /** Returns all known peers in insertion order. */
     List<NodeId> nodes() {
         return List.copyOf(known.keySet());
     }
 
-    /**
-     * Returns known peers, nearest first, by measured or else predicted round-trip time. Peers with neither come last.
-     */
+    /** Returns known peers, nearest first, by measured or else predicted round-trip time; unknown times last. */
     List<NodeId> nearest(int limit) {
         List<Likely> all = new ArrayList<>(known.size());
         known.values().forEach(k -> all.add(new Likely(k.node, likelyRttNanos(k))));

@@ -7,15 +7,12 @@ import dev.banyan.tree.protocol.WireBytes;
 import java.util.Optional;
 
 /**
- * Describes a child as a candidate parent. A node without a free slot (capacity for a child) sends these hints when it
- * redirects a node that has asked to become its child.
+ * Describes a child as a candidate parent in a redirect.
  *
  * @param rttNanos the round-trip time between the redirecting node and the child
- * @param slots the child's total number of slots
- * @param freeSlots the child's free slots, as last reported
+ * @param freeSlots as last reported by the child, like {@code coordinate}
  * @param subtreeSize the number of members in the child's subtree, including the child
- * @param coordinate the child's network coordinate, which predicts round-trip times, as last reported
- * @param site the child's location, such as a data centre; empty for a protocol version without sites
+ * @param site empty for a protocol version without sites
  */
 public record ChildHint(
         NodeId child,
@@ -30,10 +27,7 @@ public record ChildHint(
         this(child, rttNanos, slots, freeSlots, subtreeSize, coordinate, Optional.empty());
     }
 
-    /**
-     * Derives the child's {@link Position} (its root, its delay from the root and its free slots) from this hint and
-     * the position of the child's parent.
-     */
+    /** Derives the child's position from that of its parent. */
     Position position(Position parent, AttachSettings settings) {
         int open = Math.max(0, freeSlots - settings.orphanSlotsOf(slots));
         return new Position(

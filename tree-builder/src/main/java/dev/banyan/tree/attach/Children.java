@@ -15,19 +15,13 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks this node's children, and the reservations for nodes that it has accepted as children but that have yet to
- * <i>dial</i> (open a connection to) it. Each child or reservation occupies one <i>slot</i>. Children that other
- * members cannot dial are counted against separate limits, so that the ordinary slots remain available to members that
- * can have children themselves. Some ordinary slots may be kept free for <i>orphans</i>, which are members that have
- * lost their parent.
+ * This node's children, and the reservations for accepted nodes that have yet to dial. Each occupies one slot. Children
+ * that others cannot dial have separate limits, so that the ordinary slots remain for members that can relay.
  */
 final class Children {
     /** The kinds of slots, each with its own limit. */
     enum Slot {
-        /**
-         * The default kind, for a child that may have children itself. The limit is this node's fan-out ({@link
-         * Member#slots}).
-         */
+        /** For a child that may have children itself. The limit is the fan-out. */
         ORDINARY,
         /** For a child that accepts no connections, or that cannot reach any member with a free ordinary slot. */
         OUTBOUND,
@@ -37,7 +31,6 @@ final class Children {
 
     /** A child whose link is open. */
     static final class Child {
-        /** The child's description, which is replaced when its site or connectivity changes. */
         Member member;
 
         Slot slot = Slot.ORDINARY;
@@ -48,16 +41,10 @@ final class Children {
         /** The time at which the child was last sent a heartbeat. */
         long heartbeatAtNanos = Long.MIN_VALUE;
 
-        /**
-         * Until this time, the child receives heartbeats at the normal rate instead of the reduced rate of {@link
-         * IdleMode}, because it has reported that its subtree sends or receives data.
-         */
+        /** Until this time, the link has the full rate because the child's subtree sends or receives data. */
         long activeUntilNanos = Long.MIN_VALUE;
 
-        /**
-         * The sequence number of the child's current {@link MembershipRecord}. It can increase while the child keeps
-         * this parent, for example after the child has tried and failed to move to another parent.
-         */
+        /** Can increase while the child keeps this parent, for example after a failed move. */
         long attachNumber;
 
         long rttNanos;
@@ -70,17 +57,11 @@ final class Children {
         long askedToMoveAtNanos = Long.MIN_VALUE;
         /** Whether the child's link is suspect because nothing has been received on it recently. */
         boolean silent;
-        /**
-         * The size of the child's subtree according to its last report. It is 0 before the first report, and if the
-         * child uses a protocol version below 5, whose reports contain no size.
-         */
+        /** The subtree size in the child's last report; 0 before the first, and below protocol version 5. */
         int reportedSize;
 
         final RosterAudit.Dispute dispute = new RosterAudit.Dispute();
-        /**
-         * The failover plan (the new parent for the case that this node fails) that was last sent to this child. Used
-         * only for a child without an ordinary slot, because the children in ordinary slots all share one plan.
-         */
+        /** The plan last sent to this child if it has no ordinary slot. The other children share one plan. */
         List<AttachMessage.Assignment> failoverPlan = List.of();
 
         /** The child's latest summary of the round-trip times of the tree links in its subtree. */
@@ -108,8 +89,7 @@ final class Children {
     /**
      * A slot reserved for a node that was accepted and has not dialled yet.
      *
-     * @param displaces the child whose position the node takes, and which is then asked to move below that node; empty
-     *     if there is none
+     * @param displaces the child that is asked to move below the node once it has dialled
      */
     record Reservation(
             long number,
@@ -125,7 +105,6 @@ final class Children {
     private final TreeMap<NodeId, Child> children = new TreeMap<>();
     private final TreeMap<NodeId, Reservation> reservations = new TreeMap<>();
     private long reservationCounter;
-    /** The number of children in each kind of slot. */
     private final Map<Slot, Integer> counts = new EnumMap<>(Slot.class);
 
     Children(AttachContext context) {
@@ -144,7 +123,6 @@ final class Children {
                 : all().stream().filter(child -> !child.isOutbound()).toList();
     }
 
-    /** Returns the children's IDs in ascending order. */
     List<NodeId> ids() {
         return List.copyOf(children.keySet());
     }
@@ -187,9 +165,8 @@ final class Children {
     }
 
     /**
-     * Returns the kind of slot that the requester has or would get. Two kinds of requesters may use either an ordinary
-     * or an outbound slot, and get an outbound slot if one is free: a requester that has detected that other members
-     * cannot dial it (see {@link Reachability}), and one that cannot reach any member with a free ordinary slot.
+     * Returns the kind of slot that the requester has or would get. A requester that has found itself unreachable (see
+     * {@link Reachability}) or asks as a last resort gets an outbound slot if one is free, else an ordinary one.
      */
     Slot slotOf(AttachMessage.AttachRequest request) {
         Member member = request.child();
@@ -209,10 +186,7 @@ final class Children {
         return !member.id().isDialable() || (mayUseEither && free(Slot.OUTBOUND) > 0) ? Slot.OUTBOUND : Slot.ORDINARY;
     }
 
-    /**
-     * Returns the free slots of that kind, including those that are reserved for orphans. Returns 0 for every kind if
-     * this node's fan-out is 0.
-     */
+    /** Returns the free slots of that kind, including those kept for orphans; always 0 if the fan-out is 0. */
     int free(Slot slot) {
         int limit = switch (slot) {
             case ORDINARY -> context.self.slots();
@@ -296,10 +270,7 @@ final class Children {
         reservations.clear();
     }
 
-    /**
-     * Whether the node holds a reservation that displaces exactly the given child, or no child if {@code displaces} is
-     * empty.
-     */
+    /** Whether the node holds a reservation that displaces exactly the given child, or none if that is empty. */
     boolean hasReservation(NodeId node, Optional<NodeId> displaces) {
         Reservation reservation = reservations.get(node);
         return reservation != null && reservation.displaces().equals(displaces);
@@ -325,10 +296,7 @@ final class Children {
         return next;
     }
 
-    /**
-     * Describes the children in ordinary slots, nearest first, as candidate parents for a node that this node has no
-     * room for.
-     */
+    /** Describes the children in ordinary slots, nearest first, for a redirect. */
     List<ChildHint> hints(SubtreeMembers roster) {
         List<ChildHint> hints = new ArrayList<>();
         for (Child child : dialable()) {

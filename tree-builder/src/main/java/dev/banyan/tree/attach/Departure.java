@@ -6,9 +6,8 @@ import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.protocol.TreeEvent;
 
 /**
- * Leaves the tree gracefully. If this node is the root and has a <i>successor</i> (the member that ranks next in the
- * root election), it tells the successor to become the root immediately. This node closes the links to its parent and
- * children only after the children have moved to other parents or a timeout has expired.
+ * Leaves the tree gracefully. A root tells its successor to take over immediately. The links are closed only after the
+ * children have moved or a timeout has expired.
  */
 final class Departure {
     private final AttachParts parts;

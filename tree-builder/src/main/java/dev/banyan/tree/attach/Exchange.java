@@ -5,12 +5,8 @@ import dev.banyan.tree.latency.Coordinate;
 import dev.banyan.tree.latency.Vivaldi;
 
 /**
- * Evaluates a swap of positions in the tree between two nodes. The <em>searching node</em> is looking for a better
- * parent. The <em>child</em> is a child of a candidate parent that has no room for another child. Both swapped nodes
- * keep their subtrees. Costs are those of {@link ParentCost}, roughly the delay from the root.
- *
- * <p>The child's round-trip time to its new parent is predicted pessimistically from network coordinates. The child
- * measures that time before it moves.
+ * Evaluates an exchange between the searching node and a child of a full member. Both keep their subtrees. The child's
+ * round-trip time to its new parent is predicted pessimistically; the child measures it before it moves.
  */
 final class Exchange {
     private final MoveMargin margin;
@@ -27,9 +23,7 @@ final class Exchange {
      * Evaluates the swap in which the searching node takes the child's position, and the child moves below the
      * searching node's current parent.
      *
-     * @param parent the candidate parent
-     * @param stands the candidate parent's position in the tree
-     * @param hint describes the child
+     * @param stands the position of the child's parent
      * @return the change in the total cost of both subtrees, plus the minimum saving that {@link MoveMargin} demands.
      *     Only a negative result justifies the swap. The result is 0 if the searching node would save too little, or if
      *     the coordinates are unknown or too uncertain
@@ -49,10 +43,7 @@ final class Exchange {
         return -saved * searcher.subtreeSize() + (delayThen - delayNow) * hint.subtreeSize() + links + least;
     }
 
-    /**
-     * Like {@link #withStranger}, for the case that the child is the searching node's current parent. The child would
-     * then move below the searching node.
-     */
+    /** Like {@link #withStranger}, if the child is the searching node's parent and would move below that node. */
     long withParent(Searcher searcher, CandidateTable.Known parent, Position stands, ChildHint hint) {
         long saved = saved(searcher, parent, stands);
         if (saved == 0) {
@@ -76,8 +67,8 @@ final class Exchange {
     }
 
     /**
-     * Returns the cost that the searching node saves below {@code parent}, compared with the best position that it can
-     * have without a swap. Returns 0 if the saving does not exceed the {@link MoveMargin}.
+     * Returns the cost that the searching node saves below {@code parent}, compared with its best position without an
+     * exchange; 0 if the saving does not exceed the {@link MoveMargin}.
      */
     private long saved(Searcher searcher, CandidateTable.Known parent, Position stands) {
         long saved = searcher.alternativeNanos(cost) - cost.nanos(stands, parent.rttNanos, searcher.subtreeSize());

@@ -10,10 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Maintains the failover plan that this node sends to its children, and the plan that it has received from its parent.
- * A plan assigns each child a new parent (its <i>target</i>) for the case that the sender of the plan fails.
- */
+/** Maintains the failover plan that this node sends to its children, and the one that it has from its parent. */
 final class FailoverDuty {
     /** 2^64 divided by the golden ratio, the multiplier of Fibonacci hashing. */
     private static final long GOLDEN_RATIO = 0x9E3779B97F4A7C15L;
@@ -59,9 +56,8 @@ final class FailoverDuty {
     }
 
     /**
-     * Returns the address at which {@code target} accepts connections, if it is this node's assigned target. With the
-     * address, this node can connect to the target at once and ask to become its child in the connection's handshake.
-     * Any other peer is first asked in a separate control message.
+     * Returns the link address of {@code target} if it is this node's assigned target, so that the attach request can
+     * travel in the link handshake. Any other peer is first asked on the control channel.
      */
     Optional<String> addressOf(NodeId target) {
         return received.stream()
@@ -70,10 +66,7 @@ final class FailoverDuty {
                 .flatMap(Assignment::dataAddress);
     }
 
-    /**
-     * Recomputes the plan that the children in ordinary slots share, and sends it to them if it has changed. Then
-     * updates the separate plans of the other children (see {@link #refreshOutbound}).
-     */
+    /** Recomputes the failover plans, and sends those that have changed. */
     void refresh() {
         List<Assignment> plan = plan();
         if (!plan.equals(given)) {
@@ -84,10 +77,8 @@ final class FailoverDuty {
     }
 
     /**
-     * Updates the plans of the <i>outbound</i> children, which are those that do not count towards this node's ordinary
-     * limit on children ({@link Children.Slot} says which children these are). Each of them gets a plan with at most
-     * one assignment, and appears in no other child's plan. Its target is chosen by rendezvous hashing, which spreads
-     * these children evenly and changes few assignments when a target is added or removed.
+     * Updates the plans of the children without an ordinary slot. Each gets at most one assignment, and appears in no
+     * other plan. Rendezvous hashing spreads them evenly, and changes few assignments when the targets change.
      */
     private void refreshOutbound() {
         List<Assignment> targets = children.used(Children.Slot.OUTBOUND) + children.used(Children.Slot.NAT) == 0
@@ -116,8 +107,7 @@ final class FailoverDuty {
     }
 
     /**
-     * Returns the possible targets of the outbound children (see {@link #refreshOutbound}): this node's parent, and
-     * those other children that accept children themselves. In each returned assignment, {@code child} is only a
+     * Returns the parent and the children that accept children. In each assignment, {@code child} is only a
      * placeholder.
      */
     private List<Assignment> outboundTargets() {

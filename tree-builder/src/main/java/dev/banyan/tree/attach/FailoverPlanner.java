@@ -10,9 +10,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Assigns each child a new parent for the case that this node fails, so that the children need not search. The plan is
- * a degree-bounded tree over this node's parent and this node's children. It prefers new parents in the child's own
- * {@link Site}, such as its data centre.
+ * Computes a failover plan: a degree-bounded tree over this node's parent and children, which prefers targets in a
+ * child's own site.
  *
  * <p>This is the proactive parent switch of Yang and Fei 2004, implemented from summaries of the paper. Deviation: the
  * tree is grown greedily by least estimated delay, as in the Compact Tree algorithm. The delay between two children is
@@ -20,12 +19,12 @@ import java.util.Optional;
  */
 final class FailoverPlanner {
     /**
-     * The top of the planned tree: this node's parent or, if this node is the root, the member that will replace it.
+     * The top of the planned tree: this node's parent or, at the root, the successor.
      *
      * @param dataAddress the address at which the anchor accepts connections; empty if unknown
      * @param rttNanos the round-trip time from this node to the anchor
-     * @param slots the number of children that the anchor can accept. It is 1 if the anchor is this node's parent,
-     *     because the failure of this node makes room there for one child
+     * @param slots the number of children that the anchor can accept; 1 for the parent, where this node's slot becomes
+     *     free
      */
     record Anchor(NodeId node, String dataAddress, Optional<Site> site, long rttNanos, int slots) {}
 
@@ -80,8 +79,7 @@ final class FailoverPlanner {
                     }
                 }
             }
-            // If no planned node has room, the child is assigned to the anchor. The anchor will respond with a list of
-            // its children to try instead.
+            // If no planned node has room, the child is assigned to the anchor, which will redirect it.
             bestSpot.free--;
             open.remove(bestChild);
             plan.add(new Assignment(bestChild.id(), bestSpot.node, bestSpot.dataAddress));

@@ -7,14 +7,12 @@ import dev.banyan.tree.protocol.NodeId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Transfers the <i>slot</i> of a child (the capacity for one child of this node) to a <i>requester</i>, a node that
- * asks to attach when no slot is free. The child moves first, and the vacated slot is then reserved for the requester
- * immediately. This node therefore never exceeds its maximum number of children, and neither the child nor the
- * requester loses its parent meanwhile. Only one handover runs at a time.
+ * Hands the slot of a displaced child over to a requester. The child moves first, and the vacated slot is reserved
+ * immediately, so this node never exceeds its fan-out and neither of the two loses its parent meanwhile. Only one
+ * handover runs at a time.
  *
- * <p>The child attaches below the requester, unless the requester proposes that the two swap positions. In that case
- * the child first attaches to any parent that has room. In its next search for a better parent, it probes the
- * requester's former parent, or the requester itself if the child was that parent.
+ * <p>In an exchange, the child first attaches to any parent that has room. Its next look probes the requester's former
+ * parent, or the requester itself if the child was that parent.
  */
 final class Handover {
     private record Pending(NodeId child, NodeId requester, AttachRequest request, long endsNanos) {}

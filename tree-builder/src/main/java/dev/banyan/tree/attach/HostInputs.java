@@ -15,11 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Dispatches each {@link Input} of an {@link Attachment}, the state machine that keeps this node attached to the tree,
- * to the component that handles it. An <em>input</em> is an event such as a received message or a closed link. Inputs
- * come from the <em>host</em> that runs the state machine: a node's event loop or a simulator.
- */
+/** Dispatches each {@link Input} of an {@link Attachment} to the component that handles it. */
 final class HostInputs implements Input.Visitor<@Nullable Void> {
     private final AttachParts parts;
     private final AttachContext context;
@@ -43,7 +39,7 @@ final class HostInputs implements Input.Visitor<@Nullable Void> {
         return timersStand;
     }
 
-    /** Whether the first list of contacts (known members of the group) has arrived, which starts the state machine. */
+    /** Whether the first list of contacts has arrived, which starts the state machine. */
     boolean isStarted() {
         return started;
     }
@@ -108,9 +104,8 @@ final class HostInputs implements Input.Visitor<@Nullable Void> {
     }
 
     /**
-     * Accepts a peer's request to become this node's child, which arrived in the handshake of a link, if this node can
-     * take the child at once. Otherwise refuses the link. The peer then repeats the request as a separate message,
-     * outside any tree link, to learn the reason.
+     * Accepts an attach request from a link handshake if a slot is free now. Otherwise refuses the link; the peer then
+     * repeats the request on the control channel to learn the reason.
      */
     private void answerAtOnce(NodeId peer, TreeMessage asked) {
         Optional<Children.Reservation> granted =
@@ -195,10 +190,8 @@ final class HostInputs implements Input.Visitor<@Nullable Void> {
         if (parts.place.hasParent(input.peer()) && !parts.search.isPersistent()) {
             parts.changes.orphaned(input.peer(), Cause.PARENT_LOST, "the link is unresponsive", false);
             if (parts.place.isIdle() && parts.place.hasRoot(input.peer())) {
-                // The parent is the root. If this node is designated to succeed the root, it must now probe whether the
-                // root is alive. Normally the timeout of the root's heartbeats triggers that probe. But this link is
-                // idle, which means that heartbeats are sent rarely, so the link has become suspect before that
-                // timeout.
+                // A successor must now probe the root. The heartbeat timeout normally triggers that, but an idle link
+                // becomes suspect before it.
                 parts.claims.rootLost(false);
             }
         }
@@ -216,9 +209,8 @@ final class HostInputs implements Input.Visitor<@Nullable Void> {
     }
 
     /**
-     * Marks a child as unresponsive or recovered, and publishes an event. Message streams and file transfers decide for
-     * themselves how long to wait for the child. An unresponsive child remains a child until its link closes, or until
-     * one of its own children asks this node to become its new parent.
+     * Marks a child as unresponsive or recovered. It remains a child until its link closes or one of its own children
+     * asks for its slot. Streams and transfers decide for themselves how long to wait for it.
      */
     private void childSuspected(NodeId peer, boolean suspected) {
         Child child = parts.children.get(peer);

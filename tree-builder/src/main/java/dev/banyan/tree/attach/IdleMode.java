@@ -8,17 +8,14 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Reduces the rate of the heartbeats that the root sends down the tree on <i>idle</i> links, which are those without
- * recent activity. Other links have the normal heartbeat rate, called the <i>full rate</i>. Members report activity
- * towards the root, and each parent announces the rate of a link to its child with a {@link Pace}. No link has a higher
- * rate than the link above it. The last two of the following rules override the first two.
- *
+ * Reduces the rate of root heartbeats on idle links. Members report activity towards the root, and each parent
+ * announces the rate of a link to its child with a {@link Pace}. No link has a higher rate than the link above it. The
+ * last two of the following rules override the first two.
  * <ul>
- *   <li>A join, a departure or a repair of the tree restores the full rate on all links. The reason is that the tree
- *       builders (the protocols that find nearby members) pause in an idle tree, and must all run after such a change.
+ *   <li>A join, departure or repair restores the full rate on all links, because all tree builders must then run.
  *   <li>Data restores the full rate only on the links between the root and the members that send or receive the data.
- *   <li>The link to a member on a metered connection never has the full rate.
- *   <li>A member that is short of CPU time reduces the rate in its own subtree, whatever its parent has announced.
+ *   <li>The link to a metered member never has the full rate.
+ *   <li>A starved member reduces the rate in its own subtree, whatever its parent has announced.
  * </ul>
  */
 final class IdleMode {
@@ -69,10 +66,7 @@ final class IdleMode {
         return !given.equals(FULL_RATE);
     }
 
-    /**
-     * Records activity of this node. If the activity is ongoing ({@link Input.Activity#lasting}), it is reported again
-     * periodically until the next call of this method.
-     */
+    /** Records activity of this node. Lasting activity is reported again periodically until the next call. */
     void hostActive(Input.Activity activity) {
         lasting = activity.lasting();
         reportActivity();
@@ -125,8 +119,7 @@ final class IdleMode {
     }
 
     /**
-     * Called when this node has a new parent or has become the root. The node returns to the full rate until its parent
-     * announces another rate or, as the root, it selects one.
+     * Returns to the full rate after this node has got a new parent or has become the root.
      *
      * @param optimisation whether the node merely moved to a better position, which does not restore the full rate in
      *     the rest of the tree

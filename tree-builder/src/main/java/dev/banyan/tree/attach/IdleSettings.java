@@ -5,11 +5,9 @@ import dev.banyan.tree.config.Section;
 import java.time.Duration;
 
 /**
- * The settings of idle tree links. The root sends a periodic heartbeat down the tree. A link between a parent and a
- * child is <em>idle</em> if it has had no recent activity, and then carries these heartbeats at a reduced rate. The
- * settings of a member apply to the links to its children. While the whole tree is idle, all links use the root's
- * {@code beaconInterval} instead. The link to a member with a metered connection is an exception: see {@link
- * #METERED_INTERVAL}.
+ * The settings of idle tree links. The settings of a member apply to the links to its children. While the whole tree is
+ * idle, all links use the root's {@code beaconInterval} instead. The link to a metered member is an exception: see
+ * {@link #METERED_INTERVAL}.
  *
  * @param after the time without data, joins and repairs after which a link is idle; zero for never, otherwise at least
  *     5 s
@@ -20,8 +18,8 @@ public record IdleSettings(Duration after, Duration beaconInterval) {
     public static final Duration INTERVAL_MAX = Duration.ofMinutes(1);
 
     /**
-     * The minimum heartbeat interval on the link to a member with a metered connection, whether or not that link is
-     * idle. Keep-alives are sent twice as often, every 25 s, which is below the usual timeouts of NAT routers.
+     * The minimum heartbeat interval on the link to a metered member, idle or not. Keep-alives are sent twice as often,
+     * every 25 s, which is below the usual timeouts of NAT routers.
      */
     static final Duration METERED_INTERVAL = Duration.ofSeconds(50);
 
@@ -33,8 +31,7 @@ public record IdleSettings(Duration after, Duration beaconInterval) {
 
     /** Reads the section {@code banyan.tree.attach}. */
     static IdleSettings from(Section attach) {
-        // NICE, the protocol that finds nearby members, pauses while the tree is idle. The default is long enough for
-        // NICE to converge after the last join.
+        // NICE pauses while the tree is idle. The default lets it converge after the last join.
         Duration after = attach.duration("idle-after", Duration.ofSeconds(20));
         if (!after.isZero() && after.compareTo(AFTER_MIN) < 0) {
             throw attach.bad(

@@ -12,16 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Periodically searches for a better parent. Identifiers call such a voluntary search a <i>look</i>. Also asks children
- * to move if they occupy a <i>slot</i> (the capacity for one child) that is kept free for members that lose their
- * parent. To <i>move</i> is to change one's parent.
- *
- * <p>A <i>site</i> is a set of nearby members, such as a data centre. A link is <i>idle</i> while the heartbeats that
- * the root sends down the tree cross it at a reduced rate. This is normally the case if the link has carried no data
- * recently and the tree has not changed ({@link IdleMode}). A connection is <i>metered</i> if its traffic is billed by
- * volume.
- */
+/** Periodically looks for a better parent, and asks children to vacate the slots that are kept for orphans. */
 final class Improvement {
     /**
      * The maximum time between two looks. In simulations with members in 242 cities and fan-out 2, control traffic is
@@ -34,16 +25,14 @@ final class Improvement {
     private static final int MAX_SHIFT = 10;
 
     /**
-     * A node behind NAT whose parent is in another network makes this many extra searches at the initial interval,
-     * before the interval starts to double (see {@link #schedule}). These searches let the members of a branch office
-     * that start together find each other.
+     * A node behind NAT with a remote parent makes this many extra looks before the interval starts to double, so that
+     * the members of a branch office that start together find each other.
      */
     private static final int PROMPT_LOOKS_BEHIND_NAT = 3;
 
     /**
-     * The number of unsuccessful searches after which a node on a metered connection stops searching until it has a new
-     * parent, because each search opens connections. The {@link #PROMPT_LOOKS_BEHIND_NAT} extra searches do not count
-     * towards this limit.
+     * The number of unsuccessful looks, besides the {@link #PROMPT_LOOKS_BEHIND_NAT}, after which a metered node stops
+     * looking until it has a new parent. Each look opens connections.
      */
     private static final int METERED_LOOKS = 1;
 
@@ -58,10 +47,7 @@ final class Improvement {
 
     private int fruitless;
 
-    /**
-     * The number of searches that have become due while the link to the parent was idle and the search interval was at
-     * its maximum.
-     */
+    /** The number of looks that have become due on an idle link while the interval was at its maximum. */
     private long idleLooks;
 
     private long nextNanos = Long.MAX_VALUE;
@@ -72,10 +58,7 @@ final class Improvement {
         this.context = parts.context;
     }
 
-    /**
-     * Suspends or resumes voluntary moves. Suspending also cancels a search in progress for a better parent, except on
-     * a node that {@link #isHeld} exempts.
-     */
+    /** Suspends or resumes voluntary moves. Suspending cancels a running look, unless {@link #isHeld} exempts it. */
     void hold(boolean nowHeld) {
         context.movesHeld = nowHeld;
         boolean voluntary =
@@ -86,9 +69,8 @@ final class Improvement {
     }
 
     /**
-     * Whether voluntary moves are suspended, as they are during a transfer. A node behind NAT whose parent is in
-     * another network is exempt. Until it finds a parent in its own network, it downloads a separate copy of the
-     * transfer over that network's uplink.
+     * Whether voluntary moves are suspended. A node behind NAT with a remote parent is exempt: until it finds a local
+     * parent, it downloads a separate copy of the transfer over its network's uplink.
      */
     private boolean isHeld() {
         return context.movesHeld && (!context.self.isBehindNat() || parts.place.hasLocalParent());
@@ -100,24 +82,20 @@ final class Improvement {
         idleLooks = 0;
         schedule();
         if (promised != null) {
-            // This node has given its previous slot to another member. When that member moves into it, a slot becomes
-            // free at the node that {@code promised} names. Search soon, but first allow that member time to get the
-            // response to its attach request and to open its new link.
+            // In an exchange, a slot becomes free at promised when the other member takes this node's old slot. Allow
+            // time for that member's attach request and dial.
             nextNanos = context.now() + 2 * context.settings.requestTimeout().toNanos();
         }
     }
 
-    /**
-     * Records that a slot at the given node is about to become free for this node. The next search probes that node.
-     */
+    /** Records that a slot at the given node is about to become free. The next look probes that node. */
     void promised(NodeId node) {
         promised = node;
     }
 
     /**
-     * Follows the root's advice to move to a parent in a nearer site. The advice is dropped if this node has no parent,
-     * or is leaving, searching or expecting a new child. It is also dropped while moves are suspended, even on a node
-     * that {@link #isHeld} exempts. The root repeats its advice later.
+     * Follows the root's advice to move to a parent in a nearer site, unless this node is busy. Suspended moves count
+     * as busy even if {@link #isHeld} exempts this node. The root repeats its advice later.
      */
     void advise(List<NodeId> parents) {
         boolean busy = context.movesHeld || parts.departure.isLeaving() || parts.search.isActive();
@@ -138,9 +116,8 @@ final class Improvement {
     }
 
     /**
-     * Frees a slot by asking a child to move below another descendant in the child's site. The slot is needed if all
-     * parents that the root has advised are full. This node then has to displace a child of one of them, and the
-     * displaced child attaches below this node.
+     * Frees a slot by asking a child to move below another descendant in its site. If all advised parents are full,
+     * this node must displace one of their children, which then needs the slot.
      */
     private void freeOneSlot() {
         MemberTree tree = new MemberTree(context.self);
@@ -166,9 +143,8 @@ final class Improvement {
     }
 
     /**
-     * Schedules the next search. The interval doubles with each unsuccessful search, up to a maximum, so that a stable
-     * tree causes little traffic. It does not double during the {@link #PROMPT_LOOKS_BEHIND_NAT} extra searches, or
-     * while this node searches for a parent with more free slots than its current one (see {@link #tick}).
+     * Schedules the next look. The interval doubles with each unsuccessful look, so that a stable tree causes little
+     * traffic; see {@link #PROMPT_LOOKS_BEHIND_NAT} and {@link #tick} for the exceptions.
      */
     private void schedule() {
         nextNanos = context.now() + context.jittered(intervalNanos());
@@ -191,16 +167,13 @@ final class Improvement {
             return;
         }
         if ((context.overload.factor() == FalseAlarms.MOST || context.starved) && promised == null) {
-            // Under overload, round-trip times reflect queueing rather than distance. A move would be arbitrary and add
-            // to the load, so skip the search unless a slot has been promised to this node.
+            // Under overload, round-trip times reflect queueing. A move would be arbitrary and add to the load.
             schedule();
             return;
         }
-        // Members that accept no connections spread themselves evenly over their parents by random moves, which takes
-        // several searches. An imbalance means that a nearby candidate parent has at least OutboundChoice.IMBALANCE_MIN
-        // more free slots than this node's current parent. While there is an imbalance, the search interval does not
-        // grow, and searches run even if the link to the parent is idle. A node on a metered connection ignores
-        // imbalances.
+        // Members that accept no connections spread evenly over their parents by random moves, which takes several
+        // looks. So while OutboundChoice sees an imbalance, the interval does not grow, and idle links do not stop
+        // looks.
         boolean balancing = parts.choice.takeImbalance()
                 && !context.self.connectivityOrDirect().metered();
         fruitless += balancing ? 0 : 1;
@@ -224,10 +197,9 @@ final class Improvement {
     }
 
     /**
-     * Whether a member whose link is idle should run a search that is due. A search opens connections to many peers. It
-     * is therefore skipped if no other parent could reduce the delay enough to justify a move, or if the measured delay
-     * may still reflect a recent CPU shortage. Once the interval has reached its maximum, only the 1st, 2nd, 4th, 8th
-     * and so on of the due searches run.
+     * Whether a due look runs although the link is idle. A look opens many connections, so it is skipped if no move
+     * could save enough, or if the measured delay may still reflect starvation. At the maximum interval, only the 1st,
+     * 2nd, 4th, 8th and so on of the due looks run.
      */
     private boolean isWorthALookWhileIdle(long boundNanos) {
         return boundNanos > 0
@@ -236,11 +208,8 @@ final class Improvement {
     }
 
     /**
-     * If a child occupies a slot that is kept free for members that lose their parent, asks one child to move below a
-     * sibling. Only children that other members can choose as their parent are considered for either role. Of those
-     * that have not recently been asked to move, the one with the smallest subtree is chosen. Its new parent is the
-     * sibling nearest to this node that has at least two free slots, and whose site is no farther from the child's site
-     * than this node's site is.
+     * If a child occupies a slot that is kept for orphans, asks the child with the smallest subtree to move below the
+     * nearest sibling that has two free slots and is not in a more distant site.
      */
     private void emptyOrphanSlot() {
         if (!parts.children.isOvercommitted()) {

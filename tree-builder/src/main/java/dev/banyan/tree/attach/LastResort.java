@@ -11,24 +11,19 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /**
- * Finds a parent for a node that cannot connect to any member with room for a child. After a delay, the node asks a
- * member that is reachable but <i>full</i> (at its fan-out limit). It requests one of that member's {@linkplain
- * Children.Slot#OUTBOUND outbound slots}, the extra capacity that is meant for children that accept no connections.
- * Only edge nodes (those outside the Pekko cluster) can be unreachable, so a group without them never needs this.
+ * Finds a parent for a node that cannot connect to any member with a free slot: after a delay, it asks a full member
+ * for an outbound slot. Only edge nodes can be unreachable, so a group without them never needs this.
  */
 final class LastResort {
     private final AttachContext context;
     private final CandidateTable table;
     private final Place place;
 
-    /**
-     * The members that were asked in the current round of the parent search. A round is one pass over all candidates.
-     */
+    /** The members that were asked in the current round. */
     private final Set<NodeId> asked = new TreeSet<>();
 
     /**
-     * The time at which the parent search was first blocked (see {@link #choose}); {@link Long#MAX_VALUE} if it has not
-     * been blocked since this node last attached.
+     * When the search was first blocked (see {@link #choose}); {@link Long#MAX_VALUE} if not since the last attachment.
      */
     private long blockedNanos = Long.MAX_VALUE;
 
@@ -41,7 +36,6 @@ final class LastResort {
         this.place = place;
     }
 
-    /** Called when this node has attached to a parent. */
     void attached() {
         blockedNanos = Long.MAX_VALUE;
     }
@@ -51,13 +45,9 @@ final class LastResort {
     }
 
     /**
-     * Returns the nearest full member that has not been asked in this round. The result is empty unless this node
-     * accepts connections and the search is <i>blocked</i>, which means that a full member has listed a child that is
-     * an unreachable edge node. If this node has not used the last resort before, the result also stays empty for
-     * {@link AttachSettings#claimAfter} after the search became blocked, or longer while this node or its peers are
-     * overloaded.
-     *
-     * @param redirects the full members, each with the children that it has suggested as parents instead of itself
+     * Returns the nearest full member that has not been asked in this round, if this node accepts connections and the
+     * search is blocked: a redirect has listed an unreachable edge node. Before its first use, the search must have
+     * been blocked for {@link AttachSettings#claimAfter}, or longer under overload.
      */
     Optional<Choice> choose(
             Map<NodeId, List<ChildHint>> redirects, Predicate<NodeId> isUnreachable, Predicate<NodeId> isExcluded) {

@@ -14,20 +14,15 @@ import java.util.LongSummaryStatistics;
 import java.util.Map;
 
 /**
- * Supplies the round-trip times from which the root {@linkplain SiteInference infers sites}, which are sets of nearby
- * members such as a data centre. This class reports a summary of the tree links in this node's subtree to the parent.
- * On request, it also measures the round-trip times to the <i>landmarks</i>, the members that the root has chosen to
- * represent the sites. The summary is empty if this node's site is configured with a label, if this node is behind NAT,
- * or if the round-trip times in the subtree are negligible, as is usual in one local network.
+ * Supplies the round-trip times for {@link SiteInference}: a summary of the links in this subtree and, on request, the
+ * times to the landmarks. The summary is empty if this node has a site label or is behind NAT, or if the times are
+ * negligible, as is usual in one local network.
  */
 final class LinkSurvey {
     private static final long REPORT_INTERVAL_NANOS = Duration.ofSeconds(1).toNanos();
     private static final long MEASURE_NANOS = Duration.ofSeconds(2).toNanos();
 
-    /**
-     * Probes are spread over this time, because simultaneous probes from all members would queue up and inflate the
-     * measurements.
-     */
+    /** Probes are spread over this time, because simultaneous probes would queue up and inflate the measurements. */
     private static final long PROBING_NANOS = Duration.ofMillis(1500).toNanos();
 
     /**
@@ -37,10 +32,8 @@ final class LinkSurvey {
     private static final int PROBES_WANTED = 9;
 
     /**
-     * The summary reports a subtree as having no distinct sites ({@link Links#SCATTERED}) if it has too many long
-     * links. The limit is this number plus one for every {@link #MEMBERS_PER_LONG_LINK} members, and at most {@link
-     * SiteMessage#MEMBERS_MAX}. A link is long if its round-trip time is at least {@link
-     * SiteInference#BETWEEN_NANOS_MIN}.
+     * A subtree is {@link Links#SCATTERED} if its long links exceed this number plus one for every
+     * {@link #MEMBERS_PER_LONG_LINK} members. A long link takes at least {@link SiteInference#BETWEEN_NANOS_MIN}.
      */
     private static final int LONG_LINKS_ALLOWED = 24;
 
@@ -49,10 +42,7 @@ final class LinkSurvey {
     /** The factor by which a round-trip time must change before it is reported again. */
     private static final double CHANGE_FACTOR = 1.5;
 
-    /**
-     * The multiplier of Fibonacci hashing, 2^64 divided by the golden ratio. It spreads the hashes of similar node
-     * names over the whole range.
-     */
+    /** The multiplier of Fibonacci hashing, which spreads the hashes of similar node names over the whole range. */
     private static final long SCATTER = 0x9E3779B97F4A7C15L;
 
     private record Probe(NodeId landmark, long sentNanos) {}
@@ -71,10 +61,7 @@ final class LinkSurvey {
     private long nextReportNanos;
     private long measureEndsNanos = Long.MAX_VALUE;
 
-    /**
-     * The sequence number of the last probe. It counts down from 0, so that it never collides with the positive numbers
-     * of the probes that this node sends when it searches for a parent.
-     */
+    /** The number of the last probe. It counts down from 0, to avoid the positive numbers of a search's probes. */
     private long sequence;
 
     LinkSurvey(AttachParts parts) {
@@ -82,9 +69,7 @@ final class LinkSurvey {
         this.context = parts.context;
     }
 
-    /**
-     * Marks the summary as stale, because a child was added or removed, or its round-trip time or summary has changed.
-     */
+    /** Marks the summary as stale, because the children, their round-trip times or their summaries have changed. */
     void changed() {
         stale = true;
     }
@@ -104,7 +89,7 @@ final class LinkSurvey {
     }
 
     void tick() {
-        // The round-trip times of a node that is short of CPU time reflect queueing rather than distance.
+        // The round-trip times of a starved node reflect queueing rather than distance.
         if (stale && !context.starved) {
             stale = false;
             Links next = context.site().isLabelled() || context.self.isBehindNat() ? Links.NONE : summarize();
@@ -162,8 +147,7 @@ final class LinkSurvey {
                 betweenNanos = inSameSite ? betweenNanos : Math.min(betweenNanos, rttNanos);
             }
         }
-        // Sites are inferred only if the links inside them are much faster than the links between them. Report the mean
-        // round-trip time of the short links, so that one busy machine with a slow link does not prevent the inference.
+        // Report the mean of the short links, so that one busy machine does not prevent the inference.
         long insideNanos = inside.getAverage() > SiteInference.INSIDE_NANOS_MIN ? (long) inside.getAverage() : 0;
         int most = Math.min(SiteMessage.MEMBERS_MAX, LONG_LINKS_ALLOWED + parts.roster.size() / MEMBERS_PER_LONG_LINK);
         return distant.size() > most ? Links.SCATTERED : new Links(insideNanos, betweenNanos, distant, false);
@@ -181,10 +165,7 @@ final class LinkSurvey {
                 > CHANGE_FACTOR * Math.max(SiteInference.INSIDE_NANOS_MIN, Math.min(oneNanos, otherNanos));
     }
 
-    /**
-     * Starts to measure the round-trip times to the landmarks, unless a measurement is running or this node is short of
-     * CPU time.
-     */
+    /** Starts to measure the round-trip times to the landmarks, unless that is under way or this node is starved. */
     void measure(List<NodeId> landmarks) {
         List<NodeId> others = landmarks.stream()
                 .filter(landmark -> landmark.isDialable() && !landmark.equals(context.id()))
@@ -209,10 +190,7 @@ final class LinkSurvey {
         nextProbeNanos = unprobed.isEmpty() ? Long.MAX_VALUE : nextProbeNanos + probeIntervalNanos;
     }
 
-    /**
-     * Returns whether the reply belongs to a landmark measurement rather than to this node's search for a parent. If
-     * the reply is still awaited, its round-trip time is recorded.
-     */
+    /** Records the reply if it is awaited. Returns whether it belongs to a landmark measurement, not to a search. */
     boolean takes(NodeId from, AttachMessage.ProbeReply reply) {
         Probe probe = awaited.remove(reply.sequence());
         if (probe != null && probe.landmark().equals(from)) {

@@ -7,11 +7,10 @@ import dev.banyan.tree.roster.RosterRecord;
 import java.util.Optional;
 
 /**
- * States that a member has become the child of a parent, or has ceased to be its child. The period with one parent is
- * called an <i>attachment</i>. Records travel up the tree, so that each node knows its descendants.
+ * States that a member has become the child of a parent, or has ceased to be its child.
  *
- * @param attachNumber the sequence number of the attachment; increases with each parent that the member dials, and
- *     starts at 1 again when the member restarts or rejoins the group
+ * @param attachNumber increases with each parent that the member dials, and starts at 1 again when the member restarts
+ *     or rejoins the group
  * @param parent empty if the attachment with that number has ended
  * @param gone if the parent is empty, whether the member will never return under this ID, because its process has
  *     exited or it has left the group

@@ -20,10 +20,7 @@ final class NatMembers {
 
     private final Map<String, Map<NodeId, Site>> byNetwork = new LinkedHashMap<>();
 
-    /**
-     * The offset by which {@link #near} rotates its result if more than {@link #NAMED_MAX} sites share a public
-     * address.
-     */
+    /** The offset by which {@link #near} rotates a result that has more than {@link #NAMED_MAX} entries. */
     private int turn;
 
     void add(Member member) {

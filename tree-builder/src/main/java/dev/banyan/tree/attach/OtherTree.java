@@ -9,9 +9,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Moves an edge node (one outside the Pekko cluster) with its subtree to another tree of the same group, whose root
- * ranks higher in the root election. Normally the root of this node's tree joins the other tree itself. The move is
- * needed if a firewall lets this node, but not its root, connect to the other tree.
+ * Moves an edge node with its subtree to another tree of the group, whose root ranks higher. Normally its own root
+ * joins that tree, but a firewall may let out this node and not its root.
  */
 final class OtherTree {
     /** The time to wait before moving. A root that can connect to the other tree merges with it sooner. */
@@ -35,10 +34,7 @@ final class OtherTree {
         this.place = parts.place;
     }
 
-    /**
-     * Probes some of the given members, which may be in another tree, to learn which root they follow. Does nothing
-     * unless this node is an edge node that is attached to a tree and is not its root.
-     */
+    /** Probes some of the given members for their root, if this is an attached edge node other than the root. */
     void introduced(List<NodeId> members) {
         if (context.id().isEdge() && place.isAttached() && !place.isRoot()) {
             members.stream()
@@ -48,9 +44,8 @@ final class OtherTree {
     }
 
     /**
-     * Schedules a move to another tree, because the member {@code from} has reported a root that ranks higher than this
-     * node's root. Does nothing unless this is an edge node. A move that is already scheduled is replaced only if the
-     * reported root ranks higher than the root of that move's target tree.
+     * Schedules an edge node's move to the tree of a higher-ranked root that {@code from} has reported. A scheduled
+     * move is replaced only for a root that ranks higher still.
      */
     void heardOf(Member root, NodeId from) {
         if (context.id().isEdge() && (betterRoot == null || root.rank().isBetterThan(betterRoot.rank()))) {

@@ -13,29 +13,20 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * Selects a parent for two kinds of nodes: a node that accepts no connections, and a node behind NAT that needs a
- * parent outside its own network. A <i>slot</i> is a parent's capacity for one child. In addition to its slots for
- * ordinary children, a parent has many slots for each of these two kinds. It is <i>full</i> when all slots for this
- * node's kind are taken.
- *
- * <p>If these nodes chose by least {@linkplain ParentCost cost}, which is roughly the delay from the root, all of them
- * would choose the root. Instead, they choose at random among the <i>near</i> parents, those whose cost is {@linkplain
- * #isNear close to the least}. The probability is proportional to a parent's free slots, so that nodes which search at
- * the same time spread out.
+ * Selects a parent for a node that needs an outbound or NAT slot. By least cost, all such nodes would choose the root.
+ * Instead, they choose at random among the {@linkplain #isNear near} parents, in proportion to their free slots, so
+ * that nodes which search at the same time spread out.
  */
 final class OutboundChoice {
     /**
-     * A parent is near if its cost exceeds the least cost by at most a margin. The margin is {@link #NEAR_NANOS} plus
-     * the smaller of the least cost and this constant. It is thus less than the penalty for a parent in another site
-     * (data centre or zone), so a parent in a more distant site than the cheapest one is not near.
+     * A parent is near if it exceeds the least cost by at most {@link #NEAR_NANOS} plus the smaller of the least cost
+     * and this constant. That is less than the penalty for another site, so a parent in a more distant site is not
+     * near.
      */
     private static final long DOUBLED_NANOS_MAX = ParentCost.SITE_STEP_NANOS / 2;
 
     private static final long NEAR_NANOS = 25_000_000;
-    /**
-     * The smallest difference between the free slots of two parents for which a child moves from one to the other. Such
-     * a move reduces the difference by 2.
-     */
+    /** The smallest difference in free slots for which a child moves. The move reduces the difference by 2. */
     private static final int IMBALANCE_MIN = 4;
 
     private record Option(NodeId node, long costNanos, int freeSlots) {}
@@ -51,10 +42,7 @@ final class OutboundChoice {
         this.cost = cost;
     }
 
-    /**
-     * Returns whether {@link #move}, in its latest comparison of free slots, found a near parent with at least {@link
-     * #IMBALANCE_MIN} more than the current parent. Clears that result.
-     */
+    /** Returns and clears whether {@link #move} last saw a near parent with {@link #IMBALANCE_MIN} more free slots. */
     boolean takeImbalance() {
         boolean seen = imbalanceSeen;
         imbalanceSeen = false;
@@ -62,10 +50,9 @@ final class OutboundChoice {
     }
 
     /**
-     * Selects a peer to ask for a slot or, if all peers are full, for a list of its children. If this node already has
-     * a parent and only seeks a better one, {@link #move} decides, and no full peer is asked.
+     * Selects a peer to ask for a slot or, if all are full, for its children. In a look, {@link #move} decides.
      *
-     * @param redirected the full members that have already listed their children in this round (one pass of the search)
+     * @param redirected the full members that have already listed their children in this round
      */
     Optional<Choice> best(
             Goal goal, Collection<NodeId> answered, Predicate<NodeId> isUsable, Set<NodeId> redirected, Place place) {
@@ -87,8 +74,7 @@ final class OutboundChoice {
             return move(open, answered, place).map(option -> new Choice(option.node()));
         }
         if (open.isEmpty()) {
-            // All peers are full, so ask one of them for its children. A round may ask only a limited number of full
-            // peers. The choice is random, so that the next round explores a different part of the tree.
+            // The choice is random, so that the next round explores a different part of the tree.
             return full.isEmpty() || redirected.size() >= AttachSettings.LOOK_LIMIT
                     ? Optional.empty()
                     : Optional.of(new Choice(full.get(context.random.nextInt(full.size()))));
@@ -126,9 +112,8 @@ final class OutboundChoice {
     }
 
     /**
-     * Returns the lowest cost among the peers in the tree whose round-trip time was measured in the last ten minutes,
-     * whether by the current search or by an earlier one. A node behind NAT ignores the peers in its own network. If
-     * nearness depended only on the current search, a node could keep moving between the same parents.
+     * Returns the lowest cost among all recently measured peers; behind NAT, local peers are ignored. If nearness
+     * depended only on the current search, a node could keep moving between the same parents.
      */
     private long leastKnownNanos() {
         long least = Long.MAX_VALUE;

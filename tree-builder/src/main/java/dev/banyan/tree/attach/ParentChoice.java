@@ -13,14 +13,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Selects the peer that this node asks next to become its parent (an <i>attach request</i>), among the peers that have
- * responded to probes. A <i>slot</i> is the capacity for one child, and a peer without a free slot is <i>full</i>. A
- * full peer <i>redirects</i> a request by listing its children. The {@linkplain ParentCost cost} of a position in the
- * tree is roughly its delay from the root.
- *
- * <p>There are three possible choices. This node can ask the cheapest peer that has a free slot. It can ask a cheaper
- * full peer, in order to learn of that peer's children. It can also ask for the slot of a full peer's child, if
- * displacing the child lowers the total cost of the child's subtree and this node's subtree.
+ * Selects the target of the next attach request among the peers that have responded to probes. That is the cheapest
+ * peer with a free slot, or a cheaper full peer: either to learn of its children, or to displace one of them.
  */
 final class ParentChoice {
     /**
@@ -32,14 +26,7 @@ final class ParentChoice {
     private static final int EXPLORE_LIMIT = 5;
 
     /**
-     * An attach request to send to {@code node}.
-     *
-     * @param displaces the child of {@code node} to displace; empty to request a free slot
-     * @param offers the displaced child's new parent if the child and this node swap positions. That is this node's
-     *     current parent, or this node itself if it displaces its own parent. Empty if there is no swap and the child
-     *     simply moves below this node
-     * @param lastResort whether this node also accepts one of the extra slots for children that accept no connections;
-     *     see {@link LastResort}
+     * An attach request to send to {@code node}. {@link AttachMessage.AttachRequest} describes the other components.
      */
     record Choice(NodeId node, Optional<NodeId> displaces, Optional<NodeId> offers, boolean lastResort) {
         Choice(NodeId node, Optional<NodeId> displaces, Optional<NodeId> offers) {
@@ -69,10 +56,7 @@ final class ParentChoice {
         this.outbound = new OutboundChoice(context, table, cost);
     }
 
-    /**
-     * Returns and clears the result of {@link OutboundChoice}'s latest comparison of free slots: whether a nearby peer
-     * has at least {@link OutboundChoice#IMBALANCE_MIN} more free slots than this node's current parent.
-     */
+    /** See {@link OutboundChoice#takeImbalance}. */
     boolean takeImbalance() {
         return outbound.takeImbalance();
     }
@@ -92,10 +76,8 @@ final class ParentChoice {
         if (!context.self.isBehindNat()) {
             return cheapest(goal, answered, isUsable, redirects, placesAsked, subtreeSize, freeSlots, place);
         }
-        // This node is behind NAT, so members in other networks cannot connect to it. It prefers a parent in its own
-        // network. Failing that, it lets OutboundChoice select a remote parent. A node that only seeks a better
-        // position (MOVE) ignores remote parents if it already has a local parent, or if such moves are suspended
-        // because they would disturb a running file transfer.
+        // Behind NAT, prefer a parent in the same network. A look ignores remote parents if this node already has a
+        // local parent, or if moves are suspended.
         Optional<Choice> local = cheapest(
                 goal,
                 answered.stream().filter(this::isLocal).toList(),
@@ -115,10 +97,7 @@ final class ParentChoice {
                         place);
     }
 
-    /**
-     * Whether the peer may be on this node's local network. If this node is not behind NAT, every peer with a known
-     * position counts as local.
-     */
+    /** Whether the peer may be on this node's local network. Without NAT, every peer with a known position is. */
     private boolean isLocal(NodeId node) {
         CandidateTable.Known known = table.get(node);
         return known != null && known.position != null && !context.isBehindNatFor(known.position.site());
@@ -186,9 +165,8 @@ final class ParentChoice {
     }
 
     /**
-     * As a last resort, selects a leaf that does not respond to probes, in order to displace it. Only an edge node (one
-     * outside the Pekko cluster) qualifies. Such a leaf may be behind a firewall. No member can then attach to the
-     * leaf, but the leaf can still connect to this node and become its child.
+     * As a last resort, selects a leaf edge node that does not respond to probes, in order to displace it. It may be
+     * behind a firewall, so that no member can attach to it, but it can still dial this node.
      */
     Optional<Choice> placeOfSilentLeaf(
             Map<NodeId, List<ChildHint>> redirects, Set<NodeId> placesAsked, Predicate<NodeId> isSilent, Place place) {
@@ -209,9 +187,8 @@ final class ParentChoice {
     }
 
     /**
-     * Selects a child of a full member to ask next, without probing. Used by a search that has followed many redirects
-     * or runs on a node that is short of CPU time. Children with a free slot are preferred. Of two random children, the
-     * one with the smaller subtree wins, so that nodes which search at the same time spread out.
+     * Selects a child of a full member to ask next, without probing, preferably one with a free slot. Of two random
+     * children, the one with the smaller subtree wins, so that nodes which search at the same time spread out.
      */
     Optional<NodeId> descend(List<ChildHint> children, Predicate<NodeId> isUsable) {
         List<ChildHint> usable = children.stream()
@@ -247,10 +224,7 @@ final class ParentChoice {
         return position.accepts(goal.urgency()) ? Verdict.COSTS_MORE : Verdict.FULL;
     }
 
-    /**
-     * Whether this node may join the peer's tree. If this node is itself a root, the peer's root must rank higher in
-     * the root election. Otherwise, any root is acceptable. False if the peer's root is unknown.
-     */
+    /** Whether the peer's root is known and this node {@linkplain Place#mayFollow may follow} it. */
     static boolean followsFittingRoot(Position position, Place place) {
         return position.root().filter(place::mayFollow).isPresent();
     }

@@ -8,8 +8,7 @@ import java.util.function.Supplier;
  * Computes the cost of attaching a node below a given parent. The cost is a time per member of the node's subtree: the
  * node's delay from the root, plus a fraction of the delay of the link to that parent. The second term favours short
  * links, which share few routers with other links. That term counts once for the whole subtree, and so is divided by
- * the subtree's size. A link between two {@linkplain Site sites}, such as data centres, adds a penalty that is meant to
- * outweigh any difference in delay.
+ * the subtree's size. A link between two sites adds a penalty that is meant to outweigh any difference in delay.
  */
 final class ParentCost {
     /** The penalty for a link between two sites, per unit of {@link Site#distanceTo}. */
@@ -41,10 +40,7 @@ final class ParentCost {
                 : SITE_STEP_NANOS * child.get().distanceTo(parent.get());
     }
 
-    /**
-     * Returns the cost per member of the node's subtree, without the penalty for another site. {@code subtreeSize}
-     * includes the node itself.
-     */
+    /** Returns the cost without the penalty for another site. {@code subtreeSize} includes the node itself. */
     long nanos(long parentDelayNanos, long rttNanos, int subtreeSize) {
         return parentDelayNanos + rttNanos / 2 + ofLinkNanos(rttNanos) / subtreeSize;
     }

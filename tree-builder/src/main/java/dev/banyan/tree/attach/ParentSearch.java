@@ -21,19 +21,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state machine of a search for a parent. The caller may name <i>preferred</i> peers, which get an attach request
- * immediately. The search probes the other peers, sends an attach request to the best, and dials the peer that accepts.
- * A <i>round</i> ends when no peer is left to ask. Probes and requests normally use the <i>control channel</i>, which
- * carries messages between any two members. A <i>link</i> is the connection between a child and its parent.
- *
- * <p>A <i>slot</i> is the capacity for one child. A peer without a free slot is <i>full</i>, and <i>redirects</i> a
- * request by listing its children as further candidates. A request may also <i>displace</i> one of those children, that
- * is, ask for its slot. An <i>orphan</i> is a node that has lost its parent or must leave it. The <i>failover plan</i>
- * lists the new parents that the old parent assigned to its children in advance.
- *
- * <p>A search is <i>voluntary</i> if this node has a parent and only wants a better one. The same state machine serves
- * joining nodes, orphans and voluntary searches; a {@link Goal} states which slots a search may take and when it gives
- * up. The <i>cost</i> of a parent is roughly the delay from the root that this node would have below that parent.
+ * The state machine of a search for a parent, for joining nodes, orphans and looks alike. The caller may name preferred
+ * peers, which get an attach request immediately. The search probes the other peers, sends an attach request to the
+ * best, and dials the peer that accepts. A {@link Goal} states which slots it may take and when it gives up.
  */
 final class ParentSearch {
     /** The initial delay before an unsuccessful search is retried. */
@@ -113,7 +103,6 @@ final class ParentSearch {
          */
         boolean isExcluded(NodeId node);
 
-        /** Returns the number of members in this node's subtree, including this node. */
         int subtreeSize();
 
         /** Returns the number of slots that this node could give to a displaced child. */
@@ -139,17 +128,12 @@ final class ParentSearch {
     private static final int MAX_ROUND_SHIFT = 3;
     private static final long BLOCK_FACTOR = 5;
     /**
-     * The number of redirects in one round after which a search tries only one child of each full peer, because probing
-     * all children would eventually visit the whole tree. A node that is short of CPU time tries only one child from
-     * the first redirect on. From the {@link AttachSettings#LOOK_LIMIT}-th such redirect on, no child is tried. These
-     * restrictions do not apply to a voluntary search, to a node that accepts no connections, or to a node behind NAT
-     * whose network differs from that of the full peer.
+     * The number of redirects in one round (0 on a starved node) after which a search tries only one child of each full
+     * peer, because probing all children would visit the whole tree. From the {@link AttachSettings#LOOK_LIMIT}-th such
+     * redirect on, it tries none. Looks, and searches for an outbound or NAT slot, are exempt.
      */
     private static final int BROAD_REDIRECTS_MAX = 32;
-    /**
-     * The number of consecutive unanswered probes after which a node counts as unresponsive, although it responded
-     * earlier in this search.
-     */
+    /** The number of consecutive unanswered probes after which a node that has responded counts as unresponsive. */
     private static final int UNANSWERED_MAX = 4;
 
     private final AttachContext context;
@@ -174,10 +158,7 @@ final class ParentSearch {
     private PlaceReason targetReason = Reasons.ADVISED;
     /** Whether the attach request is sent in the link handshake. */
     private boolean dialsWithRequest;
-    /**
-     * Whether the handshake that carried the attach request has succeeded, so that the response will arrive on the
-     * link.
-     */
+    /** Whether the handshake with the attach request has succeeded, so that the response will arrive on the link. */
     private boolean answerFollows;
 
     private @Nullable NodeId displaced;
@@ -247,10 +228,7 @@ final class ParentSearch {
         return phase == Phase.DIALLING && node.equals(target);
     }
 
-    /**
-     * Whether a link to the node is being dialled, either for a reserved slot or with an attach request in the
-     * handshake.
-     */
+    /** Whether the node is being dialled, for a reserved slot or with an attach request in the handshake. */
     boolean hasDialled(NodeId node) {
         return isDialling(node) || isDialledWithRequest(node);
     }
@@ -306,10 +284,8 @@ final class ParentSearch {
     }
 
     /**
-     * Advances the {@linkplain MembershipRecord#attachNumber attach number} after a failed or abandoned dial. Each
-     * attach request carries that number. When other members receive several records that name a parent for this node,
-     * the number tells them which record is the latest. The unanswered requests carried the old number, so they are
-     * forgotten. A late acceptance of one of them would otherwise register this node under the old number.
+     * Advances the attach number after a failed or abandoned dial; see {@link Place#renew}. The unanswered requests are
+     * forgotten, because a late acceptance would register this node under the old number.
      */
     private void spendNumber() {
         place.renew();
@@ -462,19 +438,12 @@ final class ParentSearch {
         }
     }
 
-    /**
-     * Whether the child is worth a probe. Always true unless the search is voluntary. The caller applies the
-     * restrictions of {@link #BROAD_REDIRECTS_MAX} separately.
-     */
+    /** Whether the child is worth a probe. Always true unless the search is a look. */
     private boolean isPromising(Goal g, NodeId parent, ChildHint hint) {
         return g.urgency() != Urgency.MOVE || surroundings.isPromising(parent, hint, g.costBoundNanos());
     }
 
-    /**
-     * Whether the refusal means that a displacement has timed out. In that case, this node asked for the slot of a
-     * child that does not respond to probes, and the refusal arrived only after the time that the child is given to
-     * move.
-     */
+    /** Whether the refusal means that the handover of an unresponsive child's slot has timed out. */
     boolean isLapsedHandover(NodeId from, AttachMessage.AttachRefused refused) {
         Requests.Request what = requests.answered(from, refused.sequence());
         return what != null
@@ -498,9 +467,8 @@ final class ParentSearch {
     }
 
     /**
-     * Records a peer's position in the tree. If the peer's round-trip time has not been measured, also records the
-     * response time of the request as the round-trip time. An unmeasured time of 0 would make the peer seem the
-     * nearest.
+     * Records a peer's position. An unmeasured peer gets the response time as its round-trip time, because a time of 0
+     * would make it seem the nearest.
      */
     private void heard(Requests.Request what, Position position) {
         if (table.isMeasured(what.node())) {
@@ -527,10 +495,7 @@ final class ParentSearch {
         return Optional.of(found);
     }
 
-    /**
-     * Handles an opened link. Returns whether its handshake carried an attach request, whose response will follow on
-     * the link.
-     */
+    /** Handles an opened link. Returns whether its handshake carried an attach request, so that a response follows. */
     boolean onAnswerFollows(NodeId peer) {
         answerFollows |= isDialledWithRequest(peer);
         return isDialledWithRequest(peer);
@@ -545,8 +510,7 @@ final class ParentSearch {
         if (g != null && isDialledWithRequest(peer)) {
             spendNumber();
             if (surroundings.isReconnecting(peer)) {
-                // The peer is the former parent, which this node redialled. Do not repeat the request, so that the
-                // peers of the failover plan are asked without delay.
+                // Do not ask the former parent again, so that the targets of the failover plan are asked without delay.
                 resume();
                 return;
             }
@@ -684,10 +648,8 @@ final class ParentSearch {
     }
 
     /**
-     * Whether this node is searching for a parent in a tree with a higher-ranked root, and the peer is not in such a
-     * tree. The peer counts as not being in one if it has reported no root, or a root that ranks no higher than this
-     * node's current root. Always false if the peer has not responded in this round. Also false if this node is itself
-     * a root, because {@link ParentChoice#followsFittingRoot} then compares the ranks.
+     * Whether this node, which is not a root, seeks a higher-ranked root's tree, and the peer has reported no such root
+     * in this round. On a root, {@link ParentChoice#followsFittingRoot} compares the ranks.
      */
     private boolean isInOwnTree(NodeId node) {
         if (goal == null || goal.cause() != Cause.BETTER_ROOT || place.isRoot() || !answered.contains(node)) {
@@ -705,9 +667,8 @@ final class ParentSearch {
     }
 
     /**
-     * Whether the node is the current parent and must be probed although it is not a candidate. This applies if this
-     * node accepts no connections, or is behind NAT with a parent in another network. Such a node decides whether to
-     * move by comparing its parent's free slots with those of other peers; see {@link OutboundChoice}.
+     * Whether the node is the current parent, and must be probed because {@link OutboundChoice} compares its free
+     * slots.
      */
     private boolean isComparedParent(NodeId node) {
         return (!context.id().isDialable() || !place.hasLocalParent())

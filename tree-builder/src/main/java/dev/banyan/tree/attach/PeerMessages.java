@@ -11,15 +11,9 @@ import dev.banyan.tree.protocol.TreeEvent.Cause;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * Dispatches messages from peers to the components of an {@link Attachment}, the state machine that selects this node's
- * parent and admits its children. Messages that violate the protocol are ignored.
- */
+/** Dispatches peer messages to the components of an {@link Attachment}, and ignores those that violate the protocol. */
 final class PeerMessages implements AttachMessage.Visitor {
-    /**
-     * The maximum length of the path from the root; a longer path is treated as a cycle. Far above the expected depth
-     * of log(N).
-     */
+    /** A longer ancestor path is treated as a cycle. Far above the expected depth of log(N). */
     private static final int PATH_LIMIT = 128;
 
     private static final int ASSIGNMENTS_MAX = 1024;
@@ -35,12 +29,7 @@ final class PeerMessages implements AttachMessage.Visitor {
         this.from = context.id();
     }
 
-    /**
-     * Handles one message from a peer.
-     *
-     * @return true if no timer of the {@link Attachment} needs to be recomputed. Only a probe request or a probe reply
-     *     can return true
-     */
+    /** Handles one message. Returns true if no timer needs to be recomputed, which only probes and replies can. */
     boolean handle(NodeId sender, AttachMessage message) {
         from = sender;
         timersStand = false;
@@ -71,9 +60,7 @@ final class PeerMessages implements AttachMessage.Visitor {
             parts.search.onProbed(peer);
         });
         message.position().root().ifPresent(r -> parts.claims.heardOf(r, from));
-        // It is enough to compare the timers of 'search' and 'otherTree'. Whenever one of the calls above moves another
-        // component's timer to an earlier time, that call also emits an effect (an action such as sending a message),
-        // so hasNoEffects returns false.
+        // Two timers suffice: a call above that advances any other timer also emits an effect.
         timersStand = context.hasNoEffects()
                 && parts.search.nextWakeNanos() == searchWakeNanos
                 && parts.otherTree.nextWakeNanos() == otherTreeWakeNanos;
@@ -274,9 +261,8 @@ final class PeerMessages implements AttachMessage.Visitor {
         if (message.knownSize() <= parts.roster.size() + 1) {
             parts.reports.beginAnew();
         } else if (!parts.search.isActive()) {
-            // The parent counts too many members in this subtree. Advance this node's MembershipRecord.attachNumber, as
-            // if the node had attached to its parent again. The ancestors then expect a report of the whole subtree,
-            // and evict the members that the report omits.
+            // The parent counts too many members. After a new attach number, the ancestors expect a report of the whole
+            // subtree, and evict the members that it omits.
             parts.place.renew();
         }
     }

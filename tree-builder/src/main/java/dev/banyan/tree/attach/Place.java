@@ -10,19 +10,12 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * This node's position in the tree: its parent, its root, the path from the root, and the age of the last root
- * heartbeat ("beacon" in identifiers). Only a recent heartbeat proves that the node is attached. A responsive parent
- * does not, because two nodes that have lost their parents can adopt each other.
- *
- * <p>The tree is <i>idle</i> while heartbeats arrive at a reduced rate instead of the <i>full rate</i>; see {@link
- * IdleMode}. A node is <i>starved</i> while it is short of CPU time. The <i>attach number</i> is the sequence number of
- * this node's {@link MembershipRecord}; ancestors use it to determine which reported parent is the latest.
+ * This node's place in the tree: its parent, root and ancestor path, and the age of the last root heartbeat. Only a
+ * recent heartbeat proves that the node is attached. A responsive parent does not, because two orphans can adopt each
+ * other.
  */
 final class Place {
-    /**
-     * The factor by which a starved node extends the heartbeat timeout. The result is about as long as a starved node
-     * waits before it suspects that a silent link has failed.
-     */
+    /** Extends a starved node's heartbeat timeout to about the time after which it suspects a silent link. */
     private static final int STARVED_TIMEOUTS = 12;
 
     private final AttachContext context;
@@ -31,10 +24,7 @@ final class Place {
     private boolean parentLeaving;
     private long parentRttNanos;
     private long attachNumber;
-    /**
-     * Whether the {@linkplain MembershipRecord#attachNumber attach number} has changed and has not been reported to the
-     * parent yet.
-     */
+    /** Whether the attach number has changed and has not been reported to the parent yet. */
     private boolean renewed;
 
     private @Nullable Member root;
@@ -49,11 +39,10 @@ final class Place {
     private long adriftAtNanos;
     private long adriftNanos;
     /**
-     * The object from which this node reads heartbeats in a simulation, instead of receiving each one as a message. If
-     * set, it overrides {@link #beaconNumber} and {@link #beaconAtNanos}.
+     * In a simulation, the source of heartbeats. If set, it overrides {@link #beaconNumber} and {@link #beaconAtNanos}.
      */
     private @Nullable RootHeartbeatStream stream;
-    /** Tracks <i>false alarms</i>: heartbeat timeouts that occurred although the root was alive. */
+    /** The heartbeat timeouts that occurred although the root was alive. */
     private final FalseAlarms falseAlarms = new FalseAlarms();
 
     private boolean seemsLost;
@@ -64,10 +53,7 @@ final class Place {
     /** The interval between heartbeats while the tree is idle; 0 at the full rate. */
     private long idleIntervalNanos;
 
-    /**
-     * The value of {@link #slackNanos()} just before the heartbeat rate last changed. {@link #pacedAtNanos} is the time
-     * of that change.
-     */
+    /** The value of {@link #slackNanos()} before the heartbeat rate last changed, at {@link #pacedAtNanos}. */
     private long formerSlackNanos;
 
     private long pacedAtNanos = Long.MIN_VALUE;
@@ -113,10 +99,7 @@ final class Place {
         return hasRoot(context.id());
     }
 
-    /**
-     * Whether this node may join the tree of the given root. If this node is itself a root, the other root must have a
-     * better rank in the root election.
-     */
+    /** Whether this node may join the tree of the given root. A root joins only a root that outranks it. */
     boolean mayFollow(Member other) {
         return !isRoot() || other.rank().isBetterThan(context.self.rank());
     }
@@ -144,7 +127,7 @@ final class Place {
         return parentCoordinate;
     }
 
-    /** Returns the parent's site, such as its data centre; empty if the parent runs a version without sites. */
+    /** Returns the parent's site; empty if the parent runs a version without sites. */
     Optional<Site> parentSite() {
         return parentSite;
     }
@@ -172,10 +155,7 @@ final class Place {
         return isRoot() ? 0 : parentDelayNanos + parentRttNanos / 2;
     }
 
-    /**
-     * Returns the cost of keeping the current parent, as defined by {@link ParentCost}; 0 at the root. {@code
-     * subtreeSize} is the size of this node's subtree.
-     */
+    /** Returns the cost of keeping the current parent; 0 at the root. */
     long costNanos(ParentCost cost, int subtreeSize) {
         return isRoot() ? 0 : cost.nanos(parentDelayNanos, parentRttNanos, subtreeSize) + cost.ofSiteNanos(parentSite);
     }
@@ -184,10 +164,7 @@ final class Place {
         return isRoot() || (parent != null && root != null && beaconAge() <= beaconTimeoutNanos());
     }
 
-    /**
-     * Returns the heartbeat timeout: the age that the last heartbeat may reach while this node still counts as
-     * attached. The timeout is longer while the tree is idle, while the node is starved, and after false alarms.
-     */
+    /** Returns the age that the last heartbeat may reach while this node still counts as attached. */
     long beaconTimeoutNanos() {
         int factor = context.starved ? STARVED_TIMEOUTS : falseAlarms.factor();
         return factor * context.settings.beaconTimeout().toNanos() + slackNanos();
@@ -231,9 +208,8 @@ final class Place {
     }
 
     /**
-     * Restarts the wait for the next heartbeat after a stall: this node ran much later than scheduled, so a heartbeat
-     * may be waiting unread. The stall counts as a false alarm. Does nothing if this node has no parent, or has already
-     * handled a stall since the last heartbeat.
+     * Restarts the wait for the next heartbeat after this node ran much later than scheduled, because one may be
+     * waiting unread. The stall counts as a false alarm. Applies at most once per heartbeat.
      */
     void stalled() {
         if (parent != null && !stallExcused) {
@@ -243,9 +219,7 @@ final class Place {
         }
     }
 
-    /**
-     * Records a heartbeat timeout. If another heartbeat of the same root arrives, the timeout counts as a false alarm.
-     */
+    /** Records a heartbeat timeout. It counts as a false alarm if another heartbeat of the same root arrives. */
     void beaconLost() {
         seemsLost = true;
     }
@@ -297,10 +271,7 @@ final class Place {
         beaconAtNanos = context.now();
     }
 
-    /**
-     * Refreshes the stored {@link Member} record of the root. Called when this node is the root and its own record has
-     * changed.
-     */
+    /** Refreshes the root's {@link Member} record after this node, as the root, has changed its own. */
     void rootChanged() {
         root = context.self;
     }
@@ -329,10 +300,7 @@ final class Place {
         followedAtNanos = context.now();
     }
 
-    /**
-     * Sets the root. Each root numbers its own heartbeats, so a change of root discards the last heartbeat and its
-     * number.
-     */
+    /** Sets the root. Each root numbers its own heartbeats, so a change of root discards the last heartbeat. */
     private void followRoot(Member newRoot) {
         if (root == null || !root.id().equals(newRoot.id())) {
             leaveStream();
@@ -342,8 +310,7 @@ final class Place {
                     - slackNanos(IdleSettings.INTERVAL_MAX.toNanos())
                     - 1;
             seemsLost = false;
-            // The first heartbeat of a new root arrives later than the message that names the root, so restart the
-            // timeout.
+            // The first heartbeat of a new root arrives after the message that names it, so restart the timeout.
             followedAtNanos = context.now();
         }
         root = newRoot;

@@ -15,11 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Handles changes of this node's position in the tree: losing the parent, attaching to a new one, becoming the root,
- * and losing a child. The root's <i>successor</i> is the member that is designated to replace it. The root sends a
- * periodic <i>heartbeat</i> (a "beacon" in the code) down the tree.
- */
+/** Handles changes of this node's place: losing the parent, attaching, becoming the root, and losing a child. */
 final class PlaceChanges {
     private final AttachParts parts;
     private final AttachContext context;
@@ -50,8 +46,7 @@ final class PlaceChanges {
 
     private void watchBeacon() {
         NodeId parent = place.parent();
-        // A leaving node does not search for a parent. Without the check for leaving, it would report the same
-        // heartbeat timeout on every tick.
+        // A leaving node does not search, so it would report the same heartbeat timeout on every tick.
         if (parent == null || !place.isBeaconLost() || parts.search.isPersistent() || parts.departure.isLeaving()) {
             return;
         }
@@ -73,9 +68,8 @@ final class PlaceChanges {
         NodeId lost = lostParent;
         if (lost != null && isAdrift() && context.now() >= nextAdriftNanos) {
             nextAdriftNanos = context.now() + context.settings.beaconInterval().toNanos();
-            // The announcement to the children names the member that was lost. While this node redials its parent, it
-            // names itself instead of the parent. The parent may be the root, and the root's successor may be in this
-            // subtree. If the root were named as lost, the successor would try to replace the root.
+            // While redialling the parent, name this node as lost. If the parent is the root, naming it would make a
+            // successor in this subtree take over.
             NodeId named = parts.reconnect.isTarget(lost) ? context.id() : lost;
             parts.rootDuty.passOn(new AttachMessage.Adrift(named, lostIsGone, parts.search.searchingNanos()));
         }
@@ -95,17 +89,14 @@ final class PlaceChanges {
     }
 
     /**
-     * Starts a search after the path to the root through the parent was lost, unless this node is leaving. If the link
-     * has closed although the parent may still be running, the search first redials the parent; {@link Reconnect#begin}
-     * lists the exceptions. The search then tries the new parents that the lost parent assigned in advance, in its
-     * {@linkplain FailoverDuty failover plan}.
+     * Starts a search after the path to the root was lost, unless this node is leaving. The search first redials the
+     * parent if {@link Reconnect} asks for that, and then tries the targets of the failover plan.
      */
     void orphaned(NodeId parent, Cause cause, String detail, boolean gone) {
         nextAdriftNanos = context.now();
         lostIsGone = gone;
         if (parent.equals(lostParent) && parts.search.isPersistent()) {
-            // The loss is already known, so the running search continues. This happens, for example, when a link that
-            // had fallen silent closes.
+            // The loss is already known, for example if a silent link now closes. The running search continues.
             return;
         }
         orphanedAtNanos = context.now();
@@ -121,8 +112,8 @@ final class PlaceChanges {
     }
 
     /**
-     * Starts a search because the parent is leaving, unless a search that retries until it succeeds is already running.
-     * The parent keeps the link open until this node has moved or a timeout expires.
+     * Starts a search because the parent is leaving, unless a persistent search is running. The parent keeps the link
+     * open until this node has moved or a timeout expires.
      */
     void parentLeaves() {
         place.parentLeaves();
@@ -182,8 +173,7 @@ final class PlaceChanges {
     /**
      * Makes this node the root.
      *
-     * @param other the root that this node replaces because this node has a better rank in the root election; empty if
-     *     this node becomes the root for another reason
+     * @param other the root that this node replaces because it outranks it; otherwise empty
      */
     void becomeRoot(Cause cause, PlaceReason.Basis basis, Optional<NodeId> other) {
         parts.search.cancel("this node is now the root");
@@ -203,13 +193,9 @@ final class PlaceChanges {
         parts.failover.refresh();
     }
 
-    /**
-     * Handles a change of the description that this node advertises to the group: its rank in the root election, its
-     * maximum number of children, its site (such as its data centre) or its connectivity.
-     */
+    /** Handles a change of this node's rank, fan-out, site or connectivity. */
     void selfChanged(String reason) {
-        // Cancel the search, because an attach request in flight carries the old description. A search that must
-        // continue until it succeeds is restarted below.
+        // An attach request in flight carries the old description. A persistent search is restarted below.
         Optional<Goal> needed = parts.search.goal().filter(Goal::persistent);
         parts.search.cancel(reason);
         if (place.isRoot()) {
@@ -245,13 +231,7 @@ final class PlaceChanges {
         childGone(child, reason, false, false);
     }
 
-    /**
-     * Removes a child.
-     *
-     * @param gone whether the child will never return under this ID, because its process has exited or it has left the
-     *     group
-     * @param left whether the child left the group gracefully
-     */
+    /** Removes a child. {@link MembershipRecord} describes {@code gone} and {@code left}. */
     void childGone(NodeId child, String reason, boolean gone, boolean left) {
         Child removed = parts.children.remove(child);
         if (removed == null) {
@@ -261,8 +241,7 @@ final class PlaceChanges {
         parts.roster.apply(
                 child, new MembershipRecord(removed.member, removed.attachNumber, Optional.empty(), gone, left));
         if (gone || removed.silent) {
-            // In an idle tree, heartbeats run at a reduced rate and the protocol that finds nearby members pauses. That
-            // protocol cannot notice the loss of the child while it is paused, so end the idle state in the whole tree.
+            // A paused tree builder cannot notice the loss of the child, so end the idle state in the whole tree.
             parts.idle.treeChanged();
         }
         parts.rootDuty.pollSoon();

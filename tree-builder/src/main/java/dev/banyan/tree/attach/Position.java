@@ -7,18 +7,14 @@ import dev.banyan.tree.protocol.WireBytes;
 import java.util.Optional;
 
 /**
- * A node's position in the tree and its capacity as a parent. A <i>slot</i> is the capacity for one child.
+ * A node's position in the tree and its capacity as a parent.
  *
- * @param root the root of the node's tree; empty if the node has none yet
- * @param attached whether the node is the root, or has a parent and has recently received a heartbeat from the root
- * @param delayNanos the delay from the root to the node along the tree. Unless it is the root, a node on a metered
- *     connection adds a fixed penalty to this delay, so that other nodes prefer unmetered parents
+ * @param root empty if the node has none yet
+ * @param attached whether the node is the root, or has a parent and a recent root heartbeat
+ * @param delayNanos the delay from the root along the tree. A metered node other than the root adds a fixed penalty
  * @param freeSlots the slots available to nodes that join or move voluntarily
- * @param freeOrphanSlots the slots available to nodes that have lost their parent or must leave it, including those
- *     counted in {@code freeSlots}
- * @param coordinate the node's network coordinate, which predicts round-trip times
- * @param site the set of nearby members to which the node belongs, such as its data centre; empty for a protocol
- *     version without sites
+ * @param freeOrphanSlots the slots available to orphans, including those counted in {@code freeSlots}
+ * @param site empty for a protocol version without sites
  */
 public record Position(
         Optional<Member> root,
@@ -39,7 +35,6 @@ public record Position(
         this(root, attached, delayNanos, freeSlots, freeOrphanSlots, coordinate, Optional.empty());
     }
 
-    /** Returns the encoded size in bytes. */
     int wireBytes() {
         return WireBytes.RECORD
                 + WireBytes.of(root, Member::wireBytes)
@@ -51,9 +46,7 @@ public record Position(
                 + WireBytes.of(site, Site::wireBytes);
     }
 
-    /**
-     * Whether the node could accept a request of the given urgency from another node that wants to become its child.
-     */
+    /** Whether the node could accept an attach request of the given urgency. */
     boolean accepts(Urgency urgency) {
         return attached && (urgency == Urgency.ORPHAN ? freeOrphanSlots : freeSlots) > 0;
     }

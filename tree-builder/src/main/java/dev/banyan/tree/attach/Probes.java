@@ -7,8 +7,7 @@ import java.util.LinkedHashSet;
 import java.util.Optional;
 
 /**
- * Tracks the probes that a {@link ParentSearch} has in flight. A probe asks a peer for its {@link Position} in the
- * tree, and measures the round-trip time to that peer. The search stops waiting at a deadline, but late responses are
+ * The probes that a {@link ParentSearch} has in flight. The search stops waiting at a deadline, but late responses are
  * still used, because on an overloaded machine they may be the only ones.
  */
 final class Probes {
@@ -68,10 +67,7 @@ final class Probes {
         return awaited() > 0;
     }
 
-    /**
-     * Limits the remaining wait to the given time. Called when this node has lost its parent or must leave it, and a
-     * probed peer has room for it as a child.
-     */
+    /** Limits the remaining wait, because this node is an orphan and a probed peer has room for it. */
     void hurry(long nanos) {
         deadlineNanos = Math.min(deadlineNanos, context.now() + nanos);
     }
@@ -80,10 +76,7 @@ final class Probes {
         return awaited.isEmpty() ? context.now() : deadlineNanos;
     }
 
-    /**
-     * Records a response. Returns the peer if the response belongs to a probe in {@link #unanswered}, even if it is
-     * late. That map holds only the most recent probes of the current search.
-     */
+    /** Records a response. Returns the peer if the probe is still in {@link #unanswered}, even if it is late. */
     Optional<NodeId> onReply(NodeId from, AttachMessage.ProbeReply reply) {
         Probe probe = unanswered.get(reply.sequence());
         if (probe == null || !probe.node().equals(from)) {

@@ -12,10 +12,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Selects the peers that a node in the tree should probe because, as its parent, they might give it a shorter delay
- * from the root. Round-trip times that have not been measured are predicted from network coordinates ({@link Vivaldi}).
- * The predictions are deliberately low, so that an inaccurate coordinate wastes a probe rather than hiding a better
- * parent.
+ * Selects the peers that a look should probe. Unmeasured round-trip times are predicted from coordinates. The
+ * predictions are deliberately low, so that an inaccurate coordinate wastes a probe rather than hiding a better parent.
  */
 final class Prospects {
     /** The number of peers that a look probes first because their known positions promise an improvement. */
@@ -44,11 +42,9 @@ final class Prospects {
     }
 
     /**
-     * Returns a limited number of peers whose {@linkplain ParentCost cost} as a parent might be below {@code
-     * boundNanos}. Peers that have recently reported their {@linkplain Position position} in the tree come first,
-     * cheapest first. Such a peer is omitted if it is not attached to the tree. It is also omitted if it has no room
-     * for a child and a recent search has already obtained the list of its children. Peers with an outdated position
-     * follow, oldest first, because their position may have improved.
+     * Returns a limited number of peers whose cost might be below {@code boundNanos}. Attached peers with a recent
+     * position come first, cheapest first, unless they are full and {@linkplain Known#isFruitless fruitless}. Peers
+     * with an outdated position follow, oldest first, because their position may have improved.
      *
      * @param staleNanos the age after which a position counts as outdated
      */
@@ -83,9 +79,8 @@ final class Prospects {
     }
 
     /**
-     * Whether a peer's child is worth a probe. The optimistic estimate of the child's cost as a parent must be below
-     * {@code boundNanos}. The child is skipped if it has no room for a child of its own and a recent search has already
-     * obtained the list of its children.
+     * Whether a peer's child is worth a probe: its optimistic cost is below {@code boundNanos}, and it is not both full
+     * and {@linkplain Known#isFruitless fruitless}.
      */
     boolean isPromising(Position parent, ChildHint hint, long boundNanos, int subtreeSize) {
         long delay = parent.delayNanos() + hint.rttNanos() / 2;

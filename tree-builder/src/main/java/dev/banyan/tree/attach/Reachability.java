@@ -9,30 +9,19 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Detects and reports the effects of NAT and firewalls on an edge node (a node outside the Pekko cluster, whose members
- * are called core nodes). A <i>slot</i> is the capacity for one child. A <i>seed</i> is a node that an edge node
- * contacts to join a group. The member with the highest <i>rank</i> is elected as the root of the tree.
+ * Detects and reports the effects of NAT and firewalls on an edge node.
  *
- * <p>This node lowers its rank in two cases. The first is that a seed finds this node to be behind NAT. The second is
- * that this node is a root whose tree fails to merge with another tree, which shows that one of the two roots cannot
- * connect to the other tree.
+ * <p>The node lowers its rank if a seed finds it to be behind NAT, or if it is a root whose tree fails to merge with
+ * another, which shows that one of the two roots cannot connect to the other tree.
  *
- * <p>An edge node may advertise a port that other nodes cannot reach. It still receives requests from nodes that want
- * to become its children, over the connections that it has opened itself. It then reserves slots for children that
- * never connect. If it is the highest-ranked member, it remains the root of a tree that no node can join. Nor can it
- * take over the slot of another node's child, because the displaced child would have to connect to it and become its
- * child.
- *
- * <p>After {@value #LAPSES_MAX} expected children have failed to connect, the edge node gives up its slots and its rank
- * until it restarts or rejoins the group. Its parents then give it an {@linkplain Children.Slot#OUTBOUND outbound
- * slot}, the kind of slot that they give to nodes that accept no connections. Failures are not counted if the node is
- * known to be behind NAT, or if another node has already connected to it.
+ * <p>An edge node may advertise a port that others cannot reach. It still receives attach requests over the connections
+ * that it has opened, and reserves slots for children that never dial. As the root, it heads a tree that no node can
+ * join. Nor can it displace a child, which would have to dial it. After {@link #LAPSES_MAX} such failures, it gives up
+ * its slots and its rank until it restarts or rejoins, and its parents give it an outbound slot. Failures are not
+ * counted behind NAT, or once another node has connected to it.
  */
 final class Reachability {
-    /**
-     * The number of expected children that must fail to connect before this node considers itself unreachable. A single
-     * failure may be due to a child that died.
-     */
+    /** The failed dials after which this node considers itself unreachable. One may be due to a child that died. */
     private static final int LAPSES_MAX = 3;
 
     private static final int STEPPED_DOWN_PREFERENCE = Integer.MIN_VALUE;
@@ -61,10 +50,7 @@ final class Reachability {
      */
     private static final Duration STALLED_AFTER = Duration.ofSeconds(30);
 
-    /**
-     * Replaces {@link #STALLED_AFTER} if this node accepts no connections and at least one candidate parent has
-     * redirected it for lack of a free slot. Waiting longer would not help in that case.
-     */
+    /** Replaces {@link #STALLED_AFTER} for a redirected node that accepts no connections. Waiting would not help it. */
     private static final Duration SLOTLESS_AFTER = Duration.ofSeconds(10);
 
     private final AttachParts parts;
@@ -94,10 +80,7 @@ final class Reachability {
         return member.rank().preference() == STEPPED_DOWN_PREFERENCE;
     }
 
-    /**
-     * Records that this node tried to take another member's position in the tree, and that the member has not become
-     * this node's child in time. The call is ignored under overload, when the member may merely be slow.
-     */
+    /** Records that a displaced child has not dialled this node in time. Ignored under overload. */
     void handoverLapsed() {
         if (!context.starved && context.overload.factor() == 1) {
             reservationsLapsed(1);
@@ -142,13 +125,11 @@ final class Reachability {
     }
 
     /**
-     * Called on a root that has learned of a higher-ranked root, or has received a message from a core node outside its
-     * tree. Does nothing if this root is a core node, is behind NAT, or has already lowered its rank after a failed
-     * merge.
+     * Called on a root that has learned of a higher-ranked root, or has a message from a core node outside its tree.
      *
      * @param member that root or core node
-     * @param informant the node from which the information came. This root includes the informant in its next poll for
-     *     other roots, because the informant may be the only reachable member of the other tree
+     * @param informant the source of the information. It is polled next, because it may be the only reachable member of
+     *     the other tree
      */
     void heardOfOtherTree(NodeId member, NodeId informant) {
         if (demoted || !context.id().isEdge() || context.self.isBehindNat()) {
@@ -179,12 +160,10 @@ final class Reachability {
     }
 
     /**
-     * Called each time that a {@linkplain ParentSearch.Goal#persistent() persistent} parent search has tried all its
-     * candidates without success and is going to retry. Other searches end without this call. Publishes an event, once
-     * per search, if this is an edge node and the search has lasted for {@link #STALLED_AFTER} (or {@link
-     * #SLOTLESS_AFTER}, where that applies).
+     * Called after each unsuccessful round of a persistent search. An edge node publishes an event, once per search,
+     * after {@link #STALLED_AFTER} or {@link #SLOTLESS_AFTER}.
      *
-     * @param fullMembers the number of candidates that redirected this node to other members instead of accepting it
+     * @param fullMembers the number of members that redirected this node
      */
     void searchExhausted(int fullMembers) {
         long searchingNanos = parts.search.searchingNanos();

@@ -13,16 +13,9 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Describes, for later diagnosis, why this node chose a peer as its parent. The description is made when this node asks
- * that peer to accept it as a child. Peers are compared by their <em>cost</em> ({@link ParentCost}), which is mainly
- * the delay from the root through the peer. A <em>verdict</em> is the reason why a peer was rejected.
- */
+/** Describes, for later diagnosis, why this node chose a peer for an attach request and rejected the others. */
 final class Reasons {
-    /**
-     * The reason for a peer that was asked without a comparison of costs, usually because another member recommended
-     * it.
-     */
+    /** The reason for a peer that was asked without a comparison of costs. */
     static final PlaceReason ADVISED = new PlaceReason(Basis.ADVISED, Optional.empty());
 
     private final boolean dialable;
@@ -36,13 +29,8 @@ final class Reasons {
     }
 
     /**
-     * Describes the decision of {@link ParentChoice#best} and the alternatives that it rejected. A node that accepts no
-     * connections always gets {@link Basis#SPREAD}, without alternatives.
-     *
-     * @param wanted the chosen peer
-     * @param answered the peers that were passed to {@link ParentChoice#best}
-     * @param isUsable the filter that was passed to {@link ParentChoice#best}
-     * @param isExcluded whether a peer cannot become the parent, for example because it is in this node's subtree
+     * Describes the decision of {@link ParentChoice#best} for the same arguments, and the rejected alternatives. A node
+     * that accepts no connections always gets {@link Basis#SPREAD}, without alternatives.
      */
     PlaceReason of(
             Goal goal,
@@ -85,20 +73,12 @@ final class Reasons {
         return new PlaceReason.Option(node, verdict, rttNanos, parentDelayNanos + rttNanos / 2, costNanos);
     }
 
-    /**
-     * Whether the peer's cost is not comparable with the others. That is so if the peer has no path to a root, has no
-     * measured round-trip time, or has reported no root. It is also so if this node is itself a root and the peer's
-     * root does not outrank it in the root election.
-     */
+    /** Whether the peer's cost is not comparable with the others. */
     private static boolean isApart(PlaceReason.Option option) {
         return option.verdict() == Verdict.NOT_ATTACHED || option.verdict() == Verdict.WORSE_ROOT;
     }
 
-    /**
-     * Corrects the verdict of a peer that had room for a child but could not be asked. The verdict becomes {@code
-     * BELOW} if {@code isExcluded} holds for the peer. Otherwise it becomes {@code REFUSED}, which usually means that
-     * the peer has recently refused a request or failed.
-     */
+    /** Corrects the verdict of a peer that had a free slot but could not be asked. */
     private static PlaceReason.Option checked(
             PlaceReason.Option option, Predicate<NodeId> isUsable, Predicate<NodeId> isExcluded) {
         if (option.verdict() != Verdict.COSTS_MORE || isUsable.test(option.node())) {

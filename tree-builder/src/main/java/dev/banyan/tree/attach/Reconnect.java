@@ -8,10 +8,9 @@ import org.jspecify.annotations.Nullable;
  * Dials the parent again if its link has closed although the parent may still be running. That happens, for example,
  * when a node closes its connections because a certificate authority is no longer trusted.
  *
- * <p>Dialling the same parent is faster than finding another one. The failover plan, which assigns each child a new
- * parent in advance, assumes that the parent has failed. A search for any new parent sends control messages over
- * connections that may have been closed too. Either can take so long that the root evicts this node from its list of
- * members.
+ * <p>Dialling the same parent is faster than finding another one. The failover plan assumes that the parent has failed.
+ * A search for any new parent sends control messages over connections that may have been closed too. Either can take so
+ * long that the root evicts this node.
  */
 final class Reconnect {
     /** If the link closes again within this time, the fault is probably permanent and the node looks for another parent. */
@@ -25,11 +24,7 @@ final class Reconnect {
         this.parts = parts;
     }
 
-    /**
-     * Makes the parent the first target of the next search, and returns true. Returns false instead if a search that
-     * retries until it finds a parent is already running, this node is leaving, the parent's address is unknown, or the
-     * last attempt was within {@link #INTERVAL_MIN}.
-     */
+    /** Makes the parent the first target of the next search, if it may be redialled now. Returns whether it may. */
     boolean begin(NodeId parent) {
         if (parts.search.isPersistent()
                 || parts.departure.isLeaving()
@@ -46,10 +41,7 @@ final class Reconnect {
         return node.equals(target);
     }
 
-    /**
-     * Ends the attempt once the dial to the former parent has succeeded or failed. If the dial has failed and that
-     * parent was the root, this method reports the loss of the root. The report was deferred during the attempt.
-     */
+    /** Ends the attempt once the dial has succeeded or failed, and reports the deferred loss of a root. */
     void tick() {
         NodeId dialled = target;
         if (dialled == null || parts.search.hasDialled(dialled)) {

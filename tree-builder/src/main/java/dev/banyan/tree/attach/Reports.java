@@ -66,8 +66,7 @@ final class Reports {
         List<MembershipRecord> news = new ArrayList<>();
         if (place.isRenewed()) {
             place.told();
-            // This node has a new attach number (the sequence number of its membership record), although its parent is
-            // the same. Ancestors that see a new number expect the whole subtree to be reported again.
+            // Ancestors that see a new attach number expect the whole subtree again, even below the same parent.
             roster.reportAllAnew();
             news.add(new MembershipRecord(context.self, place.attachNumber(), Optional.of(parent), false, false));
         }

@@ -5,11 +5,7 @@ import dev.banyan.tree.protocol.PlaceReason;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The attach requests (requests to become a node's child) that a search for a parent has sent, and that may still be
- * answered. Each has a unique sequence number. A request is kept after its timeout, so that a late response can still
- * be used.
- */
+/** The attach requests of a search, by sequence number. They outlive their timeout, so that late responses count. */
 final class Requests {
     private static final int REMEMBERED_MAX = 16;
 
@@ -20,11 +16,7 @@ final class Requests {
      * @param reason why the node was chosen
      */
     record Request(NodeId node, long sentNanos, long knownRttNanos, PlaceReason reason) {
-        /**
-         * Returns the known round-trip time, or else the response time of this request. The response time overestimates
-         * the round-trip time if the peer deferred its response, which it does only if the request asks it to displace
-         * one of its children.
-         */
+        /** Returns the known round-trip time, or else the response time, which a handover inflates. */
         long rttNanos(long answeredNanos) {
             return knownRttNanos != 0 ? knownRttNanos : Math.max(1, answeredNanos - sentNanos);
         }
@@ -42,22 +34,17 @@ final class Requests {
         return lastNumber;
     }
 
-    /**
-     * Returns the request that a response refers to; {@code null} if it was not sent to that node or has been
-     * forgotten.
-     */
+    /** Returns the request that a response refers to; null if it went to another node or has been forgotten. */
     @Nullable
     Request answered(NodeId from, long number) {
         Request request = open.get(number);
         return request != null && request.node().equals(from) ? request : null;
     }
 
-    /** Whether the number is that of the latest request. */
     boolean isLast(long number) {
         return number == lastNumber;
     }
 
-    /** Forgets all requests, so that their responses are no longer valid. */
     void forget() {
         open.clear();
     }

@@ -10,11 +10,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides when this node becomes the root of the tree or yields to another root. The members are ordered by their
- * {@linkplain dev.banyan.tree.protocol.Rank rank}. A lost root is replaced by its <i>successor</i>, the highest-ranked
- * member after the root. Of two roots, the higher-ranked one prevails. If there is neither a root nor a successor, the
- * oldest responsive member starts a new tree. A node that accepts no incoming connections does not become the root in
- * any of these ways.
+ * Decides when this node becomes the root or yields to another. The successor replaces a lost root. Of two roots, the
+ * higher-ranked one prevails. If there is neither a root nor a successor, the oldest responsive member starts a new
+ * tree. A node that accepts no connections does not become the root in any of these ways.
  */
 final class RootClaims {
     private final AttachParts parts;
@@ -22,27 +20,15 @@ final class RootClaims {
     private final Place place;
     private long decisionNanos = Long.MAX_VALUE;
     private boolean decisionPostponed;
-    /**
-     * The root that this node, as its successor, has probed to check whether it is alive. {@link #askedAtHeartbeat} is
-     * the number of that root's last heartbeat at the time of the probe.
-     */
+    /** The root that this node, as its successor, has probed. Its last heartbeat was then {@link #askedAtHeartbeat}. */
     private @Nullable Member askedRoot;
 
     private long askedAtHeartbeat;
-    /**
-     * The last root whose process was reported dead, because a connection to it was refused or reset. Members that have
-     * not detected this yet still name it as their root.
-     */
+    /** The last root whose process was reported dead. Members that have not detected this yet still name it. */
     private @Nullable NodeId deadRoot;
-    /**
-     * The leaving root that this node has replaced. {@link #heardOf} ignores peers that name it as their root. It still
-     * ranks higher than this node, and members that have not learned of the change continue to name it.
-     */
+    /** The leaving root that this node has replaced. It still ranks higher, and some members continue to name it. */
     private @Nullable NodeId abdicatedRoot;
-    /**
-     * The higher-ranked root that this node last reported to its own root. Until {@link #nextReportNanos}, only a root
-     * that ranks higher still is reported.
-     */
+    /** The root last reported to this node's root. Until {@link #nextReportNanos}, only a better one is reported. */
     private @Nullable Member reportedRoot;
 
     private long nextReportNanos;
@@ -107,8 +93,7 @@ final class RootClaims {
 
     void tick() {
         if (context.now() > decisionNanos && !decisionPostponed) {
-            // This node's timer fired late, so the root's response to the probe may be waiting unread. Postpone the
-            // decision once.
+            // The timer fired late, so the root's response may be waiting unread. Postpone the decision once.
             decisionPostponed = true;
             long lateNanos = context.now() - decisionNanos;
             decisionNanos = context.now() + Math.min(lateNanos, context.patient(context.settings.probeTimeout()));
@@ -130,9 +115,8 @@ final class RootClaims {
     }
 
     /**
-     * Takes over from a root that has sent {@link AttachMessage.Abdicated} because it is leaving, unless this node is
-     * leaving too. The root sends that message only to its successor. This node therefore acts on it even if the
-     * regular announcement of the successor, which travels down the tree, has not arrived yet.
+     * Takes over from a leaving root, unless this node is leaving too. The root notifies only its successor, so this
+     * node acts even if the ancestor path does not name it as the successor yet.
      */
     void abdicated(NodeId from) {
         Member root = place.root();
@@ -143,10 +127,8 @@ final class RootClaims {
     }
 
     /**
-     * Handles the root that a peer has named as its own. If this node accepts connections and outranks the named root,
-     * {@link #heardOfWorse} decides whether it becomes the root. Otherwise, if this node is a root and the named root
-     * is not in its tree, it tries to join the named root's tree. If instead this node is attached to a tree whose root
-     * ranks below the named root, it notifies its own root.
+     * Handles the root that a peer has named as its own. A node that outranks that root may replace it. Otherwise, a
+     * root tries to join its tree, and a member whose root ranks below it notifies its own root.
      */
     void heardOf(Member root, NodeId from) {
         if (from.equals(deadRoot)) {
@@ -189,11 +171,8 @@ final class RootClaims {
     }
 
     private void heardOfWorse(Member root, NodeId from) {
-        // This node outranks the named root. Unless it is leaving, it becomes the root if it is joining, or if it is
-        // attached to a tree whose root it outranks. If this node has just lost its parent, it waits, because the named
-        // root may be about to yield to a higher-ranked one. It stops waiting once it has searched for a parent for
-        // AttachSettings.claimAfter (longer under overload). It then has no other option, because the members of a tree
-        // refuse a child that outranks their root.
+        // This node outranks the named root. An orphan waits, because that root may be about to yield to a better one.
+        // After claimAfter it has no other option, because a tree refuses a child that outranks its root.
         boolean joining =
                 parts.search.goal().filter(g -> g.cause() == Cause.JOINED).isPresent();
         boolean settled = place.isAttached() && !isFollowingBetterThanSelf();
@@ -216,9 +195,8 @@ final class RootClaims {
     }
 
     /**
-     * Starts a new tree if this node has searched for a parent for {@link AttachSettings#claimAfter} (longer under
-     * overload), and all known members that are older than this node are unresponsive. Does nothing if this node is
-     * leaving, is already the root, or accepts no incoming connections.
+     * Starts a new tree if this node has searched for {@link AttachSettings#claimAfter} (longer under overload), and
+     * all older contacts are unresponsive.
      */
     void foundAnewIfOldest() {
         if (parts.departure.isLeaving()

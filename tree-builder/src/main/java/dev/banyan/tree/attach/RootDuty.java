@@ -10,14 +10,12 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends the root heartbeat and the <i>ancestor path</i> (the members from the root to this node) down the tree, on the
- * root and on every forwarding node. The root also names the successor that will replace it, and polls its
- * <i>contacts</i> (the known members of the group) for other roots, so that separate trees merge quickly.
+ * Sends the root heartbeat and the ancestor path down the tree, on the root and on every forwarding node. The root also
+ * names its successor, and polls its contacts for other roots, so that separate trees merge quickly.
  */
 final class RootDuty {
     /**
-     * The time between two polls in which the root asks members outside its tree for their root. Limits how long two
-     * separate trees of one group can exist before their roots discover each other.
+     * The time between two polls for other roots. Limits how long two trees of a group remain unaware of each other.
      */
     private static final Duration ROOT_POLL_INTERVAL = Duration.ofSeconds(2);
 
@@ -103,12 +101,10 @@ final class RootDuty {
     }
 
     /**
-     * Sends a heartbeat to the children for which one is due. Each link has its own heartbeat rate, which {@link
-     * IdleMode} reduces, for example after a period without data or membership changes. A child whose heartbeat
-     * interval is longer than this node's receives only some of the heartbeats.
+     * Sends a heartbeat to the children for which one is due. A child whose link has a longer interval than this node's
+     * receives only some of the heartbeats.
      *
-     * @param intervalNanos the interval between the heartbeats that this node receives, or creates as the root, if
-     *     their rate is reduced; 0 if it is not
+     * @param intervalNanos the interval of this node's own heartbeats; 0 at the full rate
      */
     void passOnHeartbeat(AttachMessage.RootHeartbeat heartbeat, long intervalNanos) {
         for (Child child : children.all()) {
@@ -126,10 +122,7 @@ final class RootDuty {
         children.all().forEach(child -> child.heartbeatAtNanos = Long.MIN_VALUE);
     }
 
-    /**
-     * Sends a new child the ancestor path, if a root is known, and the latest heartbeat, if this node is attached to
-     * the tree.
-     */
+    /** Sends a new child the ancestor path, if a root is known, and the latest heartbeat, if this node is attached. */
     void greet(NodeId child) {
 
         if (place.root() != null) {
@@ -157,10 +150,7 @@ final class RootDuty {
         return new AttachMessage.AncestorPath(root, Optional.ofNullable(place.successor()), path);
     }
 
-    /**
-     * Chooses the successor: the member below this node that ranks highest in the root election and accepts
-     * connections. If the successor has changed, sends it to the children with the ancestor path.
-     */
+    /** Chooses the successor and, if it has changed, sends the ancestor path again. */
     void refreshSuccessor() {
         @Nullable Member best = roster.best().orElse(null);
         @Nullable Member successor = place.successor();
@@ -203,10 +193,7 @@ final class RootDuty {
         context.send(to, new AttachMessage.RootProbe(context.self));
     }
 
-    /**
-     * If this node is the root, schedules an early poll for other roots. Called when a child is lost, because that
-     * child may become the root of a separate tree.
-     */
+    /** Schedules an early poll at the root, because a lost child may become the root of a separate tree. */
     void pollSoon() {
         if (place.isRoot()) {
             nextPollNanos = Math.min(

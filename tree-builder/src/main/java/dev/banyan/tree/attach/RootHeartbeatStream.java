@@ -1,10 +1,9 @@
 package dev.banyan.tree.attach;
 
 /**
- * The latest <em>root heartbeat</em> that one node has sent. The root of the tree sends this message periodically, and
- * each node forwards it to its children. In a simulation, the node's descendants share this object instead of each
- * receiving a message per heartbeat. Every {@link Attachment} that {@linkplain Attachment#hear subscribes} reads the
- * heartbeat from here, so the cost of simulating a heartbeat does not depend on the number of receivers. Not
+ * The latest root heartbeat that one node has sent. In a simulation, the node's descendants share this object instead
+ * of each receiving a message per heartbeat. Every {@link Attachment} that {@linkplain Attachment#hear subscribes}
+ * reads the heartbeat from here, so the cost of simulating a heartbeat does not depend on the number of receivers. Not
  * thread-safe.
  *
  * <p>Subscribers do not detect a heartbeat timeout ({@code banyan.tree.attach.beacon-timeout}). If the heartbeats stop,

@@ -4,23 +4,17 @@ import dev.banyan.tree.attach.Children.Child;
 import dev.banyan.tree.backoff.Backoff;
 
 /**
- * Repairs the roster (this node's list of its descendants) when it disagrees with a child about the size of that
- * child's subtree. The repair asks the child for a <i>full report</i> of its subtree. Ordinary reports carry only
- * changes, so a member that was wrongly removed from the roster might otherwise not be reported again until it changes
- * its parent.
+ * Requests a full report from a child that disagrees with the roster about the size of its subtree. Ordinary reports
+ * carry only changes, so a wrongly removed member might otherwise not be reported again until it moves.
  */
 final class RosterAudit {
     /**
-     * The duration of a disagreement after which a full report is requested, as a multiple of the time for which the
-     * roster keeps a disconnected member. Shorter disagreements are normal, because a member that changes its parent
-     * may be counted twice or not at all.
+     * The duration of a disagreement, in grace periods, after which a full report is requested. Shorter ones are
+     * normal, because a moving member may be counted twice or not at all.
      */
     private static final int GRACES = 2;
 
-    /**
-     * Bounds the back-off between requests if a full report does not end the disagreement, for example because the
-     * roster has reached its size limit.
-     */
+    /** Bounds the back-off if full reports do not end the disagreement, for example because the roster is full. */
     private static final int DOUBLINGS_MAX = 6;
 
     /**

@@ -8,11 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/**
- * Supplies a {@link ParentSearch} with the peers to probe, the peers to exclude, the size of this node's subtree, and
- * its free slots (the number of further children it can accept). <i>Contacts</i> are the known members of the group,
- * oldest first.
- */
+/** Chooses the peers that a {@link ParentSearch} probes and excludes. */
 final class SearchSurroundings implements ParentSearch.Surroundings {
     /** The number of random group members that a look probes. */
     private static final int LOOK_CONTACTS = 6;
@@ -67,9 +63,8 @@ final class SearchSurroundings implements ParentSearch.Surroundings {
     }
 
     /**
-     * Returns the few peers that a node probes while it is short of CPU time: two random contacts, the oldest contact
-     * that has not been probed yet, the oldest that has responded, and the root unless it has already been probed. Old
-     * contacts matter because the oldest responsive member becomes the root if the tree has no root.
+     * Returns the few peers that a starved node probes. They include old contacts, because the oldest responsive member
+     * becomes the root if the tree has none.
      */
     private List<NodeId> fewSources() {
         List<NodeId> contacts = new ArrayList<>(parts.rootDuty.contacts());
@@ -87,10 +82,7 @@ final class SearchSurroundings implements ParentSearch.Surroundings {
         return new ArrayList<>(sources);
     }
 
-    /**
-     * Returns the oldest contact that has responded in this search. After a network partition, that contact becomes the
-     * root on this node's side if that side has no root.
-     */
+    /** Returns the oldest contact that has responded in this search. */
     private Optional<NodeId> oldestResponsive() {
         return parts.rootDuty.contacts().stream()
                 .filter(contact -> parts.search.hasAsked(contact) && !parts.search.isSilent(contact))
@@ -98,12 +90,9 @@ final class SearchSurroundings implements ParentSearch.Surroundings {
     }
 
     /**
-     * Returns the peers in the {@link CandidateTable} that might be better parents. To discover further candidates, the
-     * result also includes some random contacts, and the nearest ancestor above the parent that is not yet in that
-     * table. If another node is about to free a slot for this node, the result includes that node too.
-     *
-     * <p>If this node accepts no connections, the result is {@link #outboundProspects} instead. If it is behind NAT
-     * with a parent in another network, the result is {@link #outboundProspects} and the root.
+     * Returns the peers that a look probes: those whose cost might be below {@code boundNanos}, and the node that has
+     * promised a slot. Some random contacts and the nearest unknown ancestor are added to discover new candidates. A
+     * node that needs an outbound or NAT slot probes the {@link #outboundProspects} instead.
      */
     @Override
     public List<NodeId> prospects(long boundNanos) {
@@ -111,8 +100,7 @@ final class SearchSurroundings implements ParentSearch.Surroundings {
             return outboundProspects();
         }
         if (!parts.place.hasLocalParent()) {
-            // This node is behind NAT and its parent is in another network. Also probe the root, which knows all
-            // members that share this node's public address.
+            // Behind NAT with a remote parent, also probe the root, which knows all members with this public address.
             LinkedHashSet<NodeId> peers = new LinkedHashSet<>(outboundProspects());
             Optional.ofNullable(parts.place.root()).ifPresent(root -> peers.add(root.id()));
             return new ArrayList<>(peers);
@@ -136,8 +124,7 @@ final class SearchSurroundings implements ParentSearch.Surroundings {
     }
 
     /**
-     * Adds the oldest contacts that have not been probed yet and the oldest that has responded, because the oldest
-     * responsive member becomes the root if the tree has no root. Also adds random contacts, so that the search can
+     * Adds old contacts, because the oldest responsive member becomes the root if the tree has none, and random ones to
      * discover new candidates.
      */
     private void addContacts(Set<NodeId> sources) {
@@ -150,10 +137,7 @@ final class SearchSurroundings implements ParentSearch.Surroundings {
         }
     }
 
-    /**
-     * Returns the parent and a few random contacts, so that the search can compare their free slots. Empty if all
-     * contacts are {@linkplain #isExcluded excluded}.
-     */
+    /** Returns the parent and a few random contacts, to compare their free slots; empty if there is no such contact. */
     private List<NodeId> outboundProspects() {
         List<NodeId> others = new ArrayList<>(parts.rootDuty.contacts());
         others.removeIf(this::isExcluded);

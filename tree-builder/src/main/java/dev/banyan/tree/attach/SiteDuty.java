@@ -17,24 +17,14 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Maintains this node's {@link Site} (its set of nearby members, such as a data centre) and forwards messages about
- * sites. A site is either configured with a <i>label</i>, or inferred.
- *
- * <p>After the tree has changed, the root also works in periodic <i>rounds</i>. Each round infers sites from round-trip
- * times ({@link SiteInference}), and then sends <i>advice</i>, which asks a member to move to a parent whose site is
- * nearer to the member than its current parent's site ({@link SiteAdvice}).
+ * Maintains this node's site and forwards messages about sites. After the tree has changed, the root also works in
+ * periodic rounds, each of which runs {@link SiteInference} and then {@link SiteAdvice}.
  */
 final class SiteDuty {
-    /**
-     * The shortest interval between rounds. It is longer than members need for the measurements that a round requests,
-     * so that the next round can use the results.
-     */
+    /** The shortest interval between rounds. It exceeds the time for the measurements that a round requests. */
     private static final long ROUND_NANOS = Duration.ofSeconds(3).toNanos();
 
-    /**
-     * A round visits all members, so a large group gets a longer interval. {@link #ROUND_NANOS} is multiplied by the
-     * number of members divided by this constant.
-     */
+    /** A round visits all members, so the interval grows by {@link #ROUND_NANOS} for this many members. */
     private static final int MEMBERS_PER_ROUND = 5000;
 
     /** The number of rounds in an unchanged tree after which the interval between rounds starts to double. */
@@ -57,10 +47,7 @@ final class SiteDuty {
         this.context = parts.context;
     }
 
-    /**
-     * Applies a change of this node's site label. If the node had no label and still has none, it keeps its current
-     * site, which may be inferred.
-     */
+    /** Applies a change of the site label. A node that had no label and still has none keeps its site. */
     void labelled(Site site) {
         if (site.isLabelled() || context.site().isLabelled()) {
             moveTo(site.isLabelled() ? site : unlabelledSite());
@@ -68,8 +55,8 @@ final class SiteDuty {
     }
 
     /**
-     * Updates the site when this node has a new public address or is no longer behind NAT. A node with a label keeps
-     * its site. The caller must report this node's new site to the group, by calling {@code parts.changes.selfChanged}.
+     * Updates an unlabelled node's site after its public address has changed. The caller must report the change with
+     * {@link PlaceChanges#selfChanged}.
      */
     void natChanged() {
         Site site = context.site();
@@ -122,10 +109,7 @@ final class SiteDuty {
         }
     }
 
-    /**
-     * Suspends or resumes rounds. Rounds are suspended during a file transfer, because members do not change their
-     * parents voluntarily then, and round-trip times reflect queueing.
-     */
+    /** Suspends or resumes rounds. During a transfer, members do not move, and round-trip times reflect queueing. */
     void hold(boolean nowHeld) {
         held = nowHeld;
         if (!held && parts.place.isRoot() && nextRoundNanos != Long.MAX_VALUE) {
@@ -183,8 +167,7 @@ final class SiteDuty {
     private boolean runRound() {
         MemberTree tree = new MemberTree(context.self);
         parts.roster.forEach(tree::add);
-        // A node that is short of CPU time skips inference, because its round-trip times reflect queueing. The advice
-        // does not depend on round-trip times.
+        // A starved node's round-trip times reflect queueing. The advice does not depend on them.
         List<SiteMessage> messages = new ArrayList<>(inferenceDue && !context.starved ? infer() : List.of());
         List<SiteMessage.Advise> advice = SiteAdvice.of(tree);
         messages.addAll(advice);

@@ -9,19 +9,12 @@ import java.util.Optional;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The <i>roster</i>: the list of the members below this node in the tree. It is built from <i>membership records</i>,
- * which travel up the tree and state that a member has attached to a parent or detached from it. This class emits
- * events when members attach or detach, and tracks the member that ranks highest in the root election.
- */
+/** The roster of an {@link Attachment}. It emits events for its changes, and tracks the highest-ranked member. */
 final class SubtreeMembers extends SubtreeRoster<MembershipRecord> {
     /** The maximum number of descendants that a node tracks. Each tracked descendant takes about 200 bytes. */
     private static final int ROSTER_LIMIT = 200_000;
 
-    /**
-     * A disconnected member is evicted after a grace period. That period grows by this factor while this node is short
-     * of CPU time, because membership records then travel up the tree more slowly.
-     */
+    /** Multiplies the grace period while this node is starved, because records then travel up the tree more slowly. */
     private static final int STARVED_GRACES = 5;
 
     private final AttachContext context;
@@ -43,10 +36,7 @@ final class SubtreeMembers extends SubtreeRoster<MembershipRecord> {
         apply(via, List.of(memberRecord));
     }
 
-    /**
-     * Evicts the disconnected members whose grace period has ended. At the root, also discards the membership records
-     * that are queued for the parent, because the root has none.
-     */
+    /** Evicts the members whose grace period has ended. The root also discards the records queued for a parent. */
     void tick() {
         strikeOverdue();
         if (place.isRoot()) {
@@ -54,10 +44,7 @@ final class SubtreeMembers extends SubtreeRoster<MembershipRecord> {
         }
     }
 
-    /**
-     * Returns a number that increases whenever a member joins, moves, changes its description (such as its location) or
-     * is removed.
-     */
+    /** Increases whenever a member joins, moves, changes its description or is removed. */
     long revision() {
         return revision;
     }
@@ -75,8 +62,7 @@ final class SubtreeMembers extends SubtreeRoster<MembershipRecord> {
         if (best == null) {
             memberRecords().forEach(memberRecord -> best = better(best, memberRecord.member()));
         }
-        // Members that cannot be dialled rank last, so the filter removes the best member only if no member can be
-        // dialled.
+        // Members that cannot be dialled rank last, so the filter applies only if no member can be dialled.
         return Optional.ofNullable(best).filter(member -> member.id().isDialable());
     }
 

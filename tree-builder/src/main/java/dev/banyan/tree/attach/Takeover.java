@@ -8,10 +8,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Selects a child to displace from a node that has no free <i>slot</i> (capacity for another child). This node, which
- * is searching for a parent, can then take the child's position. The chosen child is the one whose displacement most
- * reduces the total {@linkplain ParentCost cost} (roughly the delay from the root) of the child's subtree and this
- * node's subtree. The child either moves below this node, or the two swap positions (an <i>exchange</i>).
+ * Selects the child of a full member whose displacement most reduces the total cost of its and this node's subtrees.
  */
 final class Takeover {
     /**
@@ -39,10 +36,8 @@ final class Takeover {
     /**
      * One option for displacing a child.
      *
-     * @param change the change in the total cost of both subtrees, which is negative for a gain; 0 if there is no
-     *     worthwhile gain
-     * @param offers the child's new parent in an exchange; empty if there is no exchange and the child simply moves
-     *     below this node
+     * @param change the change in the total cost of both subtrees; negative for a gain, 0 if none is worthwhile
+     * @param offers the child's new parent in an exchange; empty if the child moves below this node
      */
     private record Way(long change, Optional<NodeId> offers) {
         static final Way NONE = new Way(0, Optional.empty());
@@ -101,9 +96,8 @@ final class Takeover {
         Way way = Way.NONE;
         boolean spare = stands.freeOrphanSlots() > 0;
         boolean ancestor = searcher.place().pathContains(hint.child());
-        // A spare slot is one that the child's parent keeps free for members that lose their parent. With a spare slot,
-        // this node can attach to that parent before the child moves. Without one, the child must first move below this
-        // node, which would form a cycle if the child is an ancestor of this node.
+        // If the parent has a spare slot, this node can attach before the child moves. Otherwise the child must first
+        // move below this node, which would form a cycle if it is an ancestor.
         boolean childFirst = !ancestor && (searcher.moves() || searcher.hasNothingElse());
         boolean childStaysNear = ParentCost.betweenNanos(hint.site(), context.self.site())
                 <= ParentCost.betweenNanos(hint.site(), stands.site());
@@ -115,8 +109,7 @@ final class Takeover {
                         + cost.ofSiteNanos(hint.site())
                         + cost.ofSiteNanos(searcher.place().parentSite())
                 > 0) {
-            // The nodes involved are not all in one site (data centre or zone), so an exchange could move the child to
-            // a parent outside its site.
+            // The nodes are not all in one site, so an exchange could move the child out of its site.
             return way;
         }
         Optional<NodeId> left = Optional.ofNullable(searcher.place().parent());
@@ -129,10 +122,7 @@ final class Takeover {
         return way;
     }
 
-    /**
-     * Whether displacing the child and becoming its parent would lower the total cost, assuming the given round-trip
-     * time to the child. Exchanges are not considered.
-     */
+    /** Whether displacing the child, without an exchange, would lower the total cost at the given round-trip time. */
     boolean mightTake(Searcher searcher, CandidateTable.Known parent, ChildHint hint, long rttNanos) {
         Position stands = parent.position;
         return stands != null
@@ -142,9 +132,7 @@ final class Takeover {
 
     /**
      * Returns the change in the total cost of both subtrees if this node takes the child's position and becomes its
-     * parent. The gain is reduced by the {@link MoveMargin}, the minimum gain that justifies a move. Returns 0 if this
-     * node would gain no more than that margin, or if the round-trip time to the child is unknown. The comment in the
-     * method describes one case in which the costs are ignored.
+     * parent, plus the {@link MoveMargin}; 0 if this node gains no more than that margin, or the child is unmeasured.
      */
     private long changeBelow(Searcher searcher, CandidateTable.Known parent, Position stands, ChildHint hint) {
         CandidateTable.Known child = table.get(hint.child());
@@ -152,8 +140,7 @@ final class Takeover {
             return 0;
         }
         if (searcher.hasNothingElse() && hint.slots() == 0) {
-            // This node has found no free slot anywhere, and the child accepts no children, so the child prevents the
-            // tree from growing. Always displace it.
+            // No slot is free anywhere, and this child prevents the tree from growing. Always displace it.
             return Long.MIN_VALUE / 2;
         }
         return changeBelow(searcher, parent, stands, hint, child.rttNanos);

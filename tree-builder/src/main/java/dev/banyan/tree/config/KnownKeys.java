@@ -18,10 +18,7 @@ import java.util.TreeSet;
  * that section's defaults.
  */
 public final class KnownKeys {
-    /**
-     * The maximum edit distance of a suggestion. Most typos are an extra letter, a missing letter or two swapped
-     * letters.
-     */
+    /** The maximum edit distance of a suggestion. Most typos add, omit or swap letters. */
     private static final int NEAR = 2;
 
     private final String root;

@@ -26,10 +26,7 @@ final class Refusal {
         return new ConfigException.Generic(oneLine(place(origin) + fullKey + ": " + reason), cause);
     }
 
-    /**
-     * Returns the file and line as a prefix for the message. Returns an empty string if the invalid value is a default,
-     * because a default is in none of the user's files.
-     */
+    /** Returns the file and line as a prefix for the message; empty for a default, which is in no user's file. */
     private static String place(ConfigOrigin origin) {
         String description = origin.description();
         boolean isDefault = description.equals(DEFAULT) || description.contains("reference.conf");

@@ -33,9 +33,7 @@ public final class Section {
     public static final String WINDOWS_PATH_ADVICE =
             "write a Windows path in quotes and with forward slashes, such as \"C:/banyan/data\"";
 
-    /**
-     * The text that error messages show, in place of a file and line, for a value that an application has set in code.
-     */
+    /** The origin that error messages show, in place of a file and line, for a value that was set in code. */
     public static final String SET_BY_APPLICATION = "set by the application";
 
     private static final String VALUE = "value";
@@ -100,9 +98,7 @@ public final class Section {
         return or(key, otherwise).duration(key);
     }
 
-    /**
-     * Reads a duration within inclusive bounds, which are whole milliseconds. A value other than 0 must have a unit.
-     */
+    /** Reads a duration within inclusive bounds of whole milliseconds. A value other than 0 must have a unit. */
     public Duration durationBetween(Duration min, Duration max, String key) {
         return read(
                 key,

@@ -6,11 +6,9 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * Chooses a backup parent for each member of a {@link Stripe}, which is one of several distribution trees over the same
- * members. The backup adopts the member if the member's parent fails. Siblings lose their parent together, so they
- * compete for the other members' spare capacity for children. That includes the capacity that the failure frees at the
- * grandparent. Siblings with larger subtrees choose first. If no candidate has spare capacity, the backup is chosen
- * regardless of it.
+ * Chooses the backup of each member of a stripe. Siblings lose their parent together, so they compete for the spare
+ * slots, including the one that the failure frees at the grandparent. Siblings with larger subtrees choose first. If no
+ * candidate has a spare slot, slots are ignored.
  */
 final class Backups {
     private static final int NONE = Forest.NONE;

@@ -1,9 +1,6 @@
 package dev.banyan.tree.forest;
 
-/**
- * Limits the number of edges that may change when a new distribution tree is derived from the tree of a previous plan.
- * An edge counts as changed if a member has a different parent than in the previous tree.
- */
+/** Limits the number of members whose parent may differ from that in the previous plan. */
 final class ChangeBudget {
     private static final int UNLIMITED = Integer.MAX_VALUE;
 

@@ -6,11 +6,8 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 
 /**
- * A set of trees (<em>stripes</em>) over the same members and source, planned with all delays known. Each stripe
- * carries a part of the data and reaches every member. Each member except the source has children in at most one
- * stripe, its <em>home</em>. The failure of a member therefore breaks only one stripe, and a member's upload is bounded
- * across all stripes. Each member also has a backup parent in each stripe, for the case that its parent fails. The
- * <em>roster</em> lists the members and their child limits, and a <em>slot</em> is the capacity for one child.
+ * A set of stripes. Each member except the source has children only in its home stripe, so its failure breaks only one
+ * stripe, and its upload is bounded across all stripes. Each member also has a backup in each stripe.
  *
  * <p>Planning first assigns the homes, spreading nearby members over different stripes. Each stripe then grows like a
  * {@link CompactTree}, attaching members with free slots first. Finally, subtrees are moved and swapped as long as that
@@ -18,10 +15,7 @@ import java.util.stream.IntStream;
  * is deterministic; ties go to the lower index. Immutable.
  */
 public final class Forest {
-    /**
-     * Stands for no member or no stripe: the parent of the source, a missing backup parent, or the home of a member
-     * without one.
-     */
+    /** Stands for no member or no stripe: the parent of the source, a missing backup, or a missing home. */
     public static final int NONE = -1;
 
     private final ForestRoster roster;
@@ -154,19 +148,13 @@ public final class Forest {
         return stripes.get(stripe).childCount(member);
     }
 
-    /**
-     * Returns the maximum number of children that the member may have in the stripe. That is its child limit in its
-     * home stripe and 0 elsewhere. The source's limit is divided among all stripes.
-     */
+    /** Returns the member's child limit in its home stripe, and 0 elsewhere. The source's is divided among all. */
     public int room(int stripe, int member) {
         requireMember(member);
         return stripes.get(stripe).room(member);
     }
 
-    /**
-     * Returns the only stripe in which the member may have children. Returns {@link #NONE} if there is none, and for
-     * the source, which may have children in all stripes.
-     */
+    /** Returns the member's home; {@link #NONE} if it has none, and for the source. */
     public int home(int member) {
         requireMember(member);
         return homes[member];
@@ -200,10 +188,7 @@ public final class Forest {
         return members().map(member -> stripes.get(stripe).hops(member)).max().orElse(0);
     }
 
-    /**
-     * Returns the number of (stripe, member) pairs that exist in both forests and have a different parent in this
-     * forest.
-     */
+    /** Returns the number of (stripe, member) pairs that exist in both forests with different parents. */
     public int changedEdges(Forest before) {
         int changed = 0;
         for (int s = 0; s < Math.min(stripeCount(), before.stripeCount()); s++) {

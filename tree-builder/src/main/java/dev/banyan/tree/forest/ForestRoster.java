@@ -17,10 +17,7 @@ import java.util.TreeMap;
 public record ForestRoster(int source, SortedMap<Integer, Integer> childLimits) {
     /** The maximum number of members. */
     public static final int MEMBERS_MAX = 100_000;
-    /**
-     * The maximum index of a member. It bounds the memory use of a {@link Forest}, whose arrays have an element for
-     * each index.
-     */
+    /** The maximum index of a member, which bounds the arrays of a {@link Forest}. */
     public static final int INDEX_MAX = 1_000_000;
 
     public ForestRoster {

@@ -1,8 +1,7 @@
 package dev.banyan.tree.forest;
 
 /**
- * Settings of the {@link Forest} planner. A forest consists of several trees (<em>stripes</em>), each of which carries
- * a part of the data.
+ * Settings of the {@link Forest} planner.
  *
  * @param stripes the number of trees in a forest; 1..{@value #STRIPES_MAX}
  * @param improvementRounds the maximum number of optimisation passes over a tree, each of which tries to move every

@@ -7,10 +7,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Assigns each member of a {@link Forest} its <em>home</em>, the only stripe (tree) in which it may have children. The
- * source has no home, because it has children in every stripe. A member whose child limit is 0 has none either. The
- * assignment gives every stripe enough <em>slots</em> (capacity for one child) for all members. Without this
- * partitioning, the stripes that are planned first would use up the best parents.
+ * Assigns homes, so that every stripe has enough slots for all members. Otherwise, the stripes that are planned first
+ * would use up the best parents. The source and members with a child limit of 0 have no home.
  */
 final class Homes {
     private final ForestRoster roster;

@@ -7,11 +7,9 @@ import java.util.List;
 import java.util.function.IntConsumer;
 
 /**
- * One tree (<em>stripe</em>) of a {@link Forest}. During planning it may consist of several <em>pieces</em>: the
- * subtree of the source, and the subtrees of members that have no parent yet. The stripe stores each member's delay
- * from the source. Within a piece that is not attached to the source, only the differences between these delays are
- * meaningful. The stripe also maintains the size of every subtree and the sum of its members' delays, so {@link
- * #costOfMove} takes constant time.
+ * One tree of a {@link Forest}, with each member's delay from the source. Within a detached piece, only the differences
+ * between these delays are meaningful. The size and the sum of delays of every subtree are maintained, so that
+ * {@link #costOfMove} takes constant time.
  */
 final class Stripe {
     private static final int NONE = Forest.NONE;
@@ -33,12 +31,7 @@ final class Stripe {
     private final long[] delayNanos;
     private final double[] subtreeMillis;
 
-    /**
-     * Creates a stripe without edges.
-     *
-     * @param rooms the maximum number of children of each member in this stripe; the stripe takes ownership of the
-     *     array
-     */
+    /** Creates a stripe without edges. Takes ownership of {@code rooms}, the room of each member. */
     Stripe(DelayFunction delays, ForestRoster roster, int[] rooms) {
         int bound = roster.indexBound();
         this.delays = delays;
@@ -134,10 +127,7 @@ final class Stripe {
         return at == top;
     }
 
-    /**
-     * Returns the change in the sum of the squared delays of the member's subtree, in ms², if the member moved to the
-     * given parent.
-     */
+    /** Returns the change in the sum of the squared delays of the member's subtree, in ms², for a move. */
     double costOfMove(int member, int parent) {
         double shift = (reachedNanos(member, parent) - delayNanos[member]) / MILLI_NANOS;
         return shift * (2 * subtreeMillis[member] + subtreeSizes[member] * shift);
@@ -245,11 +235,7 @@ final class Stripe {
         return member < parents.length ? subtreeSizes[member] : 0;
     }
 
-    /**
-     * Attaches all other pieces to the source's piece.
-     *
-     * @param tops the members without a parent, except the source
-     */
+    /** Attaches the pieces of {@code tops}, the members without a parent except the source, to the source's piece. */
     void attachAll(List<Integer> tops) {
         new StripeGrowth(this, delayNanos.length).attach(tops);
     }

@@ -5,10 +5,8 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Joins the <em>pieces</em> (disconnected subtrees) of a {@link Stripe}, which is one tree of a forest. It greedily
- * attaches the piece that can be reached with the lowest delay from the source. A <em>slot</em> is the capacity for one
- * child, and a member without a free slot is <em>full</em>. Pieces with free slots are attached in a first phase and
- * the others in a second, so that the tree does not run out of slots early.
+ * Joins the pieces of a stripe, greedily attaching the one with the lowest delay from the source. Pieces with free
+ * slots are attached in a first phase and the others in a second, so that the tree does not run out of slots early.
  *
  * <p>The best parent and the delay of each piece are cached. Once that parent is full, the cached delay is only a lower
  * bound, and is recomputed when the piece is next in line.

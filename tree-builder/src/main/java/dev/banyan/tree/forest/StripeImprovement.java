@@ -5,16 +5,12 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * Improves a {@link Stripe}, which is one tree of a forest, by moving and swapping subtrees as long as that lowers the
- * sum of the squared delays from the source. Squaring gives the longest delays the most weight. The members farthest
- * from the source are considered first.
+ * Moves and swaps the subtrees of a stripe as long as that lowers the sum of the squared delays from the source.
+ * Squaring gives the longest delays the most weight. The members farthest from the source are considered first.
  */
 final class StripeImprovement {
     private static final int NONE = Forest.NONE;
-    /**
-     * The minimum gain, in ms². The <em>gain</em> of a change is the amount by which it lowers the sum of the squared
-     * delays. Smaller gains are rounding errors.
-     */
+    /** The minimum reduction of the sum of the squared delays, in ms². Smaller gains are rounding errors. */
     private static final double GAIN_MIN = 1e-3;
 
     private final Stripe stripe;
@@ -35,9 +31,8 @@ final class StripeImprovement {
     }
 
     /**
-     * Runs the improvement. A {@link ChangeBudget} limits how many edges may differ from the previous version of the
-     * tree. The moves and swaps that use none of that budget are applied first. The budget is then spent on the moves
-     * and swaps with the highest gain per changed edge. Finally, the first step is repeated.
+     * Runs the improvement. The moves and swaps that use none of the {@link ChangeBudget} are applied first. The budget
+     * is then spent on the moves and swaps with the highest gain per changed edge. Finally, the first step is repeated.
      *
      * @param rounds the maximum number of passes over all members in the first step, and again in the last
      */
@@ -74,8 +69,7 @@ final class StripeImprovement {
     }
 
     /**
-     * Evaluates the member's moves and swaps, and records any that beats the best change so far. A <em>host</em> is a
-     * possible new parent of the member.
+     * Evaluates the member's moves and swaps, and records any that beats the best change so far.
      *
      * @param paying whether the change may use some of the budget
      */
@@ -90,9 +84,8 @@ final class StripeImprovement {
             if (stripe.spare(host) > 0) {
                 consider(member, host, NONE, cost, price, paying);
             } else if (cost < bestCost) {
-                // The host has no room, so the member would have to swap places with one of the host's children. That
-                // usually increases the child's delay, so consider a swap only if the member's move alone beats the
-                // best change so far.
+                // A swap with a child of the full host usually increases that child's delay, so consider it only if the
+                // member's move alone beats the best change so far.
                 stripe.forEachChild(host, child -> considerExchange(member, host, child, cost, price, paying));
             }
         }

@@ -14,7 +14,7 @@ public record City(String name, String country, double latitude, double longitud
     private static final double KM_PER_MILLI = 200.0;
     /** Cables are longer than great circles by this factor. */
     private static final double DETOUR = 1.4;
-    /** The delay that the two access links (each host's connection to the internet) together add to a round trip. */
+    /** The delay that the two hosts' access links together add to a round trip. */
     private static final double ACCESS_RTT_MILLIS = 1.0;
 
     public City {

@@ -11,13 +11,7 @@ import java.util.function.IntConsumer;
 final class DomainPaths {
     private static final int NONE = -1;
 
-    /**
-     * A pair of links between two routers of the domain, one in each direction.
-     *
-     * @param a the index of one router within the domain
-     * @param b the index of the other router
-     * @param delayNanos the one-way delay, which is the same in both directions
-     */
+    /** A pair of links, one in each direction, between the routers with the indices {@code a} and {@code b}. */
     record Edge(int a, int b, int delayNanos) {}
 
     private final int size;

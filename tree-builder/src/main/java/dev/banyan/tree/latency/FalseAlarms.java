@@ -22,10 +22,7 @@ public final class FalseAlarms {
         lastNanos = nowNanos;
     }
 
-    /**
-     * Resets the multiplier if the last false alarm is at least a minute old. Call this periodically, with a time that
-     * never decreases.
-     */
+    /** Resets the multiplier a minute after the last false alarm. Call this periodically, with a monotonic time. */
     public void forget(long nowNanos) {
         if (factor > 1 && nowNanos - lastNanos >= REMEMBERED.toNanos()) {
             factor = 1;

@@ -5,9 +5,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/**
- * A symmetric matrix of round-trip times between named locations (<em>points</em>), with 0 on the diagonal. Immutable.
- */
+/** A symmetric matrix of round-trip times between named points, with 0 on the diagonal. Immutable. */
 public final class LatencyMatrix {
     /** The maximum number of points, so that a bad file cannot exhaust the memory. */
     public static final int POINTS_MAX = 4096;

@@ -25,12 +25,7 @@ final class MatrixGaps {
         return both;
     }
 
-    /**
-     * Fills in each missing pair with the shortest detour through one other point, or else with the median of all
-     * pairs.
-     *
-     * @return the number of pairs that were filled in
-     */
+    /** Fills each gap with the shortest detour through one point, or else the median. Returns the number of gaps. */
     static int fill(long[] both, int size) {
         long[] given = both.clone();
         int filledCount = 0;

@@ -5,9 +5,8 @@ import java.util.List;
 import java.util.RandomAccess;
 
 /**
- * The Euclidean part of a network {@link Coordinate}, in seconds. Immutable. The class implements {@code List} so that
- * the message codec can serialize it. It uses a primitive array to avoid boxing, because a node that searches for a
- * parent in the tree computes the distances to dozens of points.
+ * The Euclidean part of a {@link Coordinate}, in seconds. Immutable. It is a {@code List} for the message codec, but
+ * backed by a primitive array, because a search computes the distances to dozens of points.
  */
 final class Point extends AbstractList<Float> implements RandomAccess {
     private final float[] seconds;

@@ -11,9 +11,7 @@ public interface Topology {
     /** Returns the display name of the member's location, which several members may share. */
     String place(int member);
 
-    /**
-     * Returns the one-way delay between two members, in nanoseconds. It is symmetric, and 0 from a member to itself.
-     */
+    /** Returns the one-way delay between two members in nanoseconds; symmetric, and 0 from a member to itself. */
     long oneWayNanos(int from, int to);
 
     /** The round trip between two members, in nanoseconds. */

@@ -31,9 +31,7 @@ public final class TransitStub implements Topology {
     /** The one-way delay of the access link between a member and its router. */
     private static final int ACCESS_NANOS = 250_000;
 
-    /**
-     * A range from which delays are drawn uniformly. The ranges model distances within a town, a country and the world.
-     */
+    /** A range from which delays are drawn uniformly, for distances within a town, a country or the world. */
     private record Delays(int leastNanos, int mostNanos) {
         int draw(RandomGenerator random) {
             return random.nextInt(leastNanos, mostNanos);
@@ -125,9 +123,7 @@ public final class TransitStub implements Topology {
         linkCount += 2;
     }
 
-    /**
-     * Generates a random spanning tree, and adds random edges until the graph has the average degree or is complete.
-     */
+    /** Generates a random spanning tree, and adds random edges until it has the average degree or is complete. */
     private static List<DomainPaths.Edge> connected(int size, Delays delays, RandomGenerator random) {
         List<DomainPaths.Edge> edges = new ArrayList<>();
         boolean[] linked = new boolean[size * size];

@@ -9,12 +9,11 @@ import java.util.OptionalDouble;
 import java.util.random.RandomGenerator;
 
 /**
- * Maintains this node's {@link Coordinate}, a position in a space whose distances predict round-trip times. Each
- * measured round-trip time moves the coordinate towards or away from the peer's. Each node also estimates the relative
- * error of its own coordinate. The step is larger if this node's error is high and the peer's is low. As in HashiCorp
- * Serf, a median filter smooths the samples, an adjustment term corrects the remaining error, and a pull towards the
- * origin (gravity) prevents drift. The result separates near peers from distant peers, but cannot reliably rank two
- * near peers. The constants are Serf's, except for {@link #DIMENSIONS}.
+ * Maintains this node's {@link Coordinate}. Each measured round-trip time moves the coordinate towards or away from the
+ * peer's. Each node also estimates the relative error of its own coordinate. The step is larger if this node's error is
+ * high and the peer's is low. As in HashiCorp Serf, a median filter smooths the samples, an adjustment term corrects
+ * the remaining error, and a pull towards the origin (gravity) prevents drift. The result separates near peers from
+ * distant peers, but cannot reliably rank two near peers. The constants are Serf's, except for {@link #DIMENSIONS}.
  *
  * <p>Not thread-safe. Deterministic except for the supplied generator, which only chooses a direction when two nodes
  * are at the same point.
@@ -36,10 +35,7 @@ public final class Vivaldi {
     /** The maximum fraction of a sample's prediction error by which the coordinate moves. */
     private static final double PLACE_GAIN = 0.25;
 
-    /**
-     * The number of samples whose prediction errors are averaged to correct later predictions ({@link
-     * Coordinate#adjustmentSeconds}).
-     */
+    /** The number of samples whose residuals are averaged for {@link Coordinate#adjustmentSeconds}. */
     private static final int ADJUSTMENT_WINDOW = 20;
 
     /** The minimum of {@link Coordinate#heightSeconds}. */
@@ -115,10 +111,7 @@ public final class Vivaldi {
         return coordinate;
     }
 
-    /**
-     * Returns the median relative error, |predicted - measured| / measured, of the recent samples; empty if there are
-     * none.
-     */
+    /** Returns the median of |predicted - measured| / measured over the recent samples; empty if there are none. */
     public OptionalDouble relativeErrorP50() {
         int count = Math.min(sampleCount, errors.length);
         if (count == 0) {
@@ -129,10 +122,7 @@ public final class Vivaldi {
         return OptionalDouble.of(sorted[(count - 1) / 2]);
     }
 
-    /**
-     * Returns the number of samples that were rejected because the peer's coordinate or the round-trip time was
-     * implausible.
-     */
+    /** Returns the number of samples that were rejected as implausible. */
     public long rejectedCount() {
         return rejectedCount;
     }
@@ -142,10 +132,7 @@ public final class Vivaldi {
         return resetCount;
     }
 
-    /**
-     * Whether a peer's coordinate is plausible: it has the expected number of dimensions, and all values are finite
-     * and within their limits.
-     */
+    /** Whether a peer's coordinate has the expected dimensions, and all its values are finite and within limits. */
     public boolean isBelievable(Coordinate theirs) {
         double most = seconds(RTT_MAX);
         return theirs.seconds().size() == DIMENSIONS

@@ -10,10 +10,8 @@ import java.util.Optional;
 import java.util.TreeSet;
 
 /**
- * Runs one member's tree builder, which discovers nearby members and offers them as candidate parents with {@link
- * Effect.OfferCandidates}. If a <i>contact</i> (a known member of the group) uses a different builder protocol, this
- * class emits one {@link TreeEvent.ForeignBuilder} event for that contact. It also notifies the contact once, unless it
- * learned of the difference from that contact's own notification.
+ * Runs one member's tree builder. If a contact uses a different builder, this class emits one
+ * {@link TreeEvent.ForeignBuilder} event, and notifies the contact once unless the contact already knows.
  */
 public final class BuilderCore implements TreeProtocol {
     private final BuilderProtocol protocol;
@@ -24,16 +22,10 @@ public final class BuilderCore implements TreeProtocol {
 
     private long foreignMessages;
 
-    /**
-     * Whether this member is behind NAT. Its builder is then suspended, so that the builders of other members do not
-     * offer this member as a parent.
-     */
+    /** Behind NAT, the builder is suspended, so that other builders do not offer this member as a parent. */
     private boolean behindNat;
 
-    /**
-     * The builder's cached wake-up time. It changes only in a call of the builder's {@code handle} method. It is cached
-     * because computing it takes longer than handling a message.
-     */
+    /** The builder's wake-up time, cached because computing it takes longer than handling a message. */
     private long wakeNanos = NEVER;
 
     /** Wraps a builder that implements the given protocol. */

@@ -9,18 +9,14 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
-/**
- * The protocols of the <em>tree builders</em>, which discover nearby members that can serve as parents. The setting
- * {@code banyan.tree.protocol} selects one. All members of a group must use the same protocol.
- */
+/** The tree builders that {@code banyan.tree.protocol} can select. All members of a group must use the same one. */
 public enum BuilderProtocol {
     /** Arranges the members in layers of clusters. Suits groups of any size. */
     NICE(NiceMessage.class),
     /** Maintains a mesh over all members. Suits groups of at most a few hundred members. */
     NARADA(MeshMessage.class),
     /**
-     * The oldest member plans the tree from network coordinates, which predict the round-trip times between members.
-     * Suits groups of up to {@code banyan.tree.planned.member-limit} members, 500 by default.
+     * The oldest member plans the tree from coordinates. Suits groups of up to {@code planned.member-limit} members.
      */
     PLANNED(PlanMessage.class);
 

@@ -11,12 +11,7 @@ import dev.banyan.tree.protocol.Member;
 import dev.banyan.tree.protocol.TreeProtocol;
 import java.util.random.RandomGenerator;
 
-/**
- * The choice of a group's tree builder (the protocol that finds nearby members), and the settings of all builders.
- * Builders are created only here.
- *
- * @param protocol the protocol in use
- */
+/** The choice of a group's tree builder, and the settings of all builders. Builders are created only here. */
 public record BuilderSettings(
         BuilderProtocol protocol, NiceSettings nice, NaradaSettings narada, PlannedSettings planned) {
     /**
@@ -35,10 +30,8 @@ public record BuilderSettings(
     }
 
     /**
-     * Creates a builder. A member that accepts no connections, or is on a metered connection, gets a builder that does
-     * nothing.
+     * Creates a builder. A member that accepts no connections or is metered gets one that does nothing.
      *
-     * @param self the member that runs the builder
      * @param random the builder's only source of randomness
      */
     public TreeProtocol create(Member self, RandomGenerator random) {

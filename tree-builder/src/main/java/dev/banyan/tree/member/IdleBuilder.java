@@ -5,11 +5,7 @@ import dev.banyan.tree.protocol.Input;
 import dev.banyan.tree.protocol.TreeProtocol;
 import java.util.List;
 
-/**
- * A tree builder (the protocol that finds nearby members) that does nothing, for a member that accepts no connections
- * or is on a metered connection. Because it sends nothing, the builders of other members never offer this member as a
- * candidate parent.
- */
+/** A tree builder that sends nothing, so that other builders never offer this member as a candidate parent. */
 final class IdleBuilder implements TreeProtocol {
     @Override
     public List<Effect> handle(long nowNanos, Input input) {

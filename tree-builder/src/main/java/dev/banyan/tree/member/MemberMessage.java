@@ -3,12 +3,10 @@ package dev.banyan.tree.member;
 import dev.banyan.tree.protocol.TreeMessage;
 import dev.banyan.tree.protocol.WireBytes;
 
-/** Messages that members exchange regardless of their tree builder, the protocol that finds nearby members. */
+/** Messages that members exchange regardless of their tree builder. */
 public sealed interface MemberMessage extends TreeMessage {
     /**
-     * Notifies the receiver that its builder has contacted a member that uses a different protocol. Without this
-     * message, the receiver might never learn of the mismatch. The contacted member sends it once to each such
-     * receiver, and does not repeat it while that receiver remains a known member of the group.
+     * Notifies a contact, once, that the sender uses a different builder. The contact might never notice otherwise.
      *
      * @param protocol the sender's protocol, as named in the settings
      */

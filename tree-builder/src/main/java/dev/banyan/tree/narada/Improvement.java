@@ -5,12 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Optimises the Narada mesh, in which every member has links to a few neighbours and routes to all other members over
- * them. It probes random non-neighbours and links to them if that shortens routes enough, and it drops links that few
- * routes use. The <em>utility</em> of a link is the sum, over all destinations, of the fraction by which the link
- * reduces the route's cost.
- */
+/** Optimises the mesh: probes random members, adds links of high utility, and drops links that few routes use. */
 final class Improvement {
     /** The number of members probed in each round. */
     private static final int PROBES_PER_ROUND = 2;
@@ -51,12 +46,7 @@ final class Improvement {
         dropLeast();
     }
 
-    /**
-     * Evaluates the route costs in a probe reply from {@code member}, and requests a link to that member if the link's
-     * utility is high enough. The utility counts as infinite if the member is among the
-     * {@code MeshState.NEAR_LINKS} members with the shortest round-trip times from this node. The reply is ignored if
-     * its sender is already a neighbour or is not a live member.
-     */
+    /** Requests a link to {@code member} if the route costs in its probe reply give the link enough utility. */
     void onCosts(Known member, MeshMessage.ProbeReply reply) {
         Known[] told = told(reply);
         if (told == null || reply.costs().isEmpty() || state.neighbour(member) != null || !member.isLiving()) {
@@ -66,8 +56,7 @@ final class Improvement {
         double threshold = NaradaSettings.ADD_THRESHOLD * state.members.livingCount();
         member.utility = state.isNear(member) ? MeshState.PRICELESS : utility(member, told, reply.costs());
         if (state.degree() >= NaradaSettings.MAX_DEGREE) {
-            // This node has the maximum number of links, so the new link would replace another. The new link's utility
-            // must exceed that of the replaced link by more than the threshold.
+            // The new link would replace another, whose utility it must exceed by more than the threshold.
             member.utility -= threshold;
             Neighbour least =
                     routing.leastMissed(state.now - NaradaSettings.TRIAL_REFRESHES * state.settings.refreshNanos());
@@ -79,21 +68,14 @@ final class Improvement {
         }
     }
 
-    /**
-     * Returns the factor by which the utility threshold for a new link is multiplied. The factor rises from 1 to 2 as
-     * {@code degree}, this node's number of links, rises from {@link NaradaSettings#MIN_DEGREE} to {@link
-     * NaradaSettings#MAX_DEGREE}.
-     */
+    /** Returns the factor for a new link's utility threshold: from 1 at the minimum degree to 2 at the maximum. */
     private double dearness(int degree) {
         int least = NaradaSettings.MIN_DEGREE;
         int span = Math.max(1, NaradaSettings.MAX_DEGREE - least);
         return 1 + Math.max(0, degree - least) / (double) span;
     }
 
-    /**
-     * Returns the utility of a link to {@code through}: the sum, over all members, of the relative reduction in route
-     * cost.
-     */
+    /** Returns the utility of a link to {@code through}, which has the given route costs to the destinations. */
     private double utility(Known through, Known[] told, List<Integer> costs) {
         int link = state.settings.linkCost(through.directMicros());
         double utility = 0;

@@ -4,11 +4,7 @@ import dev.banyan.tree.latency.RttEstimate;
 import dev.banyan.tree.protocol.NodeId;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The state that the local {@link Narada} member keeps about one member of the group, which may be itself. In Narada,
- * each member has links to a few neighbours. These links form the <em>mesh</em>, over which each member has a route to
- * every other member.
- */
+/** The local member's state for one member of the group, which may be itself. */
 final class Known {
     /** The membership status of a member. */
     enum Standing {
@@ -25,26 +21,17 @@ final class Known {
     final NodeId id;
     final RttEstimate rtt;
     Standing standing = Standing.OUTSIDE;
-    /**
-     * The largest sequence number seen from the member, which increases the number with each routing update that it
-     * sends. {@link #freshNanos} is the last time that a larger number or a message showed the member to be alive.
-     */
+    /** The largest sequence number seen from the member. {@link #freshNanos} is its last sign of life. */
     long sequence = Long.MIN_VALUE;
 
     long freshNanos;
     /** The time since which the member has been suspected because of its silence, or NEVER. */
     long doubtedNanos = MeshState.NEVER;
-    /**
-     * The time when the member died or left. {@link #goneSaid} counts the routing updates ({@link MeshMessage.Refresh})
-     * in which the local member has announced the death or departure.
-     */
+    /** When the member died or left. {@link #goneSaid} counts the refreshes that have announced this. */
     long goneNanos;
 
     int goneSaid;
-    /**
-     * The member's index in the array that {@link Members#listed} returns; valid only while that array contains the
-     * member.
-     */
+    /** The member's index in {@link Members#listed}; valid only while that array contains the member. */
     int position;
     /** The number of mesh links that the member last reported. */
     int degree;
@@ -82,17 +69,11 @@ final class Known {
     long requestSentNanos = MeshState.NEVER;
     int requestsUnanswered;
     /**
-     * The utility of a link to the member, as last computed by {@link Improvement}: the sum, over all destinations, of
-     * the fraction by which that link would reduce the route's cost. It is infinite if the member is among the
-     * {@code MeshState.NEAR_LINKS} nearest members. If the local member has its maximum number of links, the new link
-     * must replace another one, and the minimum gain required for such a replacement has been subtracted from this
-     * value.
+     * The utility of a link to the member, as last computed by {@link Improvement}. At the maximum degree, the minimum
+     * gain for replacing a link has been subtracted.
      */
     double utility;
-    /**
-     * The member's round-trip time in the list of candidate parents that {@link Offers} last emitted; 0 if the member
-     * is not in that list.
-     */
+    /** The member's round-trip time in the last list that {@link Offers} emitted; 0 if it was not in that list. */
     long offeredNanos;
 
     Known(NodeId id, int rttSamples) {

@@ -10,16 +10,12 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The member table of {@link Narada}, the protocol that links the members of a group in a mesh. It holds the live
- * members and, for a while, tombstones of members that died or left, so that stale gossip does not revive them. {@code
- * member-limit} bounds the live members, and a tombstone for an unknown member is stored only while the table has fewer
- * than twice that many entries.
+ * The live members and, for a while, tombstones of those that died or left, so that stale gossip does not revive them.
+ * {@code member-limit} bounds the live members. A tombstone for an unknown member is stored only while the table has
+ * fewer than twice that many entries.
  */
 final class Members {
-    /**
-     * The retention time of the tombstone of a member that died or left. A tombstone must be kept for longer than an
-     * outdated update about its member needs to cross the mesh.
-     */
+    /** The retention time of a tombstone. It must exceed the time that a stale refresh needs to cross the mesh. */
     private static final Duration GONE_MEMORY = Duration.ofMinutes(2);
 
     private final MeshState state;
@@ -62,10 +58,7 @@ final class Members {
         return known.values();
     }
 
-    /**
-     * Returns the live members, and those that left less than {@link NaradaSettings#LEAVE_LINGER} ago, in ascending
-     * order of their IDs. The caller must not modify the array.
-     */
+    /** Returns the live and {@linkplain #isLingering lingering} members in ascending order. Do not modify the array. */
     Known[] listed() {
         if (listStale) {
             list();
@@ -79,10 +72,7 @@ final class Members {
         return digest;
     }
 
-    /**
-     * Returns the member's entry, creating it if necessary. If the table has reached {@code member-limit}, a new entry
-     * is marked {@link Known.Standing#OUTSIDE} and is not stored.
-     */
+    /** Returns the member's entry, creating it if necessary. At {@code member-limit}, a new entry is not stored. */
     Known meet(NodeId id) {
         Known member = known.get(id);
         if (member == null) {
@@ -97,10 +87,7 @@ final class Members {
         return member;
     }
 
-    /**
-     * Records that a message has just arrived from the member, and returns its entry. A member that was declared dead
-     * is revived, unless the table has reached {@code member-limit}.
-     */
+    /** Records a message from the member, and returns its entry. A dead member is revived if there is room. */
     Known hear(NodeId id) {
         Known member = meet(id);
         if (member.standing == Known.Standing.DEAD) {
@@ -112,10 +99,7 @@ final class Members {
         return member;
     }
 
-    /**
-     * Returns the entry of a member that requests or accepts a link. A member that had died or left is revived, unless
-     * the table has reached {@code member-limit}.
-     */
+    /** Returns the entry of a member that requests or accepts a link. A gone member is revived if there is room. */
     Known welcome(NodeId id) {
         Known member = meet(id);
         if (member.isGone()) {
@@ -125,11 +109,7 @@ final class Members {
         return member;
     }
 
-    /**
-     * Applies a member's sequence number that has arrived by gossip. A number above the last known one shows that the
-     * member is alive. A member that had died or left is then revived, unless the table has reached {@code
-     * member-limit}. Gossip about the local member, or about a member that is not stored in the table, is ignored.
-     */
+    /** Applies a gossiped sequence number. A number above the last known one shows that the member is alive. */
     void rumour(Known member, long sequence) {
         if (sequence <= member.sequence || member == self || member.standing == Known.Standing.OUTSIDE) {
             return;
@@ -143,16 +123,12 @@ final class Members {
         }
     }
 
-    /**
-     * Applies a report that a member died or left. The report is ignored if the member already has a tombstone, or if a
-     * newer sequence number of the member is known.
-     */
+    /** Applies a report that a member died or left, unless a newer sequence number of the member is known. */
     void gone(MeshMessage.Gone news) {
         Known member = known.get(news.member());
         if (member == self) {
-            // The report is about the local member, whose next message to its neighbours refutes the report with a
-            // higher sequence number. A member derives its sequence numbers from its clock in milliseconds, so the
-            // reported number is adopted only up to the current time.
+            // Refute the report with a higher sequence number. These numbers are milliseconds of the clock, so adopt
+            // the reported one only up to the current time.
             self.sequence = Math.max(self.sequence, Math.min(news.sequence(), state.now / 1_000_000));
             state.updateSoon();
         } else if (member == null) {
@@ -173,10 +149,7 @@ final class Members {
         }
     }
 
-    /**
-     * Removes the tombstones that are older than {@link #GONE_MEMORY}, except those of members that are still mesh
-     * neighbours.
-     */
+    /** Removes the tombstones that are older than {@link #GONE_MEMORY}, except those of neighbours. */
     void forgetGone() {
         long memory = GONE_MEMORY.toNanos();
         known.values()
@@ -185,10 +158,7 @@ final class Members {
                         && !state.neighbours.containsKey(member.id));
     }
 
-    /**
-     * Whether the member left less than {@link NaradaSettings#LEAVE_LINGER} ago. During that time it stays in {@link
-     * #listed}, and routes in the mesh may pass through it.
-     */
+    /** Whether the member left less than {@link NaradaSettings#LEAVE_LINGER} ago, so that routes may still use it. */
     boolean isLingering(Known member) {
         return member.standing == Known.Standing.LEFT
                 && state.now - member.goneNanos < NaradaSettings.LEAVE_LINGER.toNanos();
@@ -207,10 +177,7 @@ final class Members {
         }
     }
 
-    /**
-     * Allows the next event about the member limit. Called when another member has accepted this member's link request,
-     * which shows that the group has room.
-     */
+    /** Allows the next event about the member limit, because an accepted link request shows that there is room. */
     void limitLifted() {
         limitTold = false;
     }

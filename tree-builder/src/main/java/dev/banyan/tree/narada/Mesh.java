@@ -5,18 +5,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 
-/**
- * Creates and drops this member's links in the {@link Narada} mesh, the graph of overlay links over which the members
- * route to each other. The member never exceeds the maximum degree (number of links). At the maximum degree, it may
- * make room for a new link, but only by dropping a link for which an alternative route exists.
- */
+/** Creates and drops this member's links, within the maximum degree. */
 final class Mesh {
     private final MeshState state;
     private final Routing routing;
-    /**
-     * The members that have not yet answered a link request from this member; at most {@link
-     * NaradaSettings#MAX_DEGREE}.
-     */
+    /** The members that have yet to answer a link request; at most {@link NaradaSettings#MAX_DEGREE}. */
     private final TreeMap<NodeId, Known> asked = new TreeMap<>();
 
     private long growAtNanos = MeshState.NEVER;
@@ -58,10 +51,7 @@ final class Mesh {
         return asked.containsKey(member.id);
     }
 
-    /**
-     * Requests a link to the given member. Does nothing if that member is this member or a neighbour, if a request to
-     * it is outstanding, or if too many requests are outstanding.
-     */
+    /** Requests a link to the member, unless it exists, has been requested, or too many requests are outstanding. */
     void request(Known member, MeshMessage.Purpose purpose) {
         if (asked.size() < NaradaSettings.MAX_DEGREE
                 && !isAsking(member)
@@ -95,10 +85,8 @@ final class Mesh {
     }
 
     /**
-     * Returns whether the sender of a routing update ({@link MeshMessage.Refresh}) is a neighbour. A member sends such
-     * updates only to its neighbours. If a link request to the sender is outstanding, the sender has therefore accepted
-     * it and the reply was lost. In that case, this method first handles the update as an acceptance, which may add the
-     * link.
+     * Returns whether the sender of a refresh is a neighbour. Refreshes go only to neighbours, so one that arrives
+     * during a link request means that the acceptance was lost, and is handled as that acceptance.
      */
     boolean isAgreedBy(NodeId from) {
         Known member = asked.remove(from);
@@ -213,9 +201,7 @@ final class Mesh {
                     : NaradaSettings.ADD_THRESHOLD * state.members.livingCount();
             if (state.degree() >= NaradaSettings.MAX_DEGREE && !makeRoom(purpose, worth)) {
                 if (!member.rtt.isKnown()) {
-                    // Measure the round-trip time to the requester. If the requester turns out to be one of the nearest
-                    // members (MeshState.NEAR_LINKS specifies how many), its next request is more likely to be
-                    // accepted, because a link to it then counts as more useful than any link that may be dropped.
+                    // If the requester turns out to be among the nearest members, its next request may replace a link.
                     state.probe(member, false);
                 }
                 return MeshMessage.Answer.NO_ROOM;
@@ -261,15 +247,10 @@ final class Mesh {
     }
 
     /**
-     * Tries to drop a link for which an alternative route exists, and returns whether it did. Links to the
-     * {@code MeshState.NEAR_LINKS} nearest members are never dropped. A link to a neighbour that has at most the
-     * minimum degree is dropped only for a REPAIR request, which reconnects a partitioned mesh.
+     * Tries to drop a link that has an alternative route and is not near, and returns whether it did. A link to a
+     * neighbour with at most the minimum degree is dropped only for a REPAIR request.
      *
-     * <p>An IMPROVE request asks for a new link that shortens routes. For such a request, an existing link is dropped
-     * only if its {@linkplain Routing#loss utility}, a measure of how much it shortens routes, is less than {@code
-     * worth}.
-     *
-     * @param worth the utility of the new link; used only for an IMPROVE request
+     * @param worth for an IMPROVE request, the new link's utility, which must exceed the {@linkplain Routing#loss loss}
      */
     private boolean makeRoom(MeshMessage.Purpose purpose, double worth) {
         boolean improvement = purpose == MeshMessage.Purpose.IMPROVE;
@@ -284,8 +265,8 @@ final class Mesh {
     }
 
     /**
-     * Returns the latest creation time of a link whose trial period has ended. During the trial period, a new link is
-     * not dropped in favour of a more useful one.
+     * Returns the latest creation time of a link whose trial period has ended; see
+     * {@link NaradaSettings#TRIAL_REFRESHES}.
      */
     private long settledBefore() {
         return state.now - NaradaSettings.TRIAL_REFRESHES * state.settings.refreshNanos();

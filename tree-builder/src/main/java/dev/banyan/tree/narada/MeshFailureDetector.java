@@ -2,11 +2,7 @@ package dev.banyan.tree.narada;
 
 import java.util.ArrayList;
 
-/**
- * Detects dead neighbours in the <em>mesh</em>, the graph of links that the Narada protocol maintains between members.
- * If several of a neighbour's periodic updates ({@link MeshMessage.Refresh}) have not arrived, the neighbour is probed
- * repeatedly before it is declared dead.
- */
+/** Detects dead neighbours. One that has missed several refreshes is probed repeatedly, then declared dead. */
 final class MeshFailureDetector {
     private final MeshState state;
     private final Mesh mesh;

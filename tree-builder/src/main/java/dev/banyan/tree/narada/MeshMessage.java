@@ -5,18 +5,11 @@ import dev.banyan.tree.protocol.TreeMessage;
 import dev.banyan.tree.protocol.WireBytes;
 import java.util.List;
 
-/**
- * A message of the Narada protocol, which links the members in a mesh of bounded degree and computes routes over that
- * mesh. Messages are delivered at most once, and in order for each pair of nodes. The <em>digest</em> of a member list
- * is a hash with which two members detect that their lists differ.
- */
+/** A message of the Narada protocol. All of them travel on the control channel. */
 public sealed interface MeshMessage extends TreeMessage {
     /** The route cost that indicates that no route to a member is known. */
     int NO_ROUTE = -1;
-    /**
-     * The penalty that is added to the cost of a route through a leaving member. Such a route then costs more than any
-     * other route, but is used if there is no other.
-     */
+    /** The penalty for a route through a leaving member. Such a route is used only if there is no other. */
     int TRANSIENT_COST = 500_000_000;
     /** The upper bound of a route's cost, and of its delay in microseconds. */
     int MAX_COST = 1_000_000_000;

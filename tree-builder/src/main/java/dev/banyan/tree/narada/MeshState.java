@@ -10,13 +10,7 @@ import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The state shared by the components of {@link Narada}: the table of known members, this member's mesh links, the
- * current time, and the effects that have not been returned to the caller yet.
- *
- * <p>In the Narada protocol, each member keeps links to a few other members, its <em>neighbours</em>, and exchanges
- * routing updates with them. These links form the <em>mesh</em>.
- */
+/** The state shared by the components of {@link Narada}, including the current time and the pending effects. */
 final class MeshState {
     /** The time for which changes are batched before they are sent ahead of the periodic refresh. */
     private static final Duration UPDATE_DELAY = Duration.ofMillis(500);
@@ -33,20 +27,14 @@ final class MeshState {
     static final long NEVER = TreeProtocol.NEVER;
     /** Longer round-trip times are discarded as implausible. */
     private static final long MAX_RTT_NANOS = 60_000_000_000L;
-    /**
-     * The utility (benefit) of a link to a member for which {@link #isNear} is true. It is infinite, so that such a
-     * link is preferred to links to more distant members.
-     */
+    /** The utility of a link to a member for which {@link #isNear} is true. */
     static final double PRICELESS = Double.POSITIVE_INFINITY;
 
     final NodeId self;
     final NaradaSettings settings;
     final RandomGenerator random;
     final Members members;
-    /**
-     * The mesh links by peer. At most {@link NaradaSettings#MAX_DEGREE} links lead to members that are staying in the
-     * group, and at most another {@link NaradaSettings#MAX_DEGREE} to members that are leaving it.
-     */
+    /** The links by peer: at most {@link NaradaSettings#MAX_DEGREE}, and as many again to leaving members. */
     final TreeMap<NodeId, Neighbour> neighbours = new TreeMap<>();
 
     final Counters counters = new Counters();
@@ -132,10 +120,7 @@ final class MeshState {
         return room > 0;
     }
 
-    /**
-     * Schedules a routing update to the neighbours ahead of the periodic one. The update is delayed, so that it can
-     * carry several changes.
-     */
+    /** Schedules a refresh ahead of the periodic one. It is delayed, so that it can carry several changes. */
     void updateSoon() {
         if (updateAtNanos == NEVER) {
             updateAtNanos = now + UPDATE_DELAY.toNanos();

@@ -8,10 +8,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A snapshot of one member's view of the {@link Narada} mesh (the graph of overlay links between the members), and of
- * the forwarding decisions that follow from that view. Each <em>source</em>, a member that originates packets, has a
- * shortest-path tree, along which its packets would travel by reverse-path forwarding. No data is actually forwarded;
- * simulations use this view to evaluate the mesh.
+ * A snapshot of one member's view of the mesh, and of the forwarding decisions that follow from that view. Each source
+ * of packets has a shortest-path tree, along which its packets would travel by reverse-path forwarding. No data is
+ * actually forwarded; simulations use this view to evaluate the mesh.
  *
  * @param self the member
  * @param neighbours the member's mesh neighbours, ordered by ID

@@ -10,12 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
-/**
- * One member of a Narada mesh (Chu, Rao, Zhang, SIGMETRICS 2000). The member tracks the other members, and maintains a
- * few mesh links that give it short routes to them. It offers nearby members as candidates for this node's parent in
- * the multicast tree ({@link Effect.OfferCandidates}), and forwards no data. This class dispatches messages, timer
- * ticks and other events to the components that the package documentation lists. Single-threaded.
- */
+/** The state machine of one member of a Narada mesh. It dispatches inputs to the other classes of this package. */
 public final class Narada implements TreeProtocol {
     private final MeshState state;
     private final Routing routing;
@@ -32,11 +27,8 @@ public final class Narada implements TreeProtocol {
     private long leftAtNanos = NEVER;
 
     /**
-     * Creates a mesh member, which starts when it receives its first non-empty list of members ({@link
-     * Input.ContactsChanged}).
+     * Creates a member that starts with its first non-empty list of contacts.
      *
-     * @param self this member
-     * @param settings validated settings
      * @param random the only source of randomness; seeded by the caller
      */
     public Narada(NodeId self, NaradaSettings settings, RandomGenerator random) {
@@ -83,9 +75,7 @@ public final class Narada implements TreeProtocol {
         return MeshView.of(state);
     }
 
-    /**
-     * Returns the number of mesh links, excluding those to leaving members; at most {@link NaradaSettings#MAX_DEGREE}.
-     */
+    /** Returns the number of links, excluding those to leaving members; at most {@link NaradaSettings#MAX_DEGREE}. */
     public int degree() {
         return state.degree();
     }
@@ -168,8 +158,7 @@ public final class Narada implements TreeProtocol {
         if (!(message instanceof MeshMessage said) || !started || from.equals(state.self)) {
             return;
         }
-        // A list in a message may have twice as many entries as the member limit, because it names members that have
-        // just left in addition to the live members.
+        // Allow twice the member limit, because a list also names the members that have just left.
         if (said.isWithin(2 * state.settings.memberLimit())) {
             said.accept(from, mail);
             timers();
@@ -256,10 +245,6 @@ public final class Narada implements TreeProtocol {
         }
     }
 
-    /**
-     * Handles the events that are passed to {@link #handle}. Each method returns whether Narada uses that kind of
-     * event.
-     */
     private final class Inputs extends BuilderInputs {
         @Override
         public Boolean contactsChanged(Input.ContactsChanged input) {

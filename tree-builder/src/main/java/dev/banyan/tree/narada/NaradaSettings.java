@@ -4,10 +4,7 @@ import dev.banyan.tree.config.Section;
 import java.time.Duration;
 
 /**
- * Settings of {@link Narada}, from {@code banyan.tree.narada}. The
- * <em>mesh</em> is the graph of overlay links between the members. A <em>refresh</em> is a member's periodic routing
- * update to its mesh neighbours. A <em>probe</em> tests whether a member responds, and measures the round-trip time to
- * it.
+ * Settings of {@link Narada}, from {@code banyan.tree.narada}.
  *
  * @param memberLimit the maximum number of live members that a member tracks; 2..1024
  * @param refreshInterval the mean interval between a member's refreshes, with 10% jitter
@@ -47,10 +44,7 @@ public record NaradaSettings(int memberLimit, Duration refreshInterval, Duration
      */
     private static final double COST_EXPONENT = 2.0;
 
-    /**
-     * A link is added if its utility exceeds this value times the number of members. The utility is the sum of the
-     * fractions by which the link reduces the costs of the member's routes.
-     */
+    /** A link is added if its utility exceeds this value times the number of members. */
     static final double ADD_THRESHOLD = 0.04;
 
     /** The number of refresh intervals for which a new link is not dropped to improve the mesh. */
@@ -81,9 +75,7 @@ public record NaradaSettings(int memberLimit, Duration refreshInterval, Duration
                 s.positiveDuration("probe-interval", Duration.ofSeconds(4)));
     }
 
-    /**
-     * Returns the cost of a link, at least 1. A link of 10 ms costs its delay in microseconds.
-     */
+    /** Returns the cost of a link, at least 1. A link of 10 ms costs its delay in microseconds. */
     int linkCost(int oneWayMicros) {
         double cost = COST_UNIT_MICROS * StrictMath.pow(oneWayMicros / COST_UNIT_MICROS, COST_EXPONENT);
         return (int) Math.max(1, Math.min(LINK_COST_MAX, cost));
@@ -93,18 +85,12 @@ public record NaradaSettings(int memberLimit, Duration refreshInterval, Duration
         return refreshInterval.toNanos();
     }
 
-    /**
-     * Returns how long a neighbour may be silent before it is probed. Half a refresh interval is added to allow for
-     * jitter.
-     */
+    /** Returns how long a neighbour may be silent before it is probed, including half an interval for jitter. */
     long neighbourTimeoutNanos() {
         return refreshNanos() * NEIGHBOUR_TIMEOUT_REFRESHES + refreshNanos() / 2;
     }
 
-    /**
-     * Returns the time without an update about a member after which it is suspected to be dead or cut off by a
-     * partition (T_m in Chu, Rao and Zhang 2000).
-     */
+    /** Returns the time without news of a member after which it is suspected (T_m in the paper). */
     long memberTimeoutNanos() {
         return refreshNanos() * MEMBER_TIMEOUT_REFRESHES;
     }

@@ -1,19 +1,13 @@
 package dev.banyan.tree.narada;
 
-/**
- * The state of one link of the Narada mesh, and of the member at its other end. A <em>refresh</em> is a neighbour's
- * periodic routing update.
- */
+/** The state of one link, and of the member at its other end. */
 final class Neighbour {
     /** A link's cost is updated only if its delay changes by more than a tenth. This keeps routes stable. */
     private static final int WORTH_FOLLOWING_PART = 10;
 
     final Known member;
     final long sinceNanos;
-    /**
-     * The time of the neighbour's last message, and the sequence number (0 if none) and arrival time of its last {@link
-     * MeshMessage.Refresh}.
-     */
+    /** The time of the last message, and the sequence number (0 if none) and arrival time of the last refresh. */
     long heardNanos;
 
     long sequenceHeard;

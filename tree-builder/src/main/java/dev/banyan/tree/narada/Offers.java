@@ -7,14 +7,10 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * Offers nearby members as candidate parents to the component that chooses this node's parent in the tree. The members
- * come from the <em>mesh</em>, the graph in which the Narada protocol links each member to a few others. This node's
- * neighbours in the mesh are selected first, then the nearest other members. A member without a measured round-trip
- * time is ranked by the round-trip time along the route through the mesh, which is rarely shorter than the direct one.
- * A new list is emitted only if the set of candidates changes, or a round-trip time changes by more than a tenth.
+ * Offers the neighbours and then the nearest other members as candidate parents. A new list is emitted only if the set
+ * changes, or a round-trip time changes by more than a tenth.
  */
 final class Offers {
-    /** The maximum number of peers that Narada proposes as this node's parent in the multicast tree. */
     private static final int CANDIDATE_LIMIT = 24;
 
     private static final int WORTH_TELLING_PART = 10;
@@ -26,7 +22,6 @@ final class Offers {
         this.state = state;
     }
 
-    /** Emits the candidates if they differ from the last ones. */
     void emitIfChanged() {
         state.offersDue = false;
         List<Known> gathered = gather();

@@ -2,11 +2,7 @@ package dev.banyan.tree.narada;
 
 import java.util.List;
 
-/**
- * A neighbour's routes to all members that it knows. A <em>neighbour</em> is a member to which this node has a direct
- * link in the routing mesh of the {@link Narada} protocol. It advertises its routes in periodic updates, each of which
- * is called a <em>refresh</em> ({@link MeshMessage.Refresh}).
- */
+/** A neighbour's routes to all members that it knows, as of its last refresh. */
 final class PathVector {
     /** The vector of a neighbour that has not advertised any routes yet. */
     static final PathVector EMPTY = new PathVector(0, new Known[0], new int[0], new int[0], new int[0][]);
@@ -15,9 +11,7 @@ final class PathVector {
     final Known[] members;
     final int[] delaysMicros;
     final int[] costs;
-    /**
-     * For each destination, the indices in {@link #members} of the members between the neighbour and the destination.
-     */
+    /** For each destination, the indices in {@link #members} of the hops between the neighbour and the destination. */
     final int[][] hops;
 
     private PathVector(int digest, Known[] members, int[] delaysMicros, int[] costs, int[][] hops) {
@@ -63,10 +57,7 @@ final class PathVector {
         return false;
     }
 
-    /**
-     * Whether {@code first} is the next hop of the route to the member at {@code position}. The next hop may be the
-     * destination itself.
-     */
+    /** Whether {@code first} is the next hop, possibly the destination itself, of the route at {@code position}. */
     boolean beginsWith(int position, Known first) {
         int[] path = hops[position];
         return reaches(position) && (path.length == 0 ? members[position] : members[path[0]]) == first;

@@ -6,10 +6,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends and receives <em>refreshes</em>, the routing updates between neighbours in the mesh of the Narada multicast
- * protocol. A refresh carries each member's latest sequence number, whose growth shows that the member is alive. It
- * also lists the members that have died or left, and the sender's routes (its path vector), from which the neighbours
- * compute their own routes. Refreshes are sent periodically, and early when members or links have changed.
+ * Sends and receives refreshes, periodically and when members or links have changed. A refresh carries the sender's
+ * routes, the members that have died or left, and each member's latest sequence number, whose growth shows that it is
+ * alive.
  */
 final class Refreshes {
     private static final int SEQUENCES_KEPT = 16;
@@ -35,8 +34,7 @@ final class Refreshes {
         }
         Known self = state.members.self();
         if (!state.leaving) {
-            // The sequence number is derived from the clock, so that it keeps increasing if this member leaves and
-            // rejoins.
+            // Derived from the clock, so that it keeps increasing if this member leaves and rejoins.
             self.sequence = Math.max(self.sequence + 1, state.now / 1_000_000);
         }
         sequences[next] = self.sequence;
@@ -69,8 +67,7 @@ final class Refreshes {
 
     void onRefresh(NodeId from, MeshMessage.Refresh refresh) {
         if (!mesh.isAgreedBy(from)) {
-            // The sender considers this member a neighbour, but this member has no link to it. Make the sender drop its
-            // end.
+            // This member has no link to the sender. Make the sender drop its end.
             state.send(from, new MeshMessage.Unlink());
             return;
         }
@@ -113,9 +110,8 @@ final class Refreshes {
     }
 
     /**
-     * Returns the members to which the refresh's routes lead. A refresh may omit its member list and carry only a
-     * digest (hash) of that list. The result is then null unless the digest matches this member's own list or the
-     * neighbour's previous list.
+     * Returns the members to which the refresh's routes lead. If the refresh omits its member list, the result is null
+     * unless the digest matches this member's list or the neighbour's previous one.
      */
     private Known @Nullable [] told(Neighbour neighbour, MeshMessage.Refresh refresh) {
         if (!refresh.members().isEmpty()) {

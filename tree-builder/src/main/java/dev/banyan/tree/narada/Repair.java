@@ -6,13 +6,12 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * Detects and heals partitions of the Narada mesh, the graph of links over which the members exchange routing updates.
- * This node suspects a member that is not its neighbour if no update about that member has arrived for the member
- * timeout. It checks a suspect by asking it for a link. A suspect that accepts becomes a neighbour, and a suspect that
- * does not respond is declared dead.
+ * Detects and heals partitions of the mesh. This node suspects a member that is not its neighbour if no update about
+ * that member has arrived for the member timeout. It checks a suspect by asking it for a link. A suspect that accepts
+ * becomes a neighbour, and a suspect that does not respond is declared dead.
  *
- * <p>The checks are randomised so that the whole group sends each suspect about one request per {@code
- * refresh-interval}. If a suspicion lasts for another member timeout, this node sends the request in any case.
+ * <p>The checks are randomised so that the whole group sends each suspect about one request per
+ * {@code refresh-interval}. If a suspicion lasts for another member timeout, this node sends the request in any case.
  */
 final class Repair {
     private final MeshState state;
@@ -36,10 +35,7 @@ final class Repair {
         lookForStrangers();
     }
 
-    /**
-     * Restarts all failure timeouts after this member's process has stalled. Updates that it missed in that time do not
-     * indicate that other members have failed.
-     */
+    /** Restarts all failure timeouts after this member's process has stalled, since silence then proves nothing. */
     void forgetSilence() {
         for (Known member : state.members.all()) {
             member.freshNanos = state.now;
@@ -69,16 +65,12 @@ final class Repair {
     }
 
     private void check(Known member) {
-        // Restart the suspicion, so that other suspects are checked first if this suspect responds but refuses the
-        // link.
+        // Restart the suspicion, so that other suspects come first if this one responds but refuses the link.
         member.doubtedNanos = state.now;
         mesh.request(member, MeshMessage.Purpose.REPAIR);
     }
 
-    /**
-     * Occasionally requests a link to a node that the membership service lists, but that is not a live member of this
-     * mesh. Such a node is in another partition, is new, or has failed without the membership service noticing yet.
-     */
+    /** Occasionally requests a link to a contact that is not a live member: it is new, partitioned, or has failed. */
     private void lookForStrangers() {
         if (state.members.isFull()) {
             return;
@@ -99,10 +91,7 @@ final class Repair {
         }
     }
 
-    /**
-     * Returns true with a probability of {@code count} divided by the group size. If all members call this, about
-     * {@code count} of them get true.
-     */
+    /** Returns true with a probability that makes about {@code count} members of the whole group get true. */
     private boolean happens(int count) {
         return state.random.nextDouble() * state.members.livingCount() < count;
     }

@@ -83,10 +83,7 @@ final class Routing {
         return known == MeshMessage.NO_ROUTE || cost < known;
     }
 
-    /**
-     * Returns a lower bound of the route's cost, without inspecting its hops. Unlike {@link #costOver}, it neither
-     * rejects unusable routes nor adds the penalty of {@link #transientCost}.
-     */
+    /** Returns a lower bound of {@link #costOver}, without inspecting the hops. */
     private static int leastCostOver(Neighbour neighbour, int position) {
         return (int) Math.min(MeshMessage.MAX_COST, (long) neighbour.vector.costs[position] + neighbour.linkCost());
     }
@@ -107,10 +104,7 @@ final class Routing {
         return (int) Math.min(MeshMessage.MAX_COST, sum);
     }
 
-    /**
-     * Returns the penalty to add to a route of the given cost that passes through a member which is leaving the group
-     * or has just left it. It is 0 if the cost already includes the penalty.
-     */
+    /** Returns the penalty for a route through a leaving member; 0 if the cost already includes it. */
     private static int transientCost(int cost) {
         return cost >= MeshMessage.TRANSIENT_COST ? 0 : MeshMessage.TRANSIENT_COST;
     }
@@ -130,8 +124,8 @@ final class Routing {
     }
 
     /**
-     * Returns the <em>consensus cost</em> of a link (Chu, Rao and Zhang 2000): the number of members that this member
-     * reaches over the link, or the number that the neighbour reaches over it, whichever is larger.
+     * Returns the consensus cost of a link (Chu, Rao and Zhang 2000): the number of members that this member reaches
+     * over the link, or the number that the neighbour reaches over it, whichever is larger.
      */
     int consensusCost(Neighbour neighbour) {
         int ours = 0;
@@ -211,8 +205,7 @@ final class Routing {
     }
 
     /**
-     * Returns the neighbour with the lowest {@link #loss} among those whose link may be dropped (see {@link #mayGo}),
-     * or null if there is none.
+     * Returns the neighbour with the lowest {@link #loss} whose link may be dropped, or null.
      *
      * @param settledBeforeNanos links that were created after this time are kept
      */
@@ -241,8 +234,7 @@ final class Routing {
     }
 
     /**
-     * Returns the neighbour with the lowest {@linkplain #consensusCost consensus cost} among those whose link may be
-     * dropped (see {@link #mayGo}), or null if there is none.
+     * Returns the neighbour with the lowest {@link #consensusCost} whose link may be dropped, or null.
      *
      * @param leastDegreeThere the link is kept if the neighbour has no more than this many links
      * @param settledBeforeNanos links that were created after this time are kept

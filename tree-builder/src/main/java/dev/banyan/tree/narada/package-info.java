@@ -1,29 +1,29 @@
 /**
- * Narada (Chu, Rao, Zhang, SIGMETRICS 2000): a degree-bounded mesh over all members, which runs a path-vector protocol.
- * Every member knows all others, so Narada suits at most a few hundred members. In Banyan it only finds nearby members
- * and forwards no data; {@link dev.banyan.tree.narada.MeshView} exposes the shortest-path trees on the mesh.
+ * A tree builder based on Narada (Chu, Rao, Zhang, SIGMETRICS 2000). {@link Narada} is its state machine. Every member
+ * knows all others, so it suits at most a few hundred members. Here Narada only finds nearby members and forwards no
+ * data. This package must not track parents, children or tree links, or use clocks, sockets or its own sources of
+ * randomness.
  *
- * <p>The inputs are the membership service's list of members (the <em>contacts</em>), messages, timer ticks and
- * measured round-trip times. The outputs are messages, candidate parents (nearest first), and an event when the group
- * exceeds the configured number of members. {@link dev.banyan.tree.narada.Narada} dispatches to the components: {@code
- * Mesh} (creating and dropping links), {@code Refreshes} (periodic updates), {@code Routing}, {@code Improvement}
- * (choosing links to add and drop), {@code MeshFailureDetector}, {@code Repair} (healing partitions) and {@code Offers}
- * (proposing candidate parents). This package must not track the parents, children or links of the tree that carries
- * the data, or use clocks, sockets or its own sources of randomness.
+ * <h2>Glossary</h2> See also {@link dev.banyan.tree.protocol}.
+ * <dl>
+ *   <dt>Mesh, link, neighbour, degree <dd>Each member has links to a few neighbours; their number is its degree. The
+ *       links form the mesh, over which a path-vector protocol routes to every member. They are not tree links.
+ *   <dt>Refresh <dd>A member's periodic routing update to its neighbours.
+ *   <dt>Digest <dd>A hash of a member list, with which two members detect that their lists differ.
+ *   <dt>Utility <dd>The sum, over all destinations, of the fraction by which a link reduces the route's cost.
+ *   <dt>Near link <dd>A link to one of a member's three nearest members. Its utility is infinite.
+ * </dl>
  *
- * <p>Deviations from the paper:
- *
+ * <h2>Deviations from the paper</h2>
  * <ul>
- *   <li>The member list is sent only to neighbours whose list differs, because the lists of all members soon converge.
- *   <li>The maximum degree is a hard bound. A member that has reached it makes room by dropping a link for which an
- *       alternative route exists.
- *   <li>The sequence numbers of a member's updates are derived from the time that is passed in with each input. They
- *       therefore keep increasing if the member leaves and rejoins, and its updates are not mistaken for stale gossip.
+ *   <li>The member list is sent only to neighbours whose list differs, because the lists soon converge.
+ *   <li>The maximum degree is a hard bound. A member makes room by dropping a link that has an alternative route.
+ *   <li>Sequence numbers are derived from the time, so that the refreshes of a member that leaves and rejoins are not
+ *       mistaken for stale gossip.
  *   <li>A member also requests links to contacts that it has not heard of through the mesh, or that it believes to have
  *       died or left, so that partitions heal however long they have lasted.
- *   <li>The cost of a link is its delay raised to a configured power (2 by default), and a member always keeps its
- *       links to a configured number of nearest members. Both rules favour short links. Many short links send fewer
- *       copies over the same physical link than a few long links, at the price of a somewhat longer delay.
+ *   <li>The cost of a link is the square of its delay, and near links are always kept. Many short links send fewer
+ *       copies over the same physical link than a few long ones, at the price of a somewhat longer delay.
  * </ul>
  */
 @NullMarked

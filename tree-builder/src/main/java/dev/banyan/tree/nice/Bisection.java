@@ -5,14 +5,11 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Splits a cluster (a group of members in one layer of the NICE hierarchy; Banerjee et al. 2002) into two halves whose
- * sizes differ by at most one. The aim is to minimise the larger of the two radii. The radius of a half is the longest
- * round-trip time from its most central member to another of its members.
+ * Splits a cluster into two halves whose sizes differ by at most one, and minimises the larger of their centres' radii.
  *
  * <p>Up to {@link #EXACT} members, all partitions are tried; ties go to the smaller sum of radii, then to the first
- * partition found. A larger cluster is split heuristically: the two members that are farthest apart serve as poles. The
- * members are sorted by how much nearer they are to one pole than to the other, and the sorted list is cut in the
- * middle.
+ * partition found. In a larger cluster, the two members that are farthest apart serve as poles. The members are sorted
+ * by how much nearer they are to one pole than to the other, and the list is cut in the middle.
  */
 final class Bisection {
     private static final int EXACT = 12;

@@ -8,11 +8,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * This member's view of one of its clusters in NICE, a protocol that arranges the members in layers of clusters. The
- * leaders of one layer's clusters form the clusters of the next layer. The view holds the members in ascending order of
- * their IDs, the round-trip times (<em>distances</em>) that they reported, and the time of each member's last
- * heartbeat. Memory use is quadratic in the number of members, which
- * {@link NiceSettings#MAX_CLUSTER_SIZE} bounds.
+ * This member's view of one of its clusters: the members in ascending order, the distances that they reported, and
+ * their last heartbeats. Memory use is quadratic in the size, which {@link NiceSettings#MAX_CLUSTER_SIZE} bounds.
  */
 final class Cluster {
     /** The substitute for an unknown distance, larger than any real distance. */
@@ -40,10 +37,7 @@ final class Cluster {
     private Peer[] abovePeers = new Peer[0];
     /** The distances that this member last sent in a heartbeat, for detecting changes. */
     int[] sentMicros = new int[0];
-    /**
-     * The number of heartbeat rounds since the members or the leader changed. Optional changes, such as merging the
-     * cluster or handing it to a better leader, wait until the cluster has been stable for a few rounds.
-     */
+    /** The beats since the members or the leader changed. Optional changes, such as a merge, wait for a few. */
     int quietBeats;
     /** The number of upcoming heartbeats that must carry the full member list. */
     int fullBeatsLeft;
@@ -53,15 +47,9 @@ final class Cluster {
     long leaderHeardNanos;
     /** The time at which this member replaces a lost leader, unless a new leader appears first. */
     long takeoverAtNanos = NiceState.NEVER;
-    /**
-     * The time at which this member requests admission again, after its leader has responded that this member is not in
-     * the cluster.
-     */
+    /** The time at which this member requests admission again, after a {@link NiceMessage.NotMember}. */
     long readmitAtNanos = NiceState.NEVER;
-    /**
-     * The number of heartbeats until this leader may next ask to merge this undersized cluster with another. {@link
-     * #mergeTries} counts the attempts so far.
-     */
+    /** The beats until this leader may next ask to merge this undersized cluster. */
     int mergePauseBeats;
 
     int mergeTries;
@@ -75,10 +63,7 @@ final class Cluster {
         setMembers(members);
     }
 
-    /**
-     * Replaces the members, always including this member. The distances, {@link Peer} objects and heartbeat times of
-     * the remaining members are kept.
-     */
+    /** Replaces the members, always including this member. The state of the remaining members is kept. */
     void setMembers(List<NodeId> wanted) {
         if (!members.isEmpty() && members.equals(wanted)) {
             return;
@@ -108,8 +93,7 @@ final class Cluster {
                 newMicros[i][j] = old[i] >= 0 && old[j] >= 0 ? micros[old[i]][old[j]] : 0;
             }
         }
-        // Reuse the list instance from the leader's message if possible. In a simulation, all members of a cluster then
-        // share one list, which saves memory.
+        // Reuse the list from the leader's message, so that all members of a simulated cluster share one list.
         members = List.copyOf(sorted.equals(wanted) ? wanted : sorted);
         ids = members.toArray(new NodeId[0]);
         peers = newPeers;
@@ -191,10 +175,9 @@ final class Cluster {
     }
 
     /** Returns the node's index in {@link #members}, or -1 if it is not a member. */
-    @SuppressWarnings("ReferenceEquality") // identity is a fast path; equal objects take the slow one
+    @SuppressWarnings("ReferenceEquality") // identity is only a fast path
     int indexOf(NodeId node) {
-        // In a simulation each node has a single NodeId instance, so a reference comparison finds it without calling
-        // equals.
+        // In a simulation, each node has a single NodeId instance.
         for (int i = 0; i < ids.length; i++) {
             if (ids[i] == node) {
                 return i;
@@ -244,10 +227,7 @@ final class Cluster {
         announceAtNanos = Math.min(announceAtNanos, state.now + delayNanos);
     }
 
-    /**
-     * Returns the super-cluster (the leader's cluster in the next higher layer) as reported by the leader. For a
-     * cluster that this member leads, use {@link NiceState#above}.
-     */
+    /** Returns the super-cluster as reported by the leader. The leader itself uses {@link NiceState#above}. */
     Optional<ClusterRoster> above() {
         return above;
     }
@@ -338,8 +318,8 @@ final class Cluster {
     }
 
     /**
-     * Returns the centre of a subset: the member with the smallest {@link #radius}. Ties go to the member that comes
-     * first in {@code subset}. Callers pass the indices in ascending order, so that all members break ties alike.
+     * Returns the centre of a subset. Ties go to the first index, so callers pass ascending indices, and all members
+     * break ties alike.
      */
     int centre(int[] subset) {
         int best = subset[0];

@@ -5,12 +5,9 @@ import dev.banyan.tree.protocol.WireBytes;
 import java.util.List;
 
 /**
- * The membership of one cluster of the {@link Nice} hierarchy, in which the leaders of one layer's clusters form the
- * clusters of the next layer.
+ * The membership of one cluster.
  *
- * @param layer the cluster's layer, from 0
- * @param term increases with every change of leader; a membership with a larger term supersedes one with a smaller term
- * @param leader the cluster's leader
+ * @param term a membership with a larger term supersedes one with a smaller term
  * @param members all members in ascending order of their IDs
  */
 public record ClusterRoster(int layer, long term, NodeId leader, List<NodeId> members) {

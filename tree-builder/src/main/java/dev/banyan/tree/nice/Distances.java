@@ -6,9 +6,8 @@ import java.util.List;
 import java.util.RandomAccess;
 
 /**
- * One member's round-trip times to the members of its cluster, in microseconds, as carried by heartbeats. A cluster is
- * a small set of nearby members in the NICE protocol. Immutable. The class implements {@code List} so that the message
- * codec can serialize it. It is backed by a primitive array to avoid boxing, because members process many heartbeats.
+ * One member's distances to the members of its cluster, in microseconds. Immutable. It is a {@code List} for the
+ * message codec, but backed by a primitive array, because members process many heartbeats.
  */
 final class Distances extends AbstractList<Integer> implements RandomAccess {
     static final Distances NONE = new Distances(new int[0]);
@@ -54,7 +53,6 @@ final class Distances extends AbstractList<Integer> implements RandomAccess {
         System.arraycopy(micros, 0, row, 0, micros.length);
     }
 
-    /** Returns the encoded size in bytes. */
     int wireBytes() {
         int bytes = WireBytes.of(micros.length);
         for (int value : micros) {

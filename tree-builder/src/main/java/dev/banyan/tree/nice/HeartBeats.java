@@ -5,25 +5,16 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Maintains the soft state of NICE clusters through heartbeats. A member belongs to one cluster in each of its layers,
- * and sends heartbeats in each. A heartbeat echoes the receiver's last sequence number and the time since that number
- * arrived, from which the receiver computes the round-trip time.
+ * Maintains the soft state of clusters through heartbeats. A heartbeat echoes the receiver's last sequence number and
+ * the time since that number arrived, from which the receiver computes the round-trip time. Member lists and distances
+ * are sent when they have changed, and in full heartbeats.
  *
- * <p>Heartbeats also carry the sender's round-trip times to its peers (<em>distances</em>), and the leader's heartbeats
- * carry the authoritative member list. Lists and distances are sent when they have changed, and in the periodic
- * <em>full</em> heartbeats ({@link NiceSettings#FULL_BEAT_EVERY}); other heartbeats carry only a digest of the list.
- * The <em>super-cluster</em> of a cluster is its leader's cluster in the next higher layer.
- *
- * <p>Deviation from the NICE paper (Banerjee et al. 2002): if a non-leader's heartbeat carries no distances, it goes
- * only to the leader. The leader always sends to all members. A non-leader needs its peers' state only when the leader
- * fails, and their less frequent heartbeats suffice for that. In a cluster of n members, a round then costs 2(n - 1)
- * messages instead of n(n - 1).
+ * <p>Deviation from the paper: a non-leader's heartbeat without distances goes only to the leader. A non-leader needs
+ * its peers' state only when the leader fails, and their less frequent heartbeats suffice for that. In a cluster of n
+ * members, a round then costs 2(n - 1) messages instead of n(n - 1).
  */
 final class HeartBeats {
-    /**
-     * Distances are sent before the next full heartbeat only if the size of the cluster has changed, or if a distance
-     * has changed by more than {@code 1 / WORTH_SENDING_PART} of the value last sent.
-     */
+    /** A distance is sent before the next full heartbeat if it has changed by more than a tenth. */
     private static final int WORTH_SENDING_PART = 10;
 
     private final NiceState state;
@@ -46,25 +37,20 @@ final class HeartBeats {
     }
 
     /**
-     * Resumes heartbeats, which were paused while {@link NiceState#idle} was set, for example because no member had
-     * recently joined, left or failed. Resetting the round counter postpones the next full heartbeat, which goes to all
-     * peers and so opens the most connections.
+     * Resumes heartbeats after an idle period. The next full heartbeat is postponed, because it goes to all peers and
+     * so opens the most connections.
      */
     void resume() {
         beats = 0;
         for (Cluster cluster : state.layers) {
             for (int i = 0; i < cluster.size(); i++) {
-                // Do not echo a sequence number from before the pause: clock drift over such a long time would distort
-                // the round-trip time.
+                // After so long a pause, clock drift would distort the round-trip time of an echo.
                 cluster.peer(i).sequenceHeard = -1;
             }
         }
     }
 
-    /**
-     * Sends a full heartbeat in each cluster whose changed member list is now due to be announced. Announcements are
-     * delayed so that a burst of joins shares one.
-     */
+    /** Sends a full heartbeat in each cluster whose changed member list is due to be announced. */
     void announceDue() {
         for (Cluster cluster : state.layers) {
             if (cluster.announceAtNanos <= state.now) {
@@ -93,8 +79,7 @@ final class HeartBeats {
         if (cluster != null && index >= 0) {
             takePulse(cluster, index, pulse);
         } else {
-            // The sender is not in this member's cluster. The sender ignores NotMember unless it considers this member
-            // its leader.
+            // The sender ignores NotMember unless it considers this member its leader.
             state.send(from, new NiceMessage.NotMember(pulse.layer()));
         }
     }
@@ -123,10 +108,7 @@ final class HeartBeats {
         }
     }
 
-    /**
-     * Adopts the member list and the super-cluster from the leader's heartbeat, and immediately probes unmeasured
-     * peers.
-     */
+    /** Adopts the member list and the super-cluster from the leader's heartbeat, and probes unmeasured peers. */
     void adopt(Cluster cluster, NiceMessage.LeaderHeartBeat beat) {
         cluster.setMembers(beat.members());
         cluster.setAbove(beat.above());

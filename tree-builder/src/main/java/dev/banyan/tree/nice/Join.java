@@ -9,28 +9,17 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Joins a cluster in one layer of the NICE hierarchy, in which the leaders of one layer's clusters form the clusters of
- * the next layer. A new member joins layer 0. A leader that is not yet in the next higher layer joins that layer.
+ * Joins a cluster: a new member in layer 0, and a leader in the next higher layer. The join first tries the leaders
+ * that the caller suggests (hints), and then walks. In each layer, the walk probes the members of the current cluster,
+ * and descends into the cluster that the first responder leads.
  *
- * <p>The join first tries the leaders that the caller suggests (<em>hints</em>). If none of them admits this member, it
- * performs a <em>walk</em>, as in the NICE paper (Banerjee et al. 2002). The walk starts at the <em>top leader</em>,
- * the leader of the highest layer. In each layer it probes the members of the current cluster, and descends into the
- * cluster that the first responder leads.
- *
- * <p>To find the top leader, a walk asks the <em>rendezvous</em>, the oldest member of the group. Every second walk
- * asks a random member instead, in case the rendezvous has failed. The rendezvous itself always asks a random member. A
- * member that is not the top leader redirects the query towards the top leader.
- *
- * <p>If a request of a walk times out or the walk fails, a new walk begins after a pause. A join of layer 0 retries
- * indefinitely. A join of a higher layer stops after {@link #MAX_FAILURES_OF_A_LEADER} unsuccessful retries.
+ * <p>To find the top leader, a walk asks the rendezvous. Every second walk asks a random member instead, in case the
+ * rendezvous has failed, and the rendezvous itself always does. A failed walk is repeated after a pause: indefinitely
+ * in layer 0, and {@link #MAX_FAILURES_OF_A_LEADER} times in a higher layer.
  */
 final class Join {
     private static final int MAX_BACKOFF_DOUBLINGS = 3;
-    /**
-     * After this many unsuccessful retries, a leader stops trying to join the next layer and acts as a top leader.
-     * Other leaders can then join its cluster. If there are several top leaders, {@link Rendezvous} merges their
-     * hierarchies.
-     */
+    /** After this many retries, a leader acts as a top leader. {@link Rendezvous} merges the hierarchies later. */
     private static final int MAX_FAILURES_OF_A_LEADER = 3;
 
     private enum Step {
@@ -134,8 +123,7 @@ final class Join {
 
     void onQueryReply(NodeId from, NiceMessage.QueryReply reply) {
         if (step == Step.PAUSED && reply.nonce() == nonce && from.equals(asked)) {
-            // The response has arrived after its timeout. Use it anyway, which is cheaper than another walk from the
-            // top.
+            // The response is late, but using it is cheaper than another walk.
             state.overload.add(state.now);
             step = Step.ASKING;
         }
@@ -146,8 +134,7 @@ final class Join {
         } else if (reply.layer() == layer || reply.layer() == layer - 1) {
             enter(reply.leader());
         } else if (reply.layer() < layer) {
-            // The responder's hierarchy has too few layers for this member to join. Its top leader must join this
-            // member's hierarchy instead.
+            // The responder's hierarchy has too few layers. Its top leader must join this member's hierarchy instead.
             fail();
         } else {
             probeAll(reply.members(), reply.layer());
@@ -189,11 +176,7 @@ final class Join {
         return state.layers.size() == layer && (layer == 0 || state.leads(layer - 1));
     }
 
-    /**
-     * Postpones the next step of a join that was paused while the tree was {@linkplain NiceState#idle idle}, for
-     * example because its membership had not changed recently. The delay is random, up to {@code spreadNanos}, because
-     * many members may resume at once.
-     */
+    /** Resumes a paused join after a random delay of up to {@code spreadNanos}, because many members resume at once. */
     void resume(long spreadNanos) {
         if (isActive()) {
             deadlineNanos = Math.max(deadlineNanos, state.now + (long) (state.random.nextDouble() * spreadNanos));
@@ -203,10 +186,8 @@ final class Join {
     private void next() {
         hops = 0;
         if (state.idle) {
-            // Pause the join while the tree is idle, for example because its membership has not changed recently.
-            // Leaders then send no heartbeats and do not check their cluster sizes, so a cluster that admitted members
-            // would never split. The idle flag is also set while this node is short of CPU time, when a walk would add
-            // to its load.
+            // In an idle tree, leaders do not check their cluster sizes, so a cluster that admitted members would never
+            // split. A starved node also counts as idle, and a walk would add to its load.
             step = Step.PAUSED;
             deadlineNanos = state.now;
         } else if (hints.isEmpty()) {

@@ -6,18 +6,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Manages the leadership of clusters in NICE, a protocol that arranges the members in layers of clusters. The leaders
- * of one layer's clusters form the clusters of the next layer. This class switches to a cluster's new leader when one
- * appears, and resolves conflicts between two leaders. In a conflict, the leader with the larger {@linkplain
- * ClusterRoster#term term} (a count of leader changes) wins. If the terms are equal, the smaller ID wins.
+ * Follows new leaders, resolves conflicts between two leaders, and transfers leadership to a cluster's centre. In a
+ * conflict, the larger term wins, then the smaller ID. A leaving leader hands over to the centre of the remaining
+ * members.
  *
- * <p>This class also transfers leadership to the <em>centre</em> of the cluster, the member with the smallest maximum
- * round-trip time to the others. When this member leaves a cluster that it leads, the centre of the remaining members
- * becomes the leader.
- *
- * <p>Deviation from the NICE paper (Banerjee et al. 2002): the new leader takes the old leader's place in all upper
- * layers. In the paper it inherits one layer, and each layer above holds an election. Here a single transfer therefore
- * repairs all layers.
+ * <p>Deviation from the paper: the new leader takes the old leader's place in all upper layers, so that one transfer
+ * repairs them all. In the paper it inherits one layer, and each layer above holds an election.
  */
 final class Leadership {
     private static final int QUIET_BEATS = 3;
@@ -36,12 +30,7 @@ final class Leadership {
         this.rendezvous = rendezvous;
     }
 
-    /**
-     * Transfers leadership to a cluster's centre if that reduces the leader's maximum round-trip time to the members by
-     * enough to satisfy {@link Refinement#isWorthIt}. Does so in at most one layer per heartbeat. Skips a cluster that
-     * has recently changed, is due to be split, has fewer than three members or has unmeasured round-trip times, and
-     * does nothing while this member is joining a cluster.
-     */
+    /** Transfers at most one stable cluster to its centre, if the gain satisfies {@link Refinement#isWorthIt}. */
     void beat() {
         for (Cluster cluster : state.layers) {
             if (cluster.isLed() && recentre(cluster)) {
@@ -50,12 +39,7 @@ final class Leadership {
         }
     }
 
-    /**
-     * Handles a leader's heartbeat.
-     *
-     * @return true if the sender was already this member's leader in that layer; the caller then need not recompute its
-     *     timers
-     */
+    /** Handles a leader's heartbeat. Returns true if it came from the known leader, so that no timer has changed. */
     boolean onLeaderHeartBeat(NodeId from, NiceMessage.LeaderHeartBeat beat) {
         int layer = beat.pulse().layer();
         boolean names = beat.members().contains(state.self);
@@ -104,10 +88,7 @@ final class Leadership {
         lookAbove(transfer.above());
     }
 
-    /**
-     * Joins the given cluster of the next higher layer. If none is given, asks the group's oldest member where to join;
-     * see {@link Rendezvous}. Called when this member has become a leader and is not yet in the next layer.
-     */
+    /** Makes a new leader join the given super-cluster or, if there is none, ask the rendezvous where to join. */
     void lookAbove(Optional<ClusterRoster> above) {
         if (above.isPresent()) {
             join.start(state.layers.size(), above);
@@ -172,10 +153,7 @@ final class Leadership {
         heartBeats.takePulse(cluster, from, beat.pulse());
     }
 
-    /**
-     * Gives up the leadership to a leader that has won a conflict. This member asks the winner to admit those members
-     * of this cluster that are not in the winner's list, and leaves the upper layers.
-     */
+    /** Yields to the winner of a conflict: asks it to admit the members that it lacks, and leaves the upper layers. */
     private void stepDown(Cluster cluster, NodeId to, NiceMessage.LeaderHeartBeat beat) {
         List<NodeId> unnamed = new ArrayList<>(cluster.members());
         unnamed.removeAll(beat.members());
@@ -214,10 +192,7 @@ final class Leadership {
         return true;
     }
 
-    /**
-     * Whether the node is still listed in the layer above. If so, it leads another cluster and cannot lead this
-     * cluster.
-     */
+    /** Whether the node is still listed in the layer above, and so leads another cluster. */
     private boolean clusterAboveHas(int layer, NodeId node) {
         return state.cluster(layer + 1).filter(above -> above.contains(node)).isPresent();
     }

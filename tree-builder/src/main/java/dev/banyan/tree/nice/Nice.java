@@ -11,24 +11,13 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 
 /**
- * One member of a NICE hierarchy (Banerjee, Bhattacharjee, Kommareddy, SIGCOMM 2002). It maintains clusters of nearby
- * members, and offers those members as candidate parents in the distribution tree ({@link Effect.OfferCandidates}). It
- * forwards no data.
- *
- * <p>The protocol pauses while the distribution tree is <em>idle</em>, for example because its membership has not
- * changed recently ({@link Input.IdleChanged}).
- *
- * <p>This class runs the timers, and dispatches each {@link Input} to the components that the package documentation
- * lists. Single-threaded.
+ * The state machine of one member of a NICE hierarchy. It runs the timers, and dispatches each {@link Input} to the
+ * other classes of this package. The protocol pauses while the tree is idle ({@link Input.IdleChanged}).
  */
 public final class Nice implements TreeProtocol {
     private static final int LONELY_FAILURES = 3;
 
-    /**
-     * After an idle period, the cluster heartbeats and a paused {@link Join} each resume at a random time within an
-     * interval. The interval for the join is this many times as long as the interval for heartbeats, because a join
-     * opens dozens of connections.
-     */
+    /** After an idle period, joins are spread this many times as widely as heartbeats: they open many connections. */
     private static final int JOIN_SPREAD_FACTOR = 10;
 
     private final NiceState state;
@@ -53,11 +42,8 @@ public final class Nice implements TreeProtocol {
     private boolean timersStand;
 
     /**
-     * Creates a member that starts the protocol when it receives its first non-empty list of members ({@link
-     * Input.ContactsChanged}).
+     * Creates a member that starts with its first non-empty list of contacts.
      *
-     * @param self this member
-     * @param settings validated settings
      * @param random the only source of randomness; seeded by the caller
      */
     public Nice(NodeId self, NiceSettings settings, RandomGenerator random) {
@@ -153,8 +139,7 @@ public final class Nice implements TreeProtocol {
             return;
         }
         if (state.isRendezvous() && state.layers.isEmpty() && join.failures() >= LONELY_FAILURES) {
-            // This member is the rendezvous (the oldest member), through which all others join. Its own attempts to
-            // join have failed repeatedly, so it founds a cluster.
+            // All others join through this member, and its own joins keep failing, so it founds a cluster.
             formAlone();
         }
         if (!state.idle && state.now >= nextBeatNanos) {
@@ -180,9 +165,7 @@ public final class Nice implements TreeProtocol {
         failure.beat();
         resize.beat();
         if (state.overload.factor() == 1) {
-            // Change leaders and move between clusters only if no response or timer has been late in the last minute.
-            // Lateness indicates overload. Round-trip times then measure queues instead of distances, and these changes
-            // would add to the load.
+            // Under overload, round-trip times measure queues instead of distances, and these changes would add load.
             leadership.beat();
             refinement.beat();
         }
@@ -222,8 +205,7 @@ public final class Nice implements TreeProtocol {
             // consider this member dead.
             long spreadNanos = state.settings.peerTimeoutBeats() * state.settings.beatNanos();
             nextBeatNanos = state.now + (long) (state.random.nextDouble() * spreadNanos);
-            // Do not suspect any peer of having failed for a while, because peers resume at different times and have to
-            // reconnect.
+            // Suspect no peer for a while, because peers resume at different times and have to reconnect.
             graceEndsNanos = state.now + 2 * spreadNanos;
             failure.forgetSilence();
             heartBeats.resume();
@@ -328,7 +310,6 @@ public final class Nice implements TreeProtocol {
         }
     }
 
-    /** Each method returns whether the input concerned NICE. */
     private final class Inputs extends BuilderInputs {
         @Override
         public Boolean contactsChanged(Input.ContactsChanged input) {

@@ -7,14 +7,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Detects failed members in NICE, a protocol that arranges the members in layers of clusters. Each cluster has a
- * leader, and the leaders of one layer form the clusters of the next layer.
- *
- * <p>A leader removes silent members from its cluster. If the leader becomes silent, each remaining member ranks the
- * survivors by centrality: the smaller a member's maximum round-trip time to the others, the more central it is. The
- * most central survivor becomes the leader immediately. If no new leader has appeared after one heartbeat interval, the
- * next survivor in the ranking takes over, and so on. The cluster therefore still gets a leader, only later, if the
- * members disagree about the ranking or the most central one has failed too.
+ * Detects failed members. A leader removes silent members from its cluster. If the leader becomes silent, the most
+ * central survivor takes over immediately. If no new leader has appeared after one beat, the next most central takes
+ * over, and so on. The cluster therefore gets a leader even if the members disagree about the ranking, or the most
+ * central one has failed too.
  */
 final class NiceFailureDetector {
     private final NiceState state;
@@ -40,18 +36,12 @@ final class NiceFailureDetector {
         }
     }
 
-    /**
-     * Restarts all failure timeouts after this member's process has stalled, or after heartbeats were paused in an idle
-     * group. Heartbeats that this member missed in that time do not indicate that peers have failed.
-     */
+    /** Restarts all failure timeouts after a stall or an idle period, in which silence indicates no failure. */
     void forgetSilence() {
         state.layers.forEach(Cluster::forgetSilence);
     }
 
-    /**
-     * Takes over the leadership of this member's highest cluster, or asks that cluster's leader to admit this member
-     * again, if the corresponding timer has expired.
-     */
+    /** Takes over this member's highest cluster, or asks to be admitted to it again, if either is due. */
     void tick() {
         if (state.layers.isEmpty()) {
             return;
@@ -107,8 +97,7 @@ final class NiceFailureDetector {
             } else {
                 cluster.markDead(cluster.indexOf(from));
                 if (cluster.leader.equals(from) && cluster.takeoverAtNanos == NiceState.NEVER) {
-                    // The leader has handed its leadership to another member. Give that successor one heartbeat
-                    // interval to announce itself.
+                    // The leader has handed over. Give the new leader one beat to announce itself.
                     leaderLost(cluster, 1);
                 }
             }

@@ -4,8 +4,7 @@ import dev.banyan.tree.protocol.NodeId;
 import java.util.List;
 
 /**
- * The limits on the contents of a peer's message in the NICE protocol. A message that exceeds them is malformed. In
- * NICE, members form <em>clusters</em>, and the leaders of one <em>layer</em>'s clusters form the next layer.
+ * The limits on the contents of a message. A message that exceeds them is malformed.
  *
  * @param maxLayers the maximum number of layers, which are numbered from 0
  * @param maxMembers the maximum number of members in one list
@@ -13,10 +12,7 @@ import java.util.List;
 public record NiceLimits(int maxLayers, int maxMembers) {
     /** Longer round-trip times are rejected as implausible. */
     public static final long MAX_RTT_MICROS = 60_000_000L;
-    /**
-     * The largest valid term. A cluster's <em>term</em> is a counter that increases with every change of its leader, so
-     * real terms are far smaller.
-     */
+    /** The largest valid term; real terms are far smaller. */
     public static final long MAX_TERM = 1L << 40;
 
     /** Whether the layer can exist. */

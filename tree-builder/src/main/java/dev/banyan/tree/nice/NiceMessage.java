@@ -6,14 +6,7 @@ import dev.banyan.tree.protocol.WireBytes;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * A message of the NICE protocol, which arranges members in layers of clusters; the leaders of one layer's clusters
- * form the clusters of the next layer. A leader's cluster in the next layer is the <em>super-cluster</em> of the
- * cluster that it leads. A cluster's <em>term</em> increases with every change of its leader.
- *
- * <p>Messages are sent over the control channel, which connects any two members. It delivers them at most once, and in
- * order for each pair of nodes.
- */
+/** A message of the NICE protocol. All of them travel on the control channel. */
 public sealed interface NiceMessage extends TreeMessage {
     /** The value of {@link Query#layer} that asks for the topmost cluster. */
     int TOP = -1;
@@ -90,8 +83,7 @@ public sealed interface NiceMessage extends TreeMessage {
      *
      * @param members the authoritative member list in ascending order; empty if this heartbeat omits it. The leader
      *     sends the list periodically, after it has changed, and to a member that it has just admitted
-     * @param above the super-cluster, which is the leader's cluster in the next higher layer; ignored if {@code
-     *     members} is empty
+     * @param above the super-cluster; ignored if {@code members} is empty
      */
     record LeaderHeartBeat(Pulse pulse, long term, List<NodeId> members, Optional<ClusterRoster> above)
             implements NiceMessage {
@@ -160,8 +152,7 @@ public sealed interface NiceMessage extends TreeMessage {
     }
 
     /**
-     * Asks a leader for the members of its cluster in a layer, or asks any member for the topmost cluster ({@link
-     * #TOP}).
+     * Asks a leader for the members of its cluster in a layer, or any member for the topmost cluster ({@link #TOP}).
      */
     record Query(int nonce, int layer) implements NiceMessage {
         @Override
@@ -377,11 +368,7 @@ public sealed interface NiceMessage extends TreeMessage {
         }
     }
 
-    /**
-     * Sent by a leader without a super-cluster to the <em>rendezvous</em>, the member that keeps track of the leader of
-     * the top layer. Registers the sender as a candidate for that position, and asks which leader is registered. The
-     * rendezvous is the oldest member; while that member does not respond, the next oldest takes its place.
-     */
+    /** Registers the sender as a top leader with the {@link Rendezvous}, and asks which top leader is the best. */
     record PollRendezvous(int layer, long term) implements NiceMessage {
         @Override
         public void accept(NodeId from, Visitor visitor) {

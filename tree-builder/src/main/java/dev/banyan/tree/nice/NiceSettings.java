@@ -4,14 +4,12 @@ import dev.banyan.tree.config.Section;
 import java.time.Duration;
 
 /**
- * Settings of {@link Nice}, from {@code banyan.tree.nice}; {@link #from} explains the defaults. NICE (Banerjee et al.
- * 2002, "the paper") arranges members in layers of clusters. The <em>super-cluster</em> of a member is its leader's
- * cluster in the next higher layer.
+ * Settings of {@link Nice}, from {@code banyan.tree.nice}; {@link #from} explains the defaults.
  *
  * @param heartbeatInterval the mean interval between a member's heartbeats, with 10% jitter
  * @param peerTimeoutBeats the silence, in heartbeat intervals, after which a peer is considered dead; 2..20
  * @param queryTimeout the timeout for a response during a join
- * @param rendezvousPoll the interval at which the leader of the top layer polls the rendezvous (the oldest member)
+ * @param rendezvousPoll the interval at which a top leader polls the rendezvous
  * @param moveMinGain the minimum round-trip time by which another cluster or leader must be nearer
  */
 public record NiceSettings(
@@ -27,10 +25,7 @@ public record NiceSettings(
      */
     public static final int K = 3;
 
-    /**
-     * Every n-th heartbeat carries member lists and round-trip times even if they are unchanged. A larger value causes
-     * less traffic, but a member that has missed a member list waits longer for the next one.
-     */
+    /** Every n-th heartbeat is full. A larger value saves traffic, but delays the repair of a missed member list. */
     static final int FULL_BEAT_EVERY = 5;
 
     /** The maximum number of layers, as in the OverSim simulator. */
@@ -61,19 +56,12 @@ public record NiceSettings(
         return heartbeatInterval.toNanos();
     }
 
-    /**
-     * Returns the silence after which a peer is considered dead. Half a heartbeat interval is added to allow for
-     * jitter.
-     */
+    /** Returns the silence after which a peer is considered dead, including half a beat for jitter. */
     long peerTimeoutNanos() {
         return beatNanos() * peerTimeoutBeats + beatNanos() / 2;
     }
 
-    /**
-     * Returns the peer timeout between two non-leaders. It is longer than {@link #peerTimeoutNanos}, because they send
-     * each other only every {@code FULL_BEAT_EVERY}-th heartbeat while their cluster and its round-trip times are
-     * stable.
-     */
+    /** Returns the peer timeout between two non-leaders, which may send each other only full heartbeats. */
     long siblingTimeoutNanos() {
         return peerTimeoutNanos() + (FULL_BEAT_EVERY - 1) * beatNanos();
     }

@@ -10,21 +10,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
 
-/**
- * The state shared by the components of {@link Nice}, the protocol that arranges the members in layers of clusters. It
- * holds this member's clusters and peers, the current time, and the pending effects (actions for the caller to
- * perform).
- */
+/** The state shared by the components of {@link Nice}, including the current time and the pending effects. */
 final class NiceState {
     /** The number of recent samples whose minimum is the round-trip time. */
     private static final int RTT_SAMPLES = 8;
 
     static final long NEVER = TreeProtocol.NEVER;
-    /**
-     * The number of heartbeat send times that are kept to compute a round-trip time when a peer echoes a sequence
-     * number. In each heartbeat interval, this member uses one number per layer, and an echo may be several intervals
-     * old.
-     */
+    /** The number of send times kept for echoes. Each beat uses one per layer, and an echo may be several beats old. */
     private static final int SEQUENCES_KEPT = 64;
 
     final NodeId self;
@@ -32,21 +24,14 @@ final class NiceState {
     final RandomGenerator random;
     final PeerTable peers;
     final Counters counters = new Counters();
-    /**
-     * This member's clusters, indexed by layer. Only the leader of a cluster belongs to the next layer, so this member
-     * leads all of them except possibly the last.
-     */
+    /** This member's clusters, indexed by layer. It leads all of them except possibly the last. */
     final List<Cluster> layers = new ArrayList<>();
 
     List<NodeId> contacts = List.of();
     long now;
     boolean offersDue;
 
-    /**
-     * Whether this protocol is paused because the distribution tree is idle ({@code Input.IdleChanged}). The tree
-     * counts as idle if no member has recently joined, left or failed, or if this node expects the root's heartbeats at
-     * a reduced rate. While paused, this member sends no periodic heartbeats to its clusters and suspects no peer.
-     */
+    /** Whether the protocol is paused: this member sends no periodic heartbeats and suspects no peer. */
     boolean idle;
 
     /** The timeout multiplier. It rises when a response arrives late or a timer fires late; see {@link #patient}. */
@@ -115,10 +100,7 @@ final class NiceState {
         return layer >= 0 && layer < layers.size() ? Optional.of(layers.get(layer)) : Optional.empty();
     }
 
-    /**
-     * Returns the super-cluster of a cluster, which is its leader's cluster in the next higher layer. If another member
-     * is the leader, the result is the membership that this leader last reported.
-     */
+    /** Returns the super-cluster of a cluster; as last reported by its leader, if that is another member. */
     Optional<ClusterRoster> above(Cluster cluster) {
         return cluster.isLed() ? cluster(cluster.layer + 1).map(Cluster::roster) : cluster.above();
     }
@@ -150,10 +132,7 @@ final class NiceState {
         return sequence;
     }
 
-    /**
-     * Returns the send time of the heartbeat with the given sequence number, or -1 if the number is too old or was
-     * never used.
-     */
+    /** Returns the send time of the heartbeat with the given sequence number; -1 if it is too old or unknown. */
     long sentNanos(int echoed) {
         return echoed > 0 && echoed <= sequence && sequence - echoed < SEQUENCES_KEPT
                 ? sequenceSentNanos[echoed % SEQUENCES_KEPT]
@@ -182,10 +161,7 @@ final class NiceState {
         }
     }
 
-    /**
-     * Returns the duration multiplied by a random factor between 0.9 and 1.1, so that the timers of members do not
-     * synchronise.
-     */
+    /** Returns a random 0.9 to 1.1 times the duration, so that the timers of members do not synchronise. */
     long jittered(long nanos) {
         return nanos - nanos / 10 + (long) (random.nextDouble() * (nanos / 5.0));
     }

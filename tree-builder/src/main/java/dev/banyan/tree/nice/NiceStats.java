@@ -1,8 +1,7 @@
 package dev.banyan.tree.nice;
 
 /**
- * The counters of one member since its start, for the NICE protocol ({@link Nice}). NICE arranges members in a
- * hierarchy of clusters, each of which has a leader.
+ * The counters of one {@link Nice} member since its start.
  *
  * @param malformed messages ignored because they contain an invalid value or size
  * @param outdated messages ignored because they do not match the current state

@@ -6,16 +6,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Offers candidate parents to the component that chooses this node's parent in the tree. The NICE protocol arranges
- * members in layers of small clusters, and each cluster's leader also belongs to a cluster in the next layer. The
- * candidates are the other members of this node's clusters, and the members of the cluster above its highest one. Only
- * live members with a known round-trip time are offered, nearest first and at most {@link #CANDIDATE_LIMIT} of them.
- *
- * <p>A new list is emitted only if the set of candidates changes, or a round-trip time has changed by more than a tenth
- * since the last list. An empty list is never emitted.
+ * Offers the live, measured members of this node's clusters and of the super-cluster of its highest one as candidate
+ * parents. A new list is emitted only if the set changes, or a round-trip time changes by more than a tenth.
  */
 final class Offers {
-    /** The maximum number of peers offered as candidate parents. */
     static final int CANDIDATE_LIMIT = 24;
 
     private static final int WORTH_TELLING_PART = 10;
@@ -29,7 +23,6 @@ final class Offers {
         this.state = state;
     }
 
-    /** Emits the candidates if they differ from the last ones. */
     void emitIfChanged() {
         state.offersDue = false;
         gather();
@@ -37,8 +30,7 @@ final class Offers {
             gathered.sort(Offers::nearestFirst);
             gathered.subList(CANDIDATE_LIMIT, gathered.size()).clear();
         }
-        // There are no candidates while this node has left one cluster and not yet joined another. Keep the previous
-        // list in that case.
+        // There are no candidates between leaving one cluster and joining another. Keep the previous list.
         if (gathered.isEmpty() || !differs()) {
             return;
         }

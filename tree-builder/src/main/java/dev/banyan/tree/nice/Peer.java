@@ -3,11 +3,7 @@ package dev.banyan.tree.nice;
 import dev.banyan.tree.latency.RttEstimate;
 import dev.banyan.tree.protocol.NodeId;
 
-/**
- * This member's record of one peer in the NICE protocol, which arranges members in layers of clusters. It includes
- * the peer's round-trip time, and the sequence number of the peer's last heartbeat, which this member echoes in its own
- * next heartbeat.
- */
+/** This member's measurements of one peer. */
 final class Peer {
     final NodeId id;
     final RttEstimate rtt;
@@ -21,20 +17,11 @@ final class Peer {
     long probeSentNanos = -1;
     /** Whether the peer's process is known to be dead. A later heartbeat or probe reply clears the flag. */
     boolean gone;
-    /**
-     * The heartbeat round in which this peer was last looked up, or belonged to one of this member's clusters or to the
-     * cluster above one of them. The {@link PeerTable} removes the peer a few rounds later.
-     */
+    /** The beat in which this peer was last used; see {@link PeerTable}. */
     long usedBeat;
-    /**
-     * The peer's round-trip time in the last list of candidate parents that {@link Offers} emitted; 0 if the peer was
-     * not in that list.
-     */
+    /** The peer's round-trip time in the last list that {@link Offers} emitted; 0 if it was not in that list. */
     long offeredNanos;
-    /**
-     * The number of the last pass in which {@link Offers} collected this peer as a candidate parent. It prevents
-     * duplicates when the peer is in several clusters.
-     */
+    /** The last pass in which {@link Offers} collected this peer, which may be in several clusters. */
     long gatherMark;
 
     Peer(NodeId id, int rttSamples) {

@@ -6,13 +6,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The peers that this member currently tracks in NICE, a protocol that arranges the members in layers of clusters. The
- * leaders of one layer's clusters form the clusters of the next higher layer. The <em>super-cluster</em> of a cluster
- * is the one to which its leader belongs in that higher layer.
- *
- * <p>The table is bounded. It holds only the members of this member's clusters, of their super-clusters, and of the
- * clusters that this member probes while it looks for one to join. An entry expires {@link #KEEP_BEATS} heartbeats
- * after its last use.
+ * The members of this member's clusters, of their super-clusters, and of the clusters that it probes on a walk. An
+ * entry expires {@link #KEEP_BEATS} beats after its last use, which bounds the table.
  */
 final class PeerTable {
     private static final long KEEP_BEATS = 10;

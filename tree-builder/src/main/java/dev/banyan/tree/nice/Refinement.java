@@ -4,15 +4,11 @@ import dev.banyan.tree.protocol.NodeId;
 import java.util.List;
 
 /**
- * Moves this member, in its topmost layer of the NICE hierarchy, to the cluster of a nearer leader. In the NICE
- * protocol, members form clusters, and the leaders of one layer's clusters form the next layer. The
- * <em>alternatives</em> to the current leader are the members of the <em>super-cluster</em>, the leader's cluster in
- * the next higher layer. A few of them are probed for their round-trip times at each heartbeat. As in the NICE
- * implementation of the OverSim simulator, moves are damped: the new leader must be nearer by both a relative and an
- * absolute margin. The member leaves its old cluster only after the new leader has admitted it.
+ * Moves this member, in its topmost layer, to the cluster of a nearer leader. The alternatives to the current leader
+ * are the members of the super-cluster. As in the OverSim simulator, the new leader must be nearer by both a relative
+ * and an absolute margin. The member leaves its old cluster only after the new leader has admitted it.
  *
- * <p>Deviation from the NICE paper (Banerjee et al. 2002): a member does not leave a cluster that would become too
- * small, because that cluster would then have to merge with another.
+ * <p>Deviation from the paper: a member does not leave a cluster that would become too small and have to merge.
  */
 final class Refinement {
     /** The fraction by which another cluster or leader must be nearer to be preferred, as in OverSim. */
@@ -31,10 +27,7 @@ final class Refinement {
 
     private final NiceState state;
     private int probeCursor;
-    /**
-     * The alternatives at the last probe, and the number of probes sent to them. Any change of the super-cluster
-     * replaces the array and resets the count.
-     */
+    /** The alternatives at the last probe. A change of the super-cluster replaces the array and resets the count. */
     private Peer[] probed = new Peer[0];
 
     private long probes;
@@ -52,11 +45,7 @@ final class Refinement {
         this.left = state.self;
     }
 
-    /**
-     * Probes some alternative leaders, and requests admission from the nearest one if the gain over the current leader
-     * {@linkplain #isWorthIt justifies a move}. No request is made while another is outstanding, if the current cluster
-     * has changed recently, or if leaving would reduce that cluster below the minimum size {@code k}.
-     */
+    /** Probes some alternatives, and asks the nearest for admission if {@linkplain #isWorthIt the gain} suffices. */
     void beat() {
         if (state.layers.isEmpty() || state.isTopLeader()) {
             return;
@@ -70,9 +59,7 @@ final class Refinement {
         }
     }
 
-    /**
-     * Probes the alternatives round-robin. The rate drops once each has been sent {@link #WELL_KNOWN_PROBES} probes.
-     */
+    /** Probes the alternatives round-robin, less often once each has been sent {@link #WELL_KNOWN_PROBES} probes. */
     private void probe(Peer[] alternatives) {
         if (alternatives != probed) {
             probed = alternatives;
@@ -96,18 +83,12 @@ final class Refinement {
         return isMoving() && layer == movingLayer && leader.equals(movingTo);
     }
 
-    /**
-     * Whether this member has recently left the given leader's cluster. It then ignores a stale member list from that
-     * leader that still includes it.
-     */
+    /** Whether this member has recently left the leader's cluster, and so ignores its stale member lists. */
     boolean hasLeft(int layer, NodeId leader) {
         return layer == leftLayer && leader.equals(left) && state.now < leftUntilNanos;
     }
 
-    /**
-     * Handles a change of leader. If the change completes a pending move, notifies the old cluster that this member has
-     * left.
-     */
+    /** Handles a change of leader. If that completes a pending move, notifies the old cluster. */
     void onLeaderFollowed(int layer, NodeId formerLeader, List<NodeId> formerMembers, NodeId newLeader) {
         if (!isMovingTo(layer, newLeader)) {
             return;

@@ -4,29 +4,17 @@ import dev.banyan.tree.protocol.NodeId;
 import java.util.List;
 
 /**
- * Implements both the polling and the responding side of the rendezvous protocol of NICE. In NICE, nearby members form
- * <em>clusters</em>, each with a leader, and the leaders of one layer's clusters form the clusters of the next layer. A
- * leader that is in no higher cluster is a <em>top leader</em>. Normally there is only one, but each side of a network
- * partition has its own.
+ * Both sides of the rendezvous protocol, which heals partitions. Every top leader polls the rendezvous, except while it
+ * is joining a cluster or paused. The rendezvous registers the best top leader and names it in each response: the one
+ * with the highest layer, then the largest term, then the smallest ID. Any other top leader joins that leader's
+ * hierarchy with all its clusters. The order is total, so two leaders never yield to each other. While the rendezvous
+ * does not respond, the next oldest member stands in.
  *
- * <p>The <em>rendezvous</em> is the oldest member. Every top leader polls the rendezvous, except while that leader is
- * joining a cluster or the protocol is {@linkplain NiceState#idle paused}. The rendezvous <em>registers</em> the best
- * top leader and names it in each response. The best top leader has the highest layer, then the largest {@linkplain
- * ClusterRoster#term term} (a count of leader changes), then the smallest ID. If the response names another leader, the
- * polling leader joins that leader's hierarchy, together with all clusters below it. This heals partitions. The order
- * is total, so two leaders never yield to each other. While the rendezvous does not respond, the next oldest member
- * stands in.
- *
- * <p>A joining member starts by asking another member for the top cluster. The queried member redirects the query to
- * the registered top leader, if there is one and it is neither of these two members. Otherwise the queried member
- * answers if it is a top leader itself, or else redirects the query to the leader of its own topmost cluster. A new
- * rendezvous therefore needs no prior state.
+ * <p>A member that is asked for the top cluster redirects the query to the registered top leader. If it knows none, it
+ * answers as a top leader or redirects to its own topmost leader. A new rendezvous therefore needs no prior state.
  */
 final class Rendezvous {
-    /**
-     * The number of oldest members that are tried in turn as the rendezvous. They may have failed without the
-     * membership service noticing yet.
-     */
+    /** The number of oldest contacts that are tried as the rendezvous. They may have failed without being delisted. */
     private static final int MAX_STAND_INS = 8;
 
     private final NiceState state;
@@ -36,10 +24,7 @@ final class Rendezvous {
     private long registeredTerm;
     private long registeredUntilNanos;
     private long nextPollNanos = NiceState.NEVER;
-    /**
-     * The index in {@code state.contacts}, which lists members oldest first, of the member that stands in for the
-     * rendezvous because the older members do not respond; 0 for the rendezvous itself.
-     */
+    /** The index in the contacts of the member that stands in for the rendezvous; 0 for the rendezvous itself. */
     private int standIn;
 
     private boolean answered = true;
@@ -55,9 +40,7 @@ final class Rendezvous {
         return isPolling() ? nextPollNanos : NiceState.NEVER;
     }
 
-    /**
-     * Schedules an immediate poll, for example after the rendezvous has changed or this member has become a top leader.
-     */
+    /** Schedules an immediate poll. */
     void pollNow() {
         nextPollNanos = state.now;
         answered = true;
@@ -99,8 +82,7 @@ final class Rendezvous {
             state.send(polled, new NiceMessage.PollRendezvous(top.layer, top.term));
         }
         if (standIn > 0) {
-            // Also poll the actual rendezvous. Otherwise both sides of a healed partition would keep using their
-            // stand-ins.
+            // Also poll the actual rendezvous, or both sides of a healed partition would keep their stand-ins.
             state.send(state.contacts.get(0), new NiceMessage.PollRendezvous(top.layer, top.term));
         }
     }
@@ -189,10 +171,7 @@ final class Rendezvous {
         }
     }
 
-    /**
-     * Joins the hierarchy of a better top leader, in the layer above this member's topmost cluster. First discards the
-     * topmost clusters in which this member is alone.
-     */
+    /** Joins the hierarchy of a better top leader, after discarding the top layers in which this member is alone. */
     private void joinBelow(NodeId top) {
         while (!state.layers.isEmpty() && state.layers.get(state.top()).size() == 1) {
             state.truncate(state.top());

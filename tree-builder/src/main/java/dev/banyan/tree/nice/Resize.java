@@ -6,23 +6,16 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Keeps the size of each cluster that this member leads between k and 3k-1 members, where k is a setting. This member's
- * topmost cluster may be smaller. In the NICE protocol, nearby members form <em>clusters</em>, and the leaders of one
- * layer's clusters form the clusters of the next layer. A cluster's <em>term</em> is a number that increases with every
- * change of its leader.
+ * Keeps each cluster that this member leads between k and 3k-1 members; its topmost cluster may be smaller. Admits
+ * joining members, splits and merges clusters, and removes a top layer above 0 in which this member is alone.
  *
- * <p>This class admits joining members, splits oversized clusters and merges undersized clusters. It also removes the
- * top layer if this member is alone in it, unless that is layer 0. Splits and merges wait until a cluster's members and
- * leader have been unchanged for {@link #QUIET_BEATS} heartbeat intervals, so that one change has taken effect before
- * the next begins. The NICE implementation of the OverSim simulator calls this stable state "leader confirmed". A
- * cluster of 6k or more members is split without waiting.
+ * <p>Splits and merges wait until a cluster has been unchanged for {@link #QUIET_BEATS} beats, so that one change has
+ * taken effect before the next begins ("leader confirmed" in OverSim). A cluster of 6k members is split without
+ * waiting.
  */
 final class Resize {
     private static final int QUIET_BEATS = 2;
-    /**
-     * Once an oversized cluster has been unchanged for this many heartbeat intervals, it is split even if some
-     * round-trip times between its members are unknown.
-     */
+    /** After this many beats without change, an oversized cluster is split even if some distances are unknown. */
     private static final int PATIENCE_BEATS = 4;
 
     private static final int MERGE_PAUSE_BEATS = 3;
@@ -109,8 +102,7 @@ final class Resize {
 
     private boolean growsFor(NodeId from) {
         int layer = state.layers.size();
-        // If two leaders are both searching for a cluster in the next layer, the leader with the smaller ID founds that
-        // cluster.
+        // Of two leaders that both seek a cluster in the next layer, the one with the smaller ID founds it.
         boolean free = !join.isActive() || state.self.compareTo(from) < 0;
         return layer > 0 && layer < NiceSettings.MAX_LAYERS && state.isTopLeader() && free;
     }
@@ -175,12 +167,8 @@ final class Resize {
     }
 
     /**
-     * Returns the cluster in the next higher layer that {@code otherLeader}, the leader of the half that was split off,
-     * must join. That is this member's own cluster in the higher layer. If this member leads it, {@code otherLeader} is
-     * added at once.
-     *
-     * <p>If this member has no cluster in the higher layer, it founds one. If it is already trying to join one, it
-     * founds none, and the result is empty.
+     * Returns the super-cluster that {@code otherLeader}, the leader of the new half, must join. If this member has no
+     * super-cluster, it founds one, unless it is already joining one; the result is then empty.
      */
     private Optional<ClusterRoster> placeAbove(Cluster cluster, NodeId otherLeader) {
         int layer = cluster.layer + 1;
@@ -207,9 +195,8 @@ final class Resize {
     }
 
     /**
-     * Starts a merge of an undersized cluster. The partner is the nearest other member of this member's cluster in the
-     * next higher layer, or the next nearest on each retry; the partner's cluster in this layer is the one to merge
-     * with. This member leads the merged cluster if it also leads the higher cluster. Otherwise the partner leads it.
+     * Starts a merge with the cluster of the nearest member of the super-cluster, or the next nearest on each retry.
+     * This member leads the merged cluster if it leads the super-cluster; otherwise the partner does.
      */
     private void merge(Cluster cluster) {
         if (cluster.mergePauseBeats-- > 0) {
@@ -243,10 +230,7 @@ final class Resize {
         return peer.rtt.isKnown() ? peer.rttMicros() : Integer.MAX_VALUE;
     }
 
-    /**
-     * Asks the partner to add the members of this cluster to its own cluster. This member remains the leader until the
-     * partner announces the merged member list with a higher term.
-     */
+    /** Asks the partner to absorb this cluster. This member leads until the partner announces a higher term. */
     private void requestMerge(Cluster cluster, NodeId partner) {
         state.send(partner, new NiceMessage.MergeRequest(cluster.layer, cluster.term, cluster.members()));
     }

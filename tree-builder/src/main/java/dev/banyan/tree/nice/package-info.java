@@ -1,27 +1,28 @@
 /**
- * A tree builder based on NICE (Banerjee, Bhattacharjee, Kommareddy, SIGCOMM 2002). Nearby members form clusters of k
- * to 3k-1 members, where k is a setting. Each cluster has a leader, and the leaders of one layer's clusters form the
- * clusters of the next layer. Here NICE only finds nearby members and proposes them as parents in the distribution
- * tree; it forwards no data.
+ * A tree builder based on NICE (Banerjee, Bhattacharjee, Kommareddy, SIGCOMM 2002; "the paper"). {@link Nice} is its
+ * state machine. Here NICE only finds nearby members and forwards no data. This package must not track parents,
+ * children or tree links, or use clocks, sockets or its own sources of randomness.
  *
- * <p>The inputs are the membership service's list of members (the <em>contacts</em>), messages, timer ticks and
- * measured round-trip times. The outputs are messages and candidate parents (nearest first). {@link
- * dev.banyan.tree.nice.Nice} dispatches to the components: {@code Join}, {@code HeartBeats}, {@code Resize} (split and
- * merge), {@code Leadership}, {@code Refinement} (moves to a nearer leader), {@code NiceFailureDetector}, {@code
- * Rendezvous} (finds the leader of the top layer) and {@code Offers} (the list of candidate parents). This package must
- * not track parents, children or tree links, or use clocks, sockets or its own sources of randomness.
+ * <h2>Glossary</h2> See also {@link dev.banyan.tree.protocol}.
+ * <dl>
+ *   <dt>Cluster, leader, layer <dd>Nearby members form clusters of k to 3k-1 members, each with a leader. All members
+ *       are in layer 0, and the leaders of one layer's clusters form the clusters of the next.
+ *   <dt>Super-cluster <dd>The cluster in the next layer to which a cluster's leader belongs ("above" in identifiers).
+ *   <dt>Top leader <dd>A leader without a super-cluster. Each side of a network partition has its own.
+ *   <dt>Term <dd>A cluster's count of leader changes.
+ *   <dt>Distance, radius, centre <dd>A distance is a round-trip time. A member's radius is its largest distance to the
+ *       others in a cluster, and the centre is the member with the smallest radius.
+ *   <dt>Beat, full heartbeat <dd>A beat is one heartbeat interval. A full heartbeat carries the distances and, from a
+ *       leader, the member list, even if they are unchanged.
+ *   <dt>Walk <dd>A search for a cluster to join, which descends from the top leader.
+ * </dl>
  *
- * <p>The <em>super-cluster</em> of a member is its leader's cluster in the next layer.
- *
- * <p>Deviations from the paper:
- *
+ * <h2>Deviations from the paper</h2>
  * <ul>
- *   <li>The leader's list of the cluster's members is authoritative. A heartbeat carries a hash of that list, and the
- *       sender's round-trip times to the members in list order, so it need not repeat their node IDs.
- *   <li>Each cluster has a term number, which increases with every change of leader. All members therefore choose the
- *       same of two competing leaders without communicating.
- *   <li>After a split, the old leader keeps leading its half. It transfers the leadership later if another member is
- *       clearly more central, that is, has a smaller maximum round-trip time to the others.
+ *   <li>The leader's member list is authoritative. A heartbeat carries a hash of that list, and the sender's distances
+ *       in list order, so it need not repeat the node IDs.
+ *   <li>Terms let all members choose the same of two competing leaders without communicating.
+ *   <li>After a split, the old leader keeps leading its half, until another member is clearly more central.
  * </ul>
  */
 @NullMarked

@@ -6,13 +6,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Offers candidate parents to the component that chooses this node's parent in the tree. Only peers with a known
- * round-trip time are candidates, and their number is limited. The parent and the alternative parents that the central
- * planner has assigned to this node are included first, and the nearest other peers fill the rest of the list. A new
- * list is emitted only if the set of candidates changes, or a round-trip time changes by more than a tenth.
+ * Offers the measured planned peers and then the nearest other peers as candidate parents. A new list is emitted only
+ * if the set changes, or a round-trip time changes by more than a tenth.
  */
 final class Offers {
-    /** The maximum number of peers that the builder proposes as candidate parents. */
     static final int CANDIDATE_LIMIT = 24;
 
     private static final int WORTH_TELLING_PART = 10;
@@ -26,7 +23,6 @@ final class Offers {
         this.peers = peers;
     }
 
-    /** Emits the candidates if they differ from the last ones. */
     void emitIfChanged() {
         state.offersDue = false;
         List<Peers.Peer> gathered = gather();

@@ -13,19 +13,9 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Measures round-trip times to three kinds of peers:
- *
- * <ul>
- *   <li>the <em>planned</em> peers: the parent and the alternative parents that the central planner has assigned to
- *       this member;
- *   <li>the <em>offered</em> peers: those that this member currently proposes as candidates to the state machine that
- *       chooses its parent;
- *   <li>random members of the group.
- * </ul>
- *
- * <p>Each response to a probe carries the peer's network coordinate and updates this member's coordinate. The peer
- * table is bounded. When it is full, a new peer replaces the farthest peer that is not planned and has no outstanding
- * probe.
+ * Measures the round-trip times to the planned peers, the offered candidates and random contacts. Each response also
+ * updates this member's coordinate. When the table is full, a new peer replaces the farthest peer that is not planned
+ * and has no outstanding probe.
  */
 final class Peers {
     /** The mean interval between the rounds of probes that measure round-trip times, with 10% jitter. */
@@ -56,9 +46,7 @@ final class Peers {
     static final class Peer {
         final NodeId id;
         final RttEstimate rtt;
-        /**
-         * The round-trip time with which the peer was last offered as a candidate parent; 0 if it is not a candidate.
-         */
+        /** The round-trip time with which the peer was last offered; 0 if it is not a candidate. */
         long offeredNanos;
 
         private int nonce;
@@ -100,10 +88,7 @@ final class Peers {
         return nextRoundNanos;
     }
 
-    /**
-     * Sets the planned peers, and probes those that have not been measured. A planned peer is never evicted to make
-     * room for another peer.
-     */
+    /** Sets the planned peers, which are never evicted, and probes those that have not been measured. */
     void plan(List<NodeId> names) {
         planned = names.stream().filter(name -> !name.equals(state.self)).toList();
         probePlanned();
@@ -225,10 +210,7 @@ final class Peers {
         }
     }
 
-    /**
-     * Returns the peer's entry, creating it if necessary. Returns null if the table is full and no entry can be
-     * evicted.
-     */
+    /** Returns the peer's entry, creating it if necessary; null if the table is full and nothing can be evicted. */
     private @Nullable Peer meet(NodeId node) {
         Peer known = peers.get(node);
         if (known != null) {

@@ -13,19 +13,12 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The tree that the planner (the oldest member) computes over the members that send it heartbeats ({@link PlanRoster}).
- * This class maps members to indices, predicts the delays between them, and computes the tree as a {@link Forest} of a
- * single tree. A member's <em>fan-out</em> is its maximum number of children, and its <em>rank</em> is its priority in
- * the root election.
- *
- * <p>Replanning computes a tree from scratch, and uses it if there is no previous tree or the root has changed.
- * Otherwise it also changes the previous tree incrementally, and uses that result unless the tree from scratch has a
- * mean delay that is lower by more than the fraction {@link #RENEW_GAIN}.
+ * Maps the roster to indices, predicts the delays, and computes the plan as a {@link Forest} of a single tree. An
+ * incremental plan is preferred, unless the root has changed or a plan from scratch saves more than
+ * {@link #RENEW_GAIN}.
  */
 final class Plan {
-    /**
-     * The fraction of the mean delay from the root that a plan from scratch must save to replace an incremental plan.
-     */
+    /** The fraction of the mean delay that a plan from scratch must save to replace an incremental plan. */
     private static final double RENEW_GAIN = 0.1;
 
     private static final int STRIPE = 0;
@@ -47,11 +40,7 @@ final class Plan {
         this.predictions = new Predictions(Vivaldi.DIMENSIONS);
     }
 
-    /**
-     * Replans for the given members.
-     *
-     * @return the number of members that were left out because the tree has no room for them; see {@link #fitting}
-     */
+    /** Replans for the given members. Returns how many were left out; see {@link #fitting}. */
     int renew(PlanRoster roster) {
         Optional<PlanRoster.Entry> root = roster.best();
         if (root.isEmpty()) {
@@ -72,10 +61,7 @@ final class Plan {
         return roster.entries().size() - fitting.size();
     }
 
-    /**
-     * Returns the member's parent and alternative parents; {@link Place#NONE} for the root and for members that are not
-     * in the plan.
-     */
+    /** Returns the member's place; {@link Place#NONE} for the root and for members that are not in the plan. */
     Place of(NodeId node) {
         Integer index = indices.get(node);
         Forest planned = forest;

@@ -8,11 +8,7 @@ import dev.banyan.tree.protocol.WireBytes;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * A message of the {@link Planned} tree builder, in which the oldest member (the <em>planner</em>) assigns each member
- * a parent. The planner numbers its plans in ascending order; a plan's number is its <em>epoch</em>. Messages are
- * delivered at most once, and in order for each pair of nodes.
- */
+/** A message of the {@link Planned} tree builder. All of them travel on the control channel. */
 public sealed interface PlanMessage extends TreeMessage {
     /** The maximum number of alternative parents in a message. */
     int ALTERNATIVES_MAX = 32;
@@ -31,8 +27,6 @@ public sealed interface PlanMessage extends TreeMessage {
      * leaves no room for the sender, and then sends {@link Refused}. A heartbeat gets no response if its coordinate has
      * the wrong number of dimensions or a value outside the configured limits.
      *
-     * @param member the sender
-     * @param coordinate the sender's network coordinate, from which its round-trip times to other members are estimated
      * @param epoch the epoch of the last {@link Placed} that the sender received from this planner; 0 if none
      */
     record Here(Member member, Coordinate coordinate, long epoch) implements PlanMessage {
@@ -162,11 +156,7 @@ public sealed interface PlanMessage extends TreeMessage {
         }
     }
 
-    /**
-     * The response to a {@link Probe}.
-     *
-     * @param coordinate the sender's network coordinate
-     */
+    /** The response to a {@link Probe}, with the sender's coordinate. */
     record ProbeReply(int nonce, Coordinate coordinate) implements PlanMessage {
         @Override
         public void accept(NodeId from, Visitor visitor) {

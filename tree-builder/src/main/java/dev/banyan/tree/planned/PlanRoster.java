@@ -9,9 +9,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The <em>roster</em> of the {@link Planner} (the oldest member, which plans the tree): the members that have recently
- * sent it a heartbeat, with their network coordinates. The roster is rebuilt from heartbeats alone, and the setting
- * {@code member-limit} bounds its size.
+ * The planner's roster. It is rebuilt from heartbeats alone, and {@code member-limit} bounds its size.
  *
  * <p>Any member that receives heartbeats keeps a roster, even before it knows that it is the planner. Members learn of
  * a planner's failure at different times, so some send heartbeats to the next planner before that member has noticed
@@ -24,10 +22,7 @@ final class PlanRoster {
         Member member;
         Coordinate coordinate;
         long heardNanos;
-        /**
-         * The position in the tree (parent and alternative parents) that was last sent to the member. {@link
-         * #placedEpoch} is the sequence number of the plan that assigned it, or 0 if no position was sent.
-         */
+        /** The place last sent to the member. {@link #placedEpoch} is the plan that assigned it, or 0 if none has. */
         Place place = Place.NONE;
 
         long placedEpoch;
@@ -66,12 +61,7 @@ final class PlanRoster {
         return others < state.settings.memberLimit() - 1;
     }
 
-    /**
-     * Records a member's heartbeat.
-     *
-     * @return whether a new plan is needed, because the member is new or its description has changed, for example its
-     *     rank in the root election or its maximum number of children
-     */
+    /** Records a heartbeat. Returns whether a new plan is needed, because the member is new or has changed. */
     boolean hear(Member member, Coordinate coordinate) {
         Entry entry = entries.get(member.id());
         boolean news = entry == null || !entry.member.equals(member);
@@ -96,20 +86,12 @@ final class PlanRoster {
         return Optional.ofNullable(best);
     }
 
-    /**
-     * Removes the given members.
-     *
-     * @return whether any of them was in the roster
-     */
+    /** Removes the given members. Returns whether any was in the roster. */
     boolean forget(Collection<NodeId> gone) {
         return entries.keySet().removeAll(gone);
     }
 
-    /**
-     * Removes the members, other than the local node, whose heartbeats have timed out.
-     *
-     * @return whether any member was removed
-     */
+    /** Removes the other members whose heartbeats have timed out. Returns whether there were any. */
     boolean forgetSilent() {
         long timeout = PlannedSettings.HERE_TIMEOUT.toNanos();
         return entries.values()

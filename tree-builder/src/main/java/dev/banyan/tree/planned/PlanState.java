@@ -9,11 +9,7 @@ import dev.banyan.tree.protocol.TreeProtocol;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
-/**
- * The state shared by the components of {@link Planned}: this member, its network coordinate (a position in a space
- * whose distances predict round-trip times), the other known members, the current time, and the pending effects
- * (actions for the caller to execute, such as sending a message).
- */
+/** The state shared by the components of {@link Planned}, including the current time and the pending effects. */
 final class PlanState {
     static final long NEVER = TreeProtocol.NEVER;
 
@@ -24,10 +20,7 @@ final class PlanState {
     final Vivaldi vivaldi;
     final Counters counters = new Counters();
 
-    /**
-     * The members of the group that the caller of {@link Planned} last reported, oldest first. The list need not
-     * contain every member.
-     */
+    /** The contacts, which need not include every member. */
     List<NodeId> contacts = List.of();
 
     long now;

@@ -14,14 +14,7 @@ import java.util.OptionalDouble;
 import java.util.TreeSet;
 import java.util.random.RandomGenerator;
 
-/**
- * A tree builder, that is, a protocol that proposes candidate parents to its node. In this builder, the oldest member
- * (the <em>planner</em>) plans the tree. Each member reports its <em>network coordinate</em>, a position in a space
- * whose distances predict round-trip times. The planner responds with a parent and alternative parents. The member
- * measures the round-trip times to these and a few other peers, and proposes them with {@link Effect.OfferCandidates}.
- *
- * <p>This class only dispatches to the components that the package documentation lists. Single-threaded.
- */
+/** The state machine of one member of a planned tree. It dispatches inputs to the other classes of this package. */
 public final class Planned implements TreeProtocol {
     private final PlanState state;
     private final Peers peers;
@@ -34,10 +27,8 @@ public final class Planned implements TreeProtocol {
     private boolean left;
 
     /**
-     * Creates a builder that starts when it receives its first list of members ({@link Input.ContactsChanged}).
+     * Creates a builder that starts with its first list of contacts.
      *
-     * @param self this member; the planner uses its rank (its priority in the election of the root) and its fan-out
-     * @param settings validated settings
      * @param random the only source of randomness; seeded by the caller
      */
     public Planned(Member self, PlannedSettings settings, RandomGenerator random) {
@@ -88,10 +79,7 @@ public final class Planned implements TreeProtocol {
         return state.vivaldi.coordinate();
     }
 
-    /**
-     * Returns the median relative error of the round-trip times that the coordinate has recently predicted; empty if
-     * there are no measurements.
-     */
+    /** Returns the median relative error of recently predicted round-trip times; empty without measurements. */
     public OptionalDouble coordinateErrorP50() {
         return state.vivaldi.relativeErrorP50();
     }
@@ -174,7 +162,6 @@ public final class Planned implements TreeProtocol {
         }
     }
 
-    /** Each method returns whether the input concerned this builder. */
     private final class Inputs extends BuilderInputs {
         @Override
         public Boolean contactsChanged(Input.ContactsChanged input) {

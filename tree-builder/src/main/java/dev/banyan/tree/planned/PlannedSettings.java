@@ -5,10 +5,7 @@ import dev.banyan.tree.forest.ForestSettings;
 import java.time.Duration;
 
 /**
- * Settings of the {@link Planned} tree builder, a protocol that proposes candidate parents to its node. They come from
- * {@code banyan.tree.planned}. The <em>planner</em> is the oldest member, which
- * computes a tree (the <em>plan</em>) and assigns each member a <em>position</em>: a parent and alternative parents. An
- * <em>incremental</em> plan modifies the previous plan instead of starting from scratch.
+ * Settings of {@link Planned}, from {@code banyan.tree.planned}.
  *
  * @param hereInterval the mean interval between a member's heartbeats to the planner, with 10% jitter
  * @param memberLimit the maximum number of members in a plan, including the planner; 2..20,000
@@ -21,10 +18,7 @@ public record PlannedSettings(Duration hereInterval, int memberLimit) {
      */
     static final Duration HERE_TIMEOUT = Duration.ofSeconds(16);
 
-    /**
-     * The maximum number of optimisation passes, each of which tries to move every member to a better parent. The time
-     * of each optimisation pass is quadratic in the number of members.
-     */
+    /** The maximum number of optimisation passes. Each takes time quadratic in the number of members. */
     private static final int IMPROVEMENT_ROUNDS = 5;
 
     /** The fraction of the tree's edges that an incremental plan may change for optimisation. */

@@ -1,8 +1,7 @@
 package dev.banyan.tree.planned;
 
 /**
- * The counters of one member's {@link Planned} tree builder since its start. In that builder, the oldest member (the
- * <em>planner</em>) computes a tree (the <em>plan</em>) and sends each member its position in that tree.
+ * The counters of one {@link Planned} member since its start.
  *
  * @param malformed messages ignored because they contain an invalid value or size
  * @param outdated messages ignored as stale: those from a planner other than this member's current one, positions that

@@ -8,10 +8,8 @@ import java.util.Collection;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The planner role, in which the oldest member computes the tree for the whole group, and assigns each member a parent
- * and some alternative parents. The planner replans when the membership changes, but at most once per
- * {@link #PLAN_INTERVAL}. It also replans every {@link #RENEW_INTERVAL}, because the members' network coordinates, from
- * which it predicts the delays between them, keep converging.
+ * The planner role. It replans when the membership changes, but at most once per {@link #PLAN_INTERVAL}. It also
+ * replans every {@link #RENEW_INTERVAL}, because the members' coordinates keep converging.
  *
  * <p>After each plan, the planner notifies each member that is new, whose parent or first alternative has changed, or
  * one of whose alternatives has left. Heartbeats from members ({@link PlanMessage.Here}) are recorded even while this
@@ -44,10 +42,7 @@ final class Planner {
         return Math.min(sweepAtNanos, planAtNanos);
     }
 
-    /**
-     * Assumes or gives up the planner role after the membership service has changed its list of members. A new planner
-     * waits one {@link #PLAN_INTERVAL} for heartbeats before it plans.
-     */
+    /** Assumes or gives up the planner role. A new planner waits one {@link #PLAN_INTERVAL} for heartbeats. */
     void contactsChanged(Collection<NodeId> gone) {
         if (roster.forget(gone)) {
             planSoon();

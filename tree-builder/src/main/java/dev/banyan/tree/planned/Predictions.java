@@ -5,11 +5,9 @@ import dev.banyan.tree.latency.Coordinate;
 import java.util.Arrays;
 
 /**
- * One-way delays between members, predicted from their network coordinates (points whose distances approximate
- * round-trip times). Members are identified by their indices in the {@link Plan}, which computes a tree from these
- * delays. The coordinate of a departed member is kept until its index is reused, because deriving a new tree from the
- * previous one may still look up that coordinate. Coordinates are stored in a flat array, because planning a tree of n
- * members makes about n² lookups.
+ * One-way delays between the indices of a {@link Plan}, predicted from coordinates. A departed member's coordinate is
+ * kept until its index is reused, because an incremental plan may still look it up. The array is flat, because planning
+ * for n members makes about n² lookups.
  */
 final class Predictions implements DelayFunction {
     private static final double HALF_SECOND_NANOS = 5e8;
@@ -25,11 +23,7 @@ final class Predictions implements DelayFunction {
         this.width = dimensions + 2;
     }
 
-    /**
-     * Stores the coordinate for an index.
-     *
-     * @param coordinate must have the configured number of dimensions
-     */
+    /** Stores the coordinate for an index. It must have the configured number of dimensions. */
     void put(int index, Coordinate coordinate) {
         int at = index * width;
         if (at + width > numbers.length) {

@@ -1,12 +1,10 @@
 package dev.banyan.tree.protocol;
 
 /**
- * Base class for executing the effects (requested actions) of a tree builder, the {@link TreeProtocol} that finds
- * nearby members. A builder has no links (connections) to a parent or children. An effect that concerns a link is
- * therefore a programming error, and its method throws {@link IllegalStateException}.
+ * Base class for executing the effects of a tree builder. A builder has no links, so an effect that concerns a link
+ * throws {@link IllegalStateException}.
  */
 public abstract class BuilderEffects implements Effect.Visitor {
-    /** For subclasses. */
     protected BuilderEffects() {}
 
     @Override

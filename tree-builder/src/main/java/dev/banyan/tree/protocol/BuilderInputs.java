@@ -1,13 +1,10 @@
 package dev.banyan.tree.protocol;
 
 /**
- * Base class for the input handlers of a tree builder, the {@link TreeProtocol} that finds nearby members. An {@link
- * Input} is an event that is delivered to the protocol, such as a received message. Each method returns whether the
- * input concerned the builder. The methods of this class ignore inputs that are meant for the state machine that
- * chooses the parent ({@code tree.attach}). A builder that also needs such an input overrides its method.
+ * Base class for the input handlers of a tree builder. Each method returns whether the input concerned the builder. By
+ * default, the inputs that are meant for {@code tree.attach} are ignored.
  */
 public abstract class BuilderInputs implements Input.Visitor<Boolean> {
-    /** For subclasses. */
     protected BuilderInputs() {}
 
     @Override

@@ -1,8 +1,7 @@
 package dev.banyan.tree.protocol;
 
 /**
- * A nearby peer that a tree builder offers to its node as a possible parent. A <em>tree builder</em> is a protocol that
- * finds nearby members; see {@link TreeProtocol}.
+ * A nearby peer that a tree builder offers as a possible parent.
  *
  * @param node the peer
  * @param rttNanos the measured or estimated round-trip time; positive

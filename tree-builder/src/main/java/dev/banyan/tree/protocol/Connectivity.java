@@ -5,8 +5,8 @@ import java.util.regex.Pattern;
 /**
  * The properties of a member's network connection: whether it is behind NAT, and whether its traffic is metered.
  *
- * @param publicAddress the IP address from which a seed node (a node through which members join) saw the member
- *     connect, if that seed could not connect back; otherwise empty. See {@link #isAddress}
+ * @param publicAddress the IP address from which a seed saw the member connect, if that seed could not connect back;
+ *     otherwise empty. See {@link #isAddress}
  * @param metered whether the member minimises its traffic ({@code banyan.link.metered}). Heartbeats on the link to its
  *     parent are then at least 50 seconds apart
  */

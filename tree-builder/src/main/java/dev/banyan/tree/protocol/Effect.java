@@ -3,13 +3,7 @@ package dev.banyan.tree.protocol;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * An action that a {@link TreeProtocol} requests from its <em>host</em>, the code that runs it (an actor on a real
- * node, or the simulator). The host executes effects in order and makes no decisions of its own.
- *
- * <p>A <em>tree link</em> is the connection between a parent and a child. The <em>control channel</em> carries messages
- * between any two members. A <em>slot</em> is a parent's capacity for one child.
- */
+/** An action that a {@link TreeProtocol} requests from its host. */
 public sealed interface Effect {
     /** Dispatches on the kind of effect. */
     void accept(Visitor visitor);
@@ -33,11 +27,7 @@ public sealed interface Effect {
         }
     }
 
-    /**
-     * Publishes the peers that a tree builder (the protocol that finds nearby members) currently proposes as parents,
-     * nearest first. The host passes them on as {@link Input.CandidatesOffered} to the state machine that chooses the
-     * parent.
-     */
+    /** Offers candidate parents, nearest first. The host passes them on as {@link Input.CandidatesOffered}. */
     record OfferCandidates(List<Candidate> nearestFirst) implements Effect {
         public OfferCandidates {
             nearestFirst = List.copyOf(nearestFirst);

@@ -4,24 +4,14 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/**
- * An input to a {@link TreeProtocol}. Each input is handled completely before the next.
- *
- * <p>A <em>tree link</em> is the connection between a parent and a child, and the <em>control channel</em> carries
- * messages between any two members. A <em>slot</em> is a parent's capacity for one child. A <em>tree builder</em> is a
- * protocol that finds nearby members. The <em>host</em> is the actor or simulator that delivers the inputs.
- *
- * <p>The root of the tree periodically sends <em>root heartbeats</em> down the tree, at a reduced rate while the tree
- * is idle. A <em>seed node</em> is a node that joining nodes ask for the members of a group.
- */
+/** An input to a {@link TreeProtocol}. Each input is handled completely before the next. */
 public sealed interface Input {
     /** Dispatches on the kind of input. Adding a kind causes a compile error until every state machine handles it. */
     <R extends @Nullable Object> R accept(Visitor<R> visitor);
 
     /**
-     * The <em>contacts</em> have changed: the members of the group that the membership service lists, oldest first. The
-     * oldest is the <em>rendezvous</em>, the member that joining nodes ask first. The first input of this kind also
-     * starts the state machine; a tree builder waits for a list that is not empty.
+     * The contacts have changed. The first input of this kind also starts the state machine; a tree builder waits for a
+     * list that is not empty.
      */
     record ContactsChanged(List<NodeId> oldestFirst) implements Input {
         public ContactsChanged {
@@ -127,10 +117,8 @@ public sealed interface Input {
     }
 
     /**
-     * Suspends (if {@code held} is true) or resumes voluntary parent changes, and the measurements from which the root
-     * infers which members share a {@link Site}, such as a data centre. The host suspends both during a file transfer.
-     * A node that loses its parent still searches for a new one, and a node behind NAT still searches for a parent on
-     * its local network.
+     * Suspends or resumes voluntary moves and site inference, as the host does around a file transfer. An orphan still
+     * searches for a parent, and a node behind NAT still searches for one on its local network.
      */
     record MovesHeld(boolean held) implements Input {
         @Override
@@ -153,7 +141,7 @@ public sealed interface Input {
         }
     }
 
-    /** The node has become short of CPU time, or has recovered. */
+    /** The node has become starved, or has recovered. */
     record Starved(boolean starved) implements Input {
         @Override
         public <R extends @Nullable Object> R accept(Visitor<R> visitor) {
@@ -173,10 +161,7 @@ public sealed interface Input {
         }
     }
 
-    /**
-     * The label that assigns this node to a {@link Site}, such as a data centre, has changed. The site is {@link
-     * Site#NONE} if the label was removed.
-     */
+    /** This node's site label has changed. The site is {@link Site#NONE} if the label was removed. */
     record SiteLabelled(Site site) implements Input {
         @Override
         public <R extends @Nullable Object> R accept(Visitor<R> visitor) {
@@ -197,9 +182,7 @@ public sealed interface Input {
         }
     }
 
-    /**
-     * A seed node has named these members of the group. They may be in a separate tree, which this node may then join.
-     */
+    /** A seed has named these members of the group. They may be in a separate tree, which this node may join. */
     record Introduced(List<NodeId> members) implements Input {
         public Introduced {
             members = List.copyOf(members);

@@ -3,17 +3,12 @@ package dev.banyan.tree.protocol;
 import java.util.Optional;
 
 /**
- * The description of itself that a member advertises to its group.
+ * A member's description of itself, as advertised to its group.
  *
- * @param id the member's identity
- * @param rank the member's rank in the election of the tree's root
- * @param slots the maximum number of children (the fan-out); a member with 0 is always a leaf. Always 0 if the member
- *     cannot be dialled
+ * @param slots the fan-out; a member with 0 is always a leaf. Always 0 if the member cannot be dialled
  * @param dataAddress the {@code host:port} at which the member accepts links
- * @param site the set of nearby members to which the member belongs, such as its data centre; absent if the member, or
- *     a member that relayed this record, runs a version without sites
- * @param connectivity whether the member is behind NAT, and whether it minimises its traffic because its connection is
- *     metered; absent if the member, or a member that relayed this record, runs 0.2.0 or earlier
+ * @param site absent if the member, or a member that relayed this record, runs a version without sites
+ * @param connectivity absent if the member, or a member that relayed this record, runs 0.2.0 or earlier
  */
 public record Member(
         NodeId id, Rank rank, int slots, String dataAddress, Optional<Site> site, Optional<Connectivity> connectivity) {
@@ -47,9 +42,7 @@ public record Member(
         return new Member(id, rank, slots, dataAddress, site, Optional.of(other));
     }
 
-    /**
-     * Returns a copy with the given preference in the root election (see {@link Rank}) and the given number of slots.
-     */
+    /** Returns a copy with the given root preference and number of slots. */
     public Member ranked(int preference, int otherSlots) {
         return new Member(id, new Rank(preference, rank.age(), id), otherSlots, dataAddress, site, connectivity);
     }

@@ -1,9 +1,8 @@
 package dev.banyan.tree.protocol;
 
 /**
- * Identifies one <em>incarnation</em> of a node, that is, one run of it. A restart under the same name creates another
- * {@code NodeId} with a larger incarnation number. A <em>core node</em> is a member of the Pekko cluster. An <em>edge
- * node</em> is not, and communicates only over Banyan's own links.
+ * Identifies one incarnation of a node, that is, one run of it. A restart under the same name creates another
+ * {@code NodeId} with a larger incarnation number.
  *
  * @param name unique among the running nodes of the cluster; not blank
  * @param incarnation increases with every start of a node of this name; not negative

@@ -4,17 +4,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The reason for a node's position in the tree, recorded when the position was chosen. The accompanying {@link
- * TreeEvent.ParentChanged} has the round-trip time to the parent and the delay from the root. A <em>slot</em> is a
- * parent's capacity for one child. A node <em>outranks</em> another if it has priority in the election of the root (see
- * {@link Rank}). A member is <em>older</em> than another if it started earlier.
+ * The reason for a node's position in the tree, recorded when the position was chosen. The accompanying
+ * {@link TreeEvent.ParentChanged} has the round-trip time to the parent and the delay from the root.
  *
  * @param basis the deciding factor
- * @param other the node that the basis refers to: the displaced child, or the root that this node outranks; otherwise
- *     empty
- * @param costNanos the cost of the position, per member of this node's subtree; 0 at a root. It is the sum of three
- *     terms: the delay from the root; a fraction of the delay of the link to the parent, divided by the size of the
- *     subtree; and a penalty if the parent is in another {@link Site} (location).
+ * @param other the node that the basis refers to: the displaced child or the outranked root; otherwise empty
+ * @param costNanos the cost of the position, as the package {@code attach} defines it; 0 at a root
  * @param turnedDown at most {@value #TURNED_DOWN_MAX} candidate parents that were considered and rejected, cheapest
  *     first. Candidates with the verdict {@link Verdict#NOT_ATTACHED} or {@link Verdict#WORSE_ROOT} come last.
  */
@@ -46,39 +41,26 @@ public record PlaceReason(Basis basis, Optional<NodeId> other, long costNanos, L
          */
         FREED,
         /**
-         * This node took the slot of one of the parent's children, and that child moves below this node. Either this
-         * lowers the total cost of this node's and that child's subtrees, or this node found no other position.
+         * This node displaced a child of the parent, which moves below this node. Either that lowers the total cost of
+         * both subtrees, or this node found no other position.
          */
         TOOK_OVER,
-        /**
-         * This node swapped positions with a child of the new parent, which lowers the total cost of this node's and
-         * that child's subtrees.
-         */
+        /** This node swapped positions with a child of the parent, which lowers the total cost of both subtrees. */
         EXCHANGED,
         /**
-         * This node asked the parent for a slot without comparing costs. Usually another member recommended the parent:
-         * the old parent named it in advance, or a member without a free slot listed it among its children. The parent
-         * may also be the old parent, which this node dialled again. The {@link TreeEvent.Cause} states why this node
-         * needed a parent.
+         * This node asked the parent without comparing costs: the parent was in the failover plan or in a redirect, or
+         * is the old parent, dialled again. The {@link TreeEvent.Cause} states why this node needed a parent.
          */
         ADVISED,
         /** This node is the root, because it knew no older member when it joined. */
         FOUNDED,
-        /**
-         * This node is the root, because the previous root failed or left, and had named this node as its successor.
-         */
+        /** This node is the root, because it was the successor of a root that failed or left. */
         HEIR,
         /** This node is the root, because it outranks the previous root. */
         RANK,
-        /**
-         * This node is the root, because it searched for a parent for at least the time that the setting {@code
-         * claim-after} specifies, and no older member responded.
-         */
+        /** This node is the root, because no older member responded during a search of {@code claim-after}. */
         OLDEST,
-        /**
-         * This node accepts no connections. It chose the parent at random among the nearby members that had room for
-         * another child that accepts no connections.
-         */
+        /** This node accepts no connections, and chose at random among nearby members with a free outbound slot. */
         SPREAD
     }
 
@@ -90,19 +72,13 @@ public record PlaceReason(Basis basis, Optional<NodeId> other, long costNanos, L
         COSTS_MORE,
         /** The candidate had no free slot. */
         FULL,
-        /**
-         * The candidate would not lower this node's current cost by more than the minimum saving that a voluntary
-         * change of parent requires.
-         */
+        /** The candidate would not save more than the minimum that a voluntary move requires. */
         TOO_LITTLE_GAIN,
         /** The candidate recently refused or redirected a request, did not respond to it, or could not be dialled. */
         REFUSED,
         /** The candidate is in this node's subtree, or is about to join it. */
         BELOW,
-        /**
-         * This node was a root, and the root of the candidate's tree did not outrank this node. The verdict also
-         * applies if the candidate did not report its root.
-         */
+        /** This node was a root, and the candidate's root was unknown or did not outrank this node. */
         WORSE_ROOT,
         /** The candidate had no path to the root, or the round-trip time to the candidate was not measured. */
         NOT_ATTACHED

@@ -19,16 +19,10 @@ public record Rank(int preference, long age, NodeId node) implements Comparable<
             .thenComparingLong(Rank::age)
             .thenComparing(Rank::node);
 
-    /**
-     * Subtracted from the preference of a member that accepts no children (fan-out 0), unless that preference is
-     * positive. It is large enough to rank that member below every configurable preference.
-     */
+    /** Ranks a member with fan-out 0 below every configurable preference; see {@link #of}. */
     private static final int CHILDLESS_PENALTY = 10_000;
 
-    /**
-     * Returns a member's rank for the given settings. A member that accepts no children (fan-out 0) ranks below those
-     * that do, unless its preference is positive.
-     */
+    /** Returns a member's rank. A member with fan-out 0 ranks below the others, unless its preference is positive. */
     public static Rank of(int preference, int fanOut, long age, NodeId node) {
         return new Rank(fanOut == 0 && preference <= 0 ? preference - CHILDLESS_PENALTY : preference, age, node);
     }

@@ -37,10 +37,7 @@ public record Site(String path, boolean inferred) implements Comparable<Site> {
         return new Site(path, false);
     }
 
-    /**
-     * Returns an inferred site for a set of nearby members. Its path has a single level, which is named after the given
-     * member.
-     */
+    /** Returns an inferred site with a single level, which is named after the given member. */
     public static Site around(String member) {
         return inferred("near-", member);
     }

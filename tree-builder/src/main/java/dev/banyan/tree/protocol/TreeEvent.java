@@ -2,33 +2,24 @@ package dev.banyan.tree.protocol;
 
 import java.util.Optional;
 
-/**
- * A change of the tree at this node. Events are written to the event log and passed to the components that forward data
- * along the tree. A <em>slot</em> is a parent's capacity for one child. An <em>edge node</em> is a node outside the
- * Pekko cluster.
- */
+/** A change of the tree at this node, for the event log and the components that forward data along the tree. */
 public sealed interface TreeEvent {
     /** Why a parent changed. */
     enum Cause {
         /** First attachment. */
         JOINED,
         /**
-         * The link to the old parent closed or became silent. Also used when this node becomes the root in one of two
-         * cases. Either the old root's process has ended, or this node has found no parent within the time limit for a
-         * search and all older members are unresponsive.
+         * The link to the old parent closed or became silent. Also the cause if this node becomes the root because the
+         * old root's process has ended, or because its search timed out and all older members are unresponsive.
          */
         PARENT_LOST,
         /** The root's periodic heartbeat stopped arriving before the link to the parent was considered failed. */
         BEACON_LOST,
-        /**
-         * The parent reported a path from the root that contains this node, so the two are in a cycle, or a path that
-         * exceeds the length limit.
-         */
+        /** The parent reported a path from the root that contains this node or exceeds the length limit. */
         CYCLE,
         /**
-         * This node moved voluntarily, because the new position is better. Either its {@linkplain PlaceReason#costNanos
-         * cost} (roughly the delay from the root) is lower, or the new parent has more free slots than the old one. The
-         * second reason applies only if this node accepts no connections or is behind NAT.
+         * This node moved voluntarily to a position of lower {@linkplain PlaceReason#costNanos cost}. A node that
+         * accepts no connections or is behind NAT also moves to a parent with more free slots.
          */
         CLOSER,
         /** The old parent asked this node to give up its slot. */
@@ -37,10 +28,7 @@ public sealed interface TreeEvent {
         EXCHANGED,
         /** The old parent is leaving the group, or the root is leaving and this node succeeds it. */
         PARENT_LEFT,
-        /**
-         * This node joined the tree of a root that ranks higher in the root election, or became the root because it
-         * ranks higher than the previous root.
-         */
+        /** This node joined the tree of a higher-ranked root, or replaced a root that it outranks. */
         BETTER_ROOT
     }
 
@@ -65,9 +53,7 @@ public sealed interface TreeEvent {
             Optional<PlaceReason> reason)
             implements TreeEvent {}
 
-    /**
-     * This node has lost its path to the root through its parent. Unless it is leaving, it searches for another parent.
-     */
+    /** This node has lost its path to the root. Unless it is leaving, it searches for another parent. */
     record Orphaned(NodeId lostParent, Cause cause, String detail) implements TreeEvent {}
 
     /** A child's link is open. */
@@ -86,18 +72,14 @@ public sealed interface TreeEvent {
     /** This node follows another root now (perhaps itself). */
     record RootChanged(NodeId root) implements TreeEvent {}
 
-    /** This node is now in another {@link Site}, such as a data centre. */
+    /** This node is now in another site. */
     record SiteChanged(Site site) implements TreeEvent {}
 
-    /**
-     * A member has joined this node's subtree below the given parent, has moved within the subtree, or has changed a
-     * field of its {@link Member} record.
-     */
+    /** A member has joined this node's subtree, has moved within it, or has changed its {@link Member} record. */
     record MemberAttached(Member member, NodeId parent) implements TreeEvent {}
 
     /**
-     * A member is no longer in this node's subtree. At the root, this means that the member was evicted from the
-     * roster, the list of all members of the tree.
+     * A member is no longer in this node's subtree. At the root, this means that it was evicted from the roster.
      *
      * @param departure always {@code LOST} unless this node is the root
      */
@@ -114,9 +96,7 @@ public sealed interface TreeEvent {
     }
 
     /**
-     * A peer in this group uses a different tree builder (the protocol that finds nearby members), so the two builders
-     * cannot discover each other. Emitted once for each such peer, provided that the membership service lists it as a
-     * member of the group.
+     * A contact uses a different tree builder, so the two cannot discover each other. Emitted once per contact.
      *
      * @param own the {@code banyan.tree.protocol} of this node
      * @param theirs the protocol of the peer, inferred from its messages
@@ -147,9 +127,6 @@ public sealed interface TreeEvent {
      */
     record FoundUnreachable(NodeId node) implements TreeEvent {}
 
-    /**
-     * This node has left the group and closed its tree links, after all its children moved or the timeout for that
-     * expired.
-     */
+    /** This node has left the group and closed its links, after its children moved or the timeout expired. */
     record Left() implements TreeEvent {}
 }

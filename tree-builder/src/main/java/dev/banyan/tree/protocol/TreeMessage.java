@@ -1,9 +1,6 @@
 package dev.banyan.tree.protocol;
 
-/**
- * A message between the {@link TreeProtocol} instances of two nodes. Each protocol has its own sealed family of
- * records.
- */
+/** A message between two {@link TreeProtocol} instances. Each protocol has its own sealed family of records. */
 public interface TreeMessage {
     /**
      * Returns the encoded size in bytes, without framing. The size is computed without encoding the message, because a

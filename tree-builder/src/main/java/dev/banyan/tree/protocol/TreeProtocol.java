@@ -3,12 +3,8 @@ package dev.banyan.tree.protocol;
 import java.util.List;
 
 /**
- * A pure state machine for tree building. It maps the time and an {@link Input} (an event, such as a received message)
- * to {@link Effect}s (actions, such as sending a message). Its <em>host</em>, a running node or the simulator, delivers
- * the inputs and executes the effects. It is single-threaded and never reads a clock.
- *
- * <p>A <em>tree builder</em> is an implementation that finds nearby members and offers them as candidate parents. The
- * implementation in {@code tree.attach} chooses the parent among them and manages the links.
+ * A pure state machine for tree building: it maps the time and an {@link Input} to {@link Effect}s. It is
+ * single-threaded and never reads a clock.
  */
 public interface TreeProtocol {
     /** The value of {@link #nextWakeNanos} when no timer is pending. */
@@ -22,9 +18,6 @@ public interface TreeProtocol {
      */
     List<Effect> handle(long nowNanos, Input input);
 
-    /**
-     * Returns the time by which the host must deliver an {@link Input.Tick}, on the clock of {@link #handle}, or {@link
-     * #NEVER}.
-     */
+    /** Returns the time by which the host must deliver an {@link Input.Tick}, or {@link #NEVER}. */
     long nextWakeNanos();
 }

@@ -14,14 +14,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The <i>roster</i> of the members below one node, built from membership records that travel up the tree in reports.
- * Every node knows its subtree, so the root knows all members. A record states that a member has become the child of a
- * parent, or that this <i>attachment</i> has ended. A member's attachments are numbered in sequence. The record with
+ * The roster of the members below one node, built from the membership records that travel up the tree. The record with
  * the higher number wins, so it does not matter whether the old or the new parent reports first.
- *
- * <p>A <i>branch</i> ("line" in identifiers) is one child of this node with the members that it reports. A member is
- * <i>missing</i> if it is still in the roster, but may have lost its path to this node.
- *
  * <ul>
  *   <li>A member with a new parent reports its whole subtree again. The descendants that the roster lists for it count
  *       as missing until they are reported again, because some may have left, and the records of that may have been
@@ -73,10 +67,7 @@ public abstract class SubtreeRoster<C extends RosterRecord<C>> {
     private final LinkedHashMap<NodeId, Absence> missing = new LinkedHashMap<>();
     /** The records queued for the parent, ancestors before their descendants. */
     private final LinkedHashMap<NodeId, C> news = new LinkedHashMap<>();
-    /**
-     * The members that are still to be sent in a report of the whole subtree ({@link #reportAllAnew}). Each entry also
-     * stands for the member's descendants. Their records are sent before those in {@link #news}.
-     */
+    /** The members whose subtrees are still to be sent for {@link #reportAllAnew}, ahead of {@link #news}. */
     private final ArrayDeque<NodeId> untold = new ArrayDeque<>();
     /** No grace period expires before this time. */
     private long strikeNanos = Long.MAX_VALUE;
@@ -196,10 +187,7 @@ public abstract class SubtreeRoster<C extends RosterRecord<C>> {
         return false;
     }
 
-    /**
-     * Returns a member's descendants in breadth-first order. Tolerates cycles, which records of different ages can
-     * form.
-     */
+    /** Returns a member's descendants breadth first. Tolerates cycles, which records of different ages can form. */
     protected Collection<NodeId> below(NodeId top) {
         Collection<NodeId> children = childrenOf(top);
         if (children.isEmpty()) {
@@ -402,10 +390,7 @@ public abstract class SubtreeRoster<C extends RosterRecord<C>> {
         }
     }
 
-    /**
-     * Returns the earliest time at which {@link #strikeOverdue} may evict a member; {@link Long#MAX_VALUE} if none is
-     * missing.
-     */
+    /** Returns the earliest time at which {@link #strikeOverdue} may evict a member, or {@link Long#MAX_VALUE}. */
     public long nextStrikeNanos() {
         return missing.isEmpty() ? Long.MAX_VALUE : strikeNanos;
     }

@@ -1,12 +1,15 @@
 /**
- * Maintains a <i>roster</i>: the list of the members below a node of a tree. Both the tree-building protocol and the
- * publish/subscribe protocol need such a list. In each protocol, children report their subtree's state to their parent.
- * Each protocol keeps its own roster, because the roster must change in the same step in which that protocol processes
- * a report. This package holds the rules that both share.
+ * The rules of a roster, the list of the members below a node. The attachment and publish/subscribe protocols each keep
+ * their own roster, because it must change in the same step in which they process a child's report. Links, messages and
+ * clocks do not belong in this package.
  *
- * <p>The inputs of a roster are the current time and the children's <i>membership records</i>, each of which describes
- * one member. Its outputs are the records to report to the parent, and notifications of added and removed members.
- * Links, messages and clocks do not belong in this package.
+ * <h2>Glossary</h2>
+ * <dl>
+ *   <dt>Attachment, record <dd>An attachment is a member's period with one parent. A membership record states that it
+ *       has begun or ended, like the birth and death certificates of Overcast (Jannotti et al. 2000).
+ *   <dt>Branch <dd>One child of this node with the members that it reports.
+ *   <dt>Missing <dd>A member is missing if it is still in the roster, but may have lost its path to this node.
+ * </dl>
  */
 @NullMarked
 package dev.banyan.tree.roster;

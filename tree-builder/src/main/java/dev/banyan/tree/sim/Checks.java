@@ -5,10 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Checks the invariants of a simulation, and builds the report of a violation. Also maintains the <em>trace hash</em>,
- * a hash of all events so far by which two runs can be compared.
- */
+/** Checks the invariants of a simulation, reports violations, and maintains the trace hash. */
 final class Checks {
     private static final int EVENT_TEXT_MAX = 300;
 

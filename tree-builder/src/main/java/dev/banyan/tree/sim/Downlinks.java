@@ -2,9 +2,7 @@ package dev.banyan.tree.sim;
 
 import java.util.Arrays;
 
-/**
- * Limits the rate at which each simulated node receives. The connections of a node share its downlink in FIFO order.
- */
+/** Limits the rate at which each node receives. The links of a node share its downlink in FIFO order. */
 final class Downlinks {
     /** Bits per second per node; 0 is unlimited. */
     private long[] rates = new long[0];
@@ -23,10 +21,7 @@ final class Downlinks {
         rates[node] = bitsPerSecond;
     }
 
-    /**
-     * Queues a message that has left its sender, and returns the time at which all earlier messages have passed the
-     * downlink.
-     */
+    /** Queues a message, and returns the time at which all earlier messages have passed the downlink. */
     long enqueue(int node, long bytes, long nowNanos) {
         if (node >= rates.length || rates[node] == 0) {
             return nowNanos;

@@ -1,6 +1,6 @@
 package dev.banyan.tree.sim;
 
-/** The kinds of entries in the simulator's {@link EventQueue}. A <em>link</em> is a simulated TCP connection. */
+/** The kinds of entries in the {@link EventQueue}. */
 enum EventKind {
     STARTED,
     DATAGRAM,

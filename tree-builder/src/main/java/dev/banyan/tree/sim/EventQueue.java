@@ -5,8 +5,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The pending events of a simulation, ordered by time and then by sequence number. This is a 4-ary heap of primitive
- * keys. Each event's fields are stored in parallel arrays, at an index called its <em>slot</em>, so nothing is
- * allocated per event.
+ * keys. Each event's fields are stored in parallel arrays, at its slot, so nothing is allocated per event.
  */
 final class EventQueue {
     private static final int SLOT_BITS = 24;

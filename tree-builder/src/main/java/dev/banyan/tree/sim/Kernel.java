@@ -5,15 +5,9 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The event loop of a simulation: removes the next event from the timeline, delivers it to the simulated process, and
- * executes the effects (actions) that the process returns. A <em>frozen</em> process is suspended, as by SIGSTOP.
- */
+/** The event loop of a simulation: delivers the next event to its process, and executes the effects. */
 final class Kernel {
-    /**
-     * The limit on a process's wake-ups at one instant. Exceeding it indicates livelock: the process keeps requesting a
-     * time that has already been reached.
-     */
+    /** More wake-ups of a process at one instant indicate livelock: it keeps requesting a time in the past. */
     private static final int WAKES_AT_ONCE_MAX = 1000;
 
     private static final SimEvent WAKE = new SimEvent.Wake();
@@ -40,18 +34,12 @@ final class Kernel {
         this.checks = checks;
     }
 
-    /**
-     * Whether the network is quiescent: no process is frozen, there is no rate limit, connections have no jitter or
-     * loss, and any partitions have been accepted by {@link #settlePartitions}. See {@link Simulation#isCalm}.
-     */
+    /** See {@link Simulation#isCalm}. */
     boolean isCalm() {
         return frozenCount == 0 && network.isCalm() && uplinks.areUnlimited();
     }
 
-    /**
-     * Notifies all processes ({@link SimProcess#disturbed}) that the network is about to stop being quiescent. Does
-     * nothing unless {@link #isCalm} is true, so call it before applying the fault.
-     */
+    /** Calls {@link SimProcess#disturbed} on all processes if the network is calm, so call it before the fault. */
     void disturb() {
         if (!isCalm()) {
             return;
@@ -65,10 +53,7 @@ final class Kernel {
         }
     }
 
-    /**
-     * Lets the network count as quiescent despite the current partitions. Returns false, without effect, if an open
-     * connection still crosses a partition.
-     */
+    /** See {@link Simulation#settlePartitions}. */
     boolean settlePartitions() {
         for (int i = 0; i < nodeCount; i++) {
             NodeState state = nodes[i];

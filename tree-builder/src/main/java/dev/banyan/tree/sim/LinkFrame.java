@@ -1,9 +1,6 @@
 package dev.banyan.tree.sim;
 
-/**
- * A control frame that the simulator itself sends to open or close a link (a simulated TCP connection). The frame is
- * delivered in order with the messages that the simulated nodes send on that link.
- */
+/** A frame with which the simulator opens or closes a link. It is delivered in order with the link's messages. */
 sealed interface LinkFrame {
     record Hello(Object hello) implements LinkFrame {}
 
@@ -11,9 +8,6 @@ sealed interface LinkFrame {
 
     record Refusal(Object reason) implements LinkFrame {}
 
-    /**
-     * Ends one direction of a link. The node at the sending end has closed the link, has crashed, or was not running
-     * when the peer tried to connect.
-     */
+    /** Ends one direction of a link: the sender has closed it, has crashed, or was not running when it was dialled. */
     record Fin(String cause, boolean processGone) implements LinkFrame {}
 }

@@ -3,10 +3,7 @@ package dev.banyan.tree.sim;
 import dev.banyan.tree.sim.SimLinkEnd.Sized;
 import dev.banyan.tree.sim.SimLinkEnd.State;
 
-/**
- * Moves messages from the send buffers of links (simulated TCP connections) to the network, subject to each link's
- * window (its limit on bytes in flight) and to the rate limits of the nodes.
- */
+/** Moves messages from the send buffers of links to the network, within their windows and the rate limits. */
 final class LinkSender {
     /** A link stops sending while its data would wait longer than this for the peer's downlink. */
     private static final long DOWNLINK_QUEUE_NANOS = 50_000_000;
@@ -51,10 +48,7 @@ final class LinkSender {
         pump(end);
     }
 
-    /**
-     * Called when the node's rate-limited uplink has finished sending the message at the head of this link's send
-     * buffer.
-     */
+    /** Called when the rate-limited uplink has sent the message at the head of this link's send buffer. */
     void sentByUplink(SimLinkEnd end) {
         end.waitsForUplink = false;
         if (!end.unsent.isEmpty()) {

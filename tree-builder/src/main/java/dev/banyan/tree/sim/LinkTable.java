@@ -5,10 +5,7 @@ import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Maps connection IDs to the endpoints that one simulated process owns. Uses open addressing with linear probing to
- * avoid boxing the IDs.
- */
+/** The link ends of one process by ID. Uses open addressing with linear probing to avoid boxing the IDs. */
 final class LinkTable {
     private @Nullable SimLinkEnd[] ends = new @Nullable SimLinkEnd[8];
     private int size;

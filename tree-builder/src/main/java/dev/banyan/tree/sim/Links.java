@@ -7,12 +7,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Implements the life cycle of <em>links</em>, which are simulated TCP connections: the dial (connection attempt), the
- * handshake, ordered messages, the close, and the effects of faults. In the handshake, the dialler sends a
- * <em>hello</em>, and the peer responds with a <em>welcome</em> or a refusal.
+ * The life cycle of links: the dial, the handshake, ordered messages, the close, and the effects of faults.
  *
  * <p>As in TCP, a dial costs one round trip before the hello is sent. If a process is dead, its host refuses dials and
- * resets the process's links. If a process is suspended or behind a partition, its peers get no such notification.
+ * resets the process's links. If a process is frozen or behind a partition, its peers get no such notification.
  */
 final class Links {
     /** TCP's initial timeout for retransmitting a SYN (RFC 6298). */
@@ -265,10 +263,7 @@ final class Links {
         }
     }
 
-    /**
-     * Releases the messages that a partition has held back, on all links that are no longer partitioned. They arrive
-     * after the one-way delay.
-     */
+    /** Releases the held messages of all links that are no longer partitioned. They arrive after the one-way delay. */
     void healed() {
         List<SimLinkEnd> still = new ArrayList<>();
         for (SimLinkEnd end : holding) {
@@ -282,10 +277,7 @@ final class Links {
         holding = still;
     }
 
-    /**
-     * Removes and returns the next message that a partition has held back; null if there is none, or if the link is
-     * partitioned again.
-     */
+    /** Removes and returns the next held message; null if there is none, or if the link is partitioned again. */
     @Nullable
     Sized nextReleased(SimLinkEnd end) {
         if (network.isBlocked(end.peerNode, end.node.index)) {

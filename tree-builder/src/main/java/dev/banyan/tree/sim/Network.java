@@ -4,10 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
-/**
- * Models delay, jitter, loss and partitions between nodes, and computes the arrival times of messages. A message is
- * either a datagram or is sent on a <em>link</em>, a simulated TCP connection.
- */
+/** Models delay, jitter, loss and partitions between nodes, and computes the arrival times of messages. */
 final class Network {
     private final SimSettings settings;
     private final SimDelay delay;
@@ -33,10 +30,7 @@ final class Network {
         partitionsSettled = false;
     }
 
-    /**
-     * Marks the current partitions as <em>settled</em>, which means that no open link crosses them. They then cannot
-     * delay a link message, so {@link #isCalm} ignores them.
-     */
+    /** Records that no open link crosses the current partitions, so that {@link #isCalm} ignores them. */
     void settlePartitions() {
         partitionsSettled = true;
     }
@@ -77,10 +71,7 @@ final class Network {
         return nanos;
     }
 
-    /**
-     * Returns the arrival time of a datagram that is sent now. It never overtakes an earlier datagram between the same
-     * nodes.
-     */
+    /** Returns the arrival time of a datagram that is sent now. It never overtakes one between the same nodes. */
     long datagramArrival(long nowNanos, int from, int to) {
         long arrival = nowNanos + oneWayNanos(from, to);
         if (jitterNanos == 0) {
@@ -89,10 +80,7 @@ final class Network {
         return datagramOrder.push(nowNanos, from, to, arrival + jitter());
     }
 
-    /**
-     * Returns the arrival time of a link message that is sent now. The caller must ensure that the message does not
-     * overtake earlier messages on its link.
-     */
+    /** Returns the arrival time of a link message that is sent now. The caller must keep the link's order. */
     long linkArrival(long nowNanos, int from, int to) {
         long oneWay = oneWayNanos(from, to);
         long arrival = nowNanos + oneWay + jitter();

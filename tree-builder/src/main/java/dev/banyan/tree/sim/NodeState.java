@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The simulator's state for one run of a node's process. A restart creates a new instance. */
 final class NodeState {
-    /** An event that arrived while the process was frozen (suspended), and is delivered when it resumes. */
+    /** An event that arrived while the process was frozen, and is delivered when it resumes. */
     record Deferred(
             EventKind kind,
             long number,
@@ -31,10 +31,7 @@ final class NodeState {
     @Nullable
     SimLinkEnd uplinkServes;
 
-    /**
-     * How often the process's timer has fired at the simulated time {@link #lastWakeNanos}. The {@link Kernel} limits
-     * this number to detect livelock.
-     */
+    /** The number of wake-ups at the time {@link #lastWakeNanos}, for detecting livelock. */
     int wakesAtOnce;
 
     long lastWakeNanos = -1;

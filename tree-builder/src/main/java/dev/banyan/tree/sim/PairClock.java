@@ -14,10 +14,7 @@ final class PairClock {
     private long[] arrivals = new long[1024];
     private int size;
 
-    /**
-     * Records and returns the arrival time of the pair's next datagram: the later of {@code arrival} and the pair's
-     * previous arrival time.
-     */
+    /** Records and returns the later of {@code arrival} and the pair's previous arrival time. */
     long push(long nowNanos, int from, int to, long arrival) {
         long pair = ((long) from << 32) | to;
         int at = find(pair);

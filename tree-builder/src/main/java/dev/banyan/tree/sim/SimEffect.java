@@ -1,9 +1,9 @@
 package dev.banyan.tree.sim;
 
 /**
- * An action that a {@link SimProcess} requests from the simulator. A <em>link</em> is a simulated TCP connection. Sizes
- * are bytes on the wire, from 0 to {@link #MAX_BYTES}. Using a link that is not in the required state is a bug in the
- * process, and ends the run with a {@link SimViolation}.
+ * An action that a {@link SimProcess} requests from the simulator. Sizes are bytes on the wire, from 0 to
+ * {@link #MAX_BYTES}. Using a link that is not in the required state is a bug in the process, and ends the run with a
+ * {@link SimViolation}.
  */
 public sealed interface SimEffect {
     /** The largest size of one message, in bytes. */
@@ -35,10 +35,7 @@ public sealed interface SimEffect {
         }
     }
 
-    /**
-     * Accepts a link that a peer has requested ({@link SimEvent.LinkRequested}). The process may write to the link from
-     * now on.
-     */
+    /** Accepts a {@link SimEvent.LinkRequested}. The process may write to the link from now on. */
     record AcceptLink(long link, Object welcome, int bytes) implements SimEffect {
         @Override
         public void accept(Visitor visitor) {

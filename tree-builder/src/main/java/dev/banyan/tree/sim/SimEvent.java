@@ -2,10 +2,7 @@ package dev.banyan.tree.sim;
 
 import org.jspecify.annotations.Nullable;
 
-/**
- * An input that the simulator delivers to a {@link SimProcess}. A <em>link</em> is a simulated TCP connection; link ids
- * are local to that process.
- */
+/** An input that the simulator delivers to a {@link SimProcess}. Link ids are local to that process. */
 public sealed interface SimEvent {
     /** Dispatches on the kind of event. */
     <R extends @Nullable Object> R accept(Visitor<R> visitor);
@@ -18,9 +15,7 @@ public sealed interface SimEvent {
         }
     }
 
-    /**
-     * A datagram has arrived. Datagrams may be lost, but are never duplicated, and those of one sender arrive in order.
-     */
+    /** A datagram has arrived. Datagrams are never duplicated, and those of one sender arrive in order. */
     record Datagram(int from, Object message) implements SimEvent {
         @Override
         public <R extends @Nullable Object> R accept(Visitor<R> visitor) {

@@ -3,18 +3,13 @@ package dev.banyan.tree.sim;
 import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
 
-/**
- * One end of a link (a simulated TCP connection): its state, its send buffer, and the accounting of the messages in
- * flight to it.
- */
+/** One end of a link: its state, its send buffer, and the messages in flight to it. */
 final class SimLinkEnd {
     /** The connection state of this end. */
     enum State {
         /** This node has dialled, and has no response yet. */
         DIALLING,
-        /**
-         * The peer has dialled, but its first handshake message (the hello) has not yet reached this node's process.
-         */
+        /** The peer has dialled, but its hello has not yet reached this node's process. */
         HALF_OPEN,
         /** This node's process has received the hello, and has neither accepted nor refused the link. */
         REQUESTED,
@@ -57,10 +52,7 @@ final class SimLinkEnd {
     long inFlightBytes;
     /** The latest arrival time scheduled for this end. Later messages must not arrive before it. */
     long lastArrivalNanos;
-    /**
-     * Whether an injected network fault has cut the link ({@link Simulation#cutLink}). All further arrivals are
-     * dropped.
-     */
+    /** Whether {@link Simulation#cutLink} has cut the link. All further arrivals are dropped. */
     boolean dead;
 
     private @Nullable ArrayDeque<Sized> held;

@@ -4,24 +4,15 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Traffic counters for each node over a whole simulation run, including restarts. All counters of a node that never
- * started are zero. A <em>category</em> is a class of messages, such as payload or control traffic ({@link
- * SimCategories}).
- *
- * <p>A <em>link message</em> is a message on a simulated TCP connection, and counts as sent when it leaves the send
- * buffer. <em>Steady traffic</em>, such as that of {@link SimEffect.SendSteadily}, is periodic traffic whose messages
- * do not pass through the simulated links. It is computed from its rate and duration, and is included in the link
- * messages that a node sent and received.
+ * Traffic counters for each node over a whole run, including restarts; zero for a node that never started. A link
+ * message counts as sent when it leaves the send buffer. Steady traffic is included in the link messages.
  */
 public final class SimMetrics {
     private final SimCategories categories;
     final SteadyTraffic steady;
     final SteadyTraffic carriedFrom;
     final SteadyTraffic carriedTo;
-    /**
-     * Offsets into a node's row of counters. All counters of a node are adjacent for cache locality, since most events
-     * update several of them.
-     */
+    /** Offsets into a node's row of counters, which are adjacent because most events update several of them. */
     private static final int DATAGRAMS_SENT = 0;
 
     private static final int DATAGRAM_BYTES_SENT = 1;
@@ -29,10 +20,7 @@ public final class SimMetrics {
     private static final int DATAGRAM_BYTES_RECEIVED = 3;
     private static final int BUFFERED_BYTES_MAX = 4;
     private static final int PLAIN_COUNTERS = 5;
-    /**
-     * Offsets into the counters of one message category. In a node's row, the counters of the categories follow those
-     * above.
-     */
+    /** Offsets into the counters of one category. The categories follow the counters above in a node's row. */
     private static final int DATAGRAM_BYTES_OF = 0;
 
     private static final int LINK_MESSAGES_SENT_OF = 1;

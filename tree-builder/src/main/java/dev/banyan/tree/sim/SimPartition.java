@@ -3,10 +3,7 @@ package dev.banyan.tree.sim;
 import java.util.BitSet;
 import java.util.Collection;
 
-/**
- * A network partition between two sets of nodes, which lasts until {@link Simulation#heal}. Nodes in neither set are
- * not affected.
- */
+/** A partition between two sets of nodes, until {@link Simulation#heal}. Nodes in neither set are not affected. */
 public final class SimPartition {
     private final BitSet left = new BitSet();
     private final BitSet right = new BitSet();

@@ -2,10 +2,7 @@ package dev.banyan.tree.sim;
 
 import java.util.List;
 
-/**
- * The program of one simulated node: a state machine that receives events in virtual time and returns <em>effects</em>,
- * which are actions for the simulator to execute. It is called by one thread, and never re-entered.
- */
+/** The state machine of one simulated node. It is called by one thread, and never re-entered. */
 public interface SimProcess {
     /** The {@link #nextWakeNanos} of a process that needs no wake-up. */
     long NEVER = Long.MAX_VALUE;

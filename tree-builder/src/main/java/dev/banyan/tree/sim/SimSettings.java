@@ -4,8 +4,7 @@ import dev.banyan.tree.config.Durations;
 import java.time.Duration;
 
 /**
- * The properties of the simulated network that are the same for all nodes. A <em>link</em> is a simulated TCP
- * connection, and a <em>dial</em> is an attempt to open one.
+ * The properties of the simulated network that are the same for all nodes.
  *
  * @param datagramLoss the probability that a datagram is lost; 0 to 1
  * @param linkLoss the probability that a link message must be retransmitted, which also delays the messages behind it;

@@ -8,13 +8,9 @@ import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
 
 /**
- * A discrete-event simulation of processes on a network. It is deterministic: the same seed and the same calls give the
- * same run and the same {@link #traceHash}. It is single-threaded. Nodes are identified by small integers from 0, which
- * are used as array indices. They communicate through datagrams and <em>links</em>, which are simulated TCP
- * connections.
- *
- * <p>The calling code, the <em>scenario</em>, controls the simulation between steps or from an action scheduled with
- * {@link #at}, but never from within a process.
+ * A deterministic simulation of processes on a network. Nodes are small integers from 0, which are used as array
+ * indices. The scenario controls the simulation between steps or from an action scheduled with {@link #at}, but never
+ * from within a process.
  */
 public final class Simulation implements SimView {
     private final long seed;
@@ -140,8 +136,8 @@ public final class Simulation implements SimView {
     }
 
     /**
-     * Marks the current partitions as <em>settled</em>, so that the network can count as {@linkplain #isCalm quiescent}
-     * despite them. Processes can then skip their liveness checks, which makes a long partition cheaper to simulate.
+     * Marks the current partitions as settled, so that the network can count as {@linkplain #isCalm quiescent} despite
+     * them. Processes can then skip their liveness checks, which makes a long partition cheaper to simulate.
      *
      * @return false, without effect, if an open link still crosses a partition
      */
@@ -191,10 +187,7 @@ public final class Simulation implements SimView {
         kernel.metrics.carriedTo.change(node, kernel.metrics.category(message), bytes, perSecondMore);
     }
 
-    /**
-     * Reads {@link SimProcess#nextWakeNanos} again. Call after the scenario has changed a process's state outside an
-     * event.
-     */
+    /** Reads {@link SimProcess#nextWakeNanos} again, after the scenario has changed a process outside an event. */
     public void wakeChanged(int node) {
         kernel.wakeChanged(node);
     }
@@ -207,11 +200,7 @@ public final class Simulation implements SimView {
 
     // Running
 
-    /**
-     * Handles the next event.
-     *
-     * @return false if no event was pending
-     */
+    /** Handles the next event. Returns false if none was pending. */
     public boolean step() {
         requireOutside();
         if (kernel.timeline.nextNanos() == Long.MAX_VALUE) {

@@ -3,9 +3,8 @@ package dev.banyan.tree.sim;
 import java.util.Arrays;
 
 /**
- * Accounts for a <em>flow</em>, which is traffic at a constant rate, without simulating each message. Totals are
- * computed on demand from the elapsed time. Each node has at most one flow at a time. A node's total, including its
- * earlier flows, is attributed to the message category (such as control or payload) of its latest flow.
+ * Computes the totals of steady traffic from the elapsed time. Each node has at most one flow at a time. Its total,
+ * including earlier flows, is attributed to the category of its latest flow.
  */
 final class SteadyTraffic {
     private static final double SECOND_NANOS = 1e9;
@@ -47,10 +46,7 @@ final class SteadyTraffic {
         perSecond[node] = flow.perSecond();
     }
 
-    /**
-     * Adds {@code perSecondMore}, which may be negative, to the rate of the node's flow in messages per second. Also
-     * replaces the flow's category and message size.
-     */
+    /** Adds {@code perSecondMore}, which may be negative, to the flow's rate, and replaces its category and size. */
     void change(int node, int category, int bytes, double perSecondMore) {
         double rate = perSecond[node] + perSecondMore;
         end(node);

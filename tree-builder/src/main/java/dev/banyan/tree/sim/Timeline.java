@@ -2,10 +2,7 @@ package dev.banyan.tree.sim;
 
 import org.jspecify.annotations.Nullable;
 
-/**
- * The virtual clock and the pending events and wake-ups. Entries with the same time run in the order in which they were
- * scheduled.
- */
+/** The virtual clock and the pending events and wake-ups. Simultaneous entries run in the order of scheduling. */
 final class Timeline {
     final EventQueue events = new EventQueue();
     final WakeQueue wakes = new WakeQueue();

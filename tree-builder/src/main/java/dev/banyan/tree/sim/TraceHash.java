@@ -1,9 +1,6 @@
 package dev.banyan.tree.sim;
 
-/**
- * The hash function and the event codes of {@link Simulation#traceHash}, a hash of all events of a run by which two
- * runs can be compared.
- */
+/** The hash function and the event codes of {@link Simulation#traceHash}. */
 final class TraceHash {
     /** The offset that is added to the code of an injected fault, so that it differs from all event codes. */
     static final int FAULT_CODE = 100;

@@ -2,10 +2,7 @@ package dev.banyan.tree.sim;
 
 import java.util.Arrays;
 
-/**
- * Limits the rate at which each simulated node sends. The links (connections) of a node share its uplink round-robin,
- * one message at a time.
- */
+/** Limits the rate at which each node sends. Its links share the uplink round-robin, one message at a time. */
 final class Uplinks {
     private final Timeline timeline;
     /** Bits per second per node; 0 is unlimited. */

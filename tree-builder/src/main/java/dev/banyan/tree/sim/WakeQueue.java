@@ -11,9 +11,7 @@ import java.util.Arrays;
 final class WakeQueue {
     private static final int ABSENT = -1;
 
-    /**
-     * The heap, as parallel arrays. An entry's time may be earlier than its node's actual due time, but never later.
-     */
+    /** The heap, as parallel arrays. An entry's time may be earlier than its node's due time, but never later. */
     private int[] nodes = new int[64];
 
     private long[] times = new long[64];

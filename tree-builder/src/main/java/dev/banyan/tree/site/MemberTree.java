@@ -8,8 +8,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A snapshot of a tree, built from pairs of a member and its parent. Members without a path to the root are not
- * returned by {@link #members}.
+ * A snapshot of a tree, built from pairs of a member and its parent. Members without a path to the root are omitted.
  */
 public final class MemberTree {
     private final Member root;

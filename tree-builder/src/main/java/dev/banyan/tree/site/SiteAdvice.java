@@ -13,14 +13,9 @@ import java.util.Optional;
 import java.util.PriorityQueue;
 
 /**
- * Finds parent changes (<i>moves</i>) after which only one tree link leads into each {@link Site} (such as a data
- * centre), and into each <i>region</i>. A site is named by a path such as {@code eu/zone-a}, and a region consists of
- * the sites with a common prefix, such as {@code eu}.
- *
- * <p>The tree consists of connected <i>parts</i> that lie in one site each. The parts are visited starting from the
- * root. The top member of a part is advised to attach to an earlier part if that part's site is nearer to the member
- * than the site of its current parent. An earlier part is never below a later one, so the moves cannot form a cycle, in
- * whatever order they happen.
+ * Finds moves after which only one tree link leads into each site and region. The parts are visited from the root. The
+ * top member of a part is advised to attach to an earlier part whose site is nearer than that of its parent. An earlier
+ * part is never below a later one, so the moves cannot form a cycle, in whatever order they happen.
  */
 public final class SiteAdvice {
     /** The maximum number of moves in one result. It bounds the advice messages and the concurrent parent changes. */
@@ -50,10 +45,8 @@ public final class SiteAdvice {
         int turn;
 
         /**
-         * Chooses a parent for a member that is advised to move, and takes one of that parent's free slots for
-         * children. Among the hosts with a free slot, the one nearest to the root is chosen. If there is none, the
-         * hosts are chosen in round-robin order. The advised member can then attach to the chosen host only by taking
-         * the slot of one of that host's children.
+         * Takes a free slot of the host that is nearest to the root. If all hosts are full, they are chosen in
+         * round-robin order, and the advised member must displace a child.
          */
         Host takeSlot() {
             while (!open.isEmpty() && open.element().freeSlots <= 0) {
@@ -95,8 +88,7 @@ public final class SiteAdvice {
             host.ifPresent(found -> advise(top, found));
             visitPart(top.member(), host.map(found -> found.depth + 1).orElse(top.depth()));
         }
-        // Members that accept no connections are always leaves. They do not use the slots that freeSlots counts, so a
-        // host without a free slot is suitable too.
+        // Members that accept no connections use outbound slots, so a full host is suitable too.
         for (int i = 0; i < outbound.size() && moves.size() < MOVES_MAX; i++) {
             Visit leaf = outbound.get(i);
             nearerScope(leaf).ifPresent(scope -> advise(leaf, scope.next()));
@@ -125,8 +117,7 @@ public final class SiteAdvice {
             int freeSlots = at.member().slots();
             for (Member child : tree.childrenOf(at.member())) {
                 freeSlots -= child.id().isDialable() && !child.isBehindNatFor(site) ? 1 : 0;
-                // A member without a site field runs a version that does not support sites. It neither follows nor
-                // forwards advice, so its subtree is skipped.
+                // A version without sites neither follows nor forwards advice, so its subtree is skipped.
                 if (child.site().isPresent()) {
                     boolean inside = site.distanceTo(child.siteOrNone()) == 0;
                     (inside ? open : child.id().isDialable() ? tops : outbound)

@@ -16,28 +16,18 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /**
- * Infers {@linkplain Site sites}, which are sets of nearby members such as a data centre, from round-trip times. The
- * root of the group's tree runs the inference in periodic rounds.
+ * Infers sites from round-trip times, in periodic rounds at the root. The top member of each part measures its times to
+ * the landmarks, and the part joins the site of a near one. A top member that is far from all landmarks becomes one, if
+ * it accepts connections. The resulting sites are used only if they are clearly separate, and several rounds agree.
  *
- * <p>Tree links with a round-trip time of at least {@link #BETWEEN_NANOS_MIN} are <i>long</i>, and the others are
- * <i>short</i>. The long links cut the tree into <i>parts</i>. The <i>top member</i> of a part is the one closest to
- * the root. It measures its round-trip times to the <i>landmarks</i>, which are members that each represent one site.
- * The part joins the site of a near landmark. A top member that is far from all landmarks becomes a landmark itself, if
- * it accepts connections. The resulting sites are used only if they are clearly separate, and replace the current sites
- * only after several rounds have agreed.
- *
- * <p>The round-trip times of tree links are measured accurately, so they decide whether the sites are separate. A
- * measurement to a landmark (a <i>probe</i>) includes processing delays on both nodes and can take 10 ms longer, so it
- * is only used to distinguish near from far.
+ * <p>The round-trip times of tree links are accurate, so they decide whether the sites are separate. A probe of a
+ * landmark includes processing delays and can take 10 ms longer, so it only distinguishes near from far.
  */
 public final class SiteInference {
     /** Round-trip times between sites must exceed those inside a site by at least this much. */
     public static final long BETWEEN_NANOS_MIN = 5_000_000;
 
-    /**
-     * The resolution of the round-trip times that members report for this inference. If the average time of the short
-     * links in a member's subtree does not exceed this value, the member reports it as 0.
-     */
+    /** The resolution of the reported times. A lower average of the short links in a subtree is reported as 0. */
     public static final long INSIDE_NANOS_MIN = 500_000;
 
     /** Round-trip times between sites must be at least this many times those inside a site. */
@@ -68,10 +58,7 @@ public final class SiteInference {
      */
     private static final long NEAR_NANOS_MAX = 25_000_000;
 
-    /**
-     * The maximum size of a <i>small</i> group. The tree of such a group has so few levels that most of its links can
-     * be long even if the members do form sites.
-     */
+    /** The maximum size of a small group, whose tree is so flat that most links can be long even if there are sites. */
     private static final int FLAT_MEMBERS_MAX = 32;
 
     /**
@@ -94,10 +81,7 @@ public final class SiteInference {
      */
     public record Round(List<SiteMessage> messages, boolean settled) {}
 
-    /**
-     * The minimum round-trip time since the last {@linkplain Round#settled settled} round, by member and landmark. The
-     * minimum excludes queueing delay.
-     */
+    /** The minimum round-trip time, which excludes queueing, by member and landmark since the last settled round. */
     private final Map<NodeId, Map<NodeId, Long>> times = new LinkedHashMap<>();
 
     private final List<NodeId> landmarks = new ArrayList<>();

@@ -7,18 +7,14 @@ import dev.banyan.tree.protocol.WireBytes;
 import java.util.List;
 
 /**
- * Messages about {@linkplain Site sites}, which are sets of nearby members such as a data centre. They travel on tree
- * links and require protocol version 5 or later. A message for particular members is forwarded along the tree towards
- * them.
+ * Messages about sites. They travel on tree links and require protocol version 5 or later. A message for particular
+ * members is forwarded along the tree towards them.
  */
 public sealed interface SiteMessage extends TreeMessage {
     /** The maximum number of members in one message. */
     int MEMBERS_MAX = 256;
 
-    /**
-     * The maximum number of landmarks, and so of <i>inferred</i> sites, which the root derives from round-trip times. A
-     * <i>landmark</i> is a member that represents one such site; other members measure their round-trip times to it.
-     */
+    /** The maximum number of landmarks, and so of inferred sites. */
     int LANDMARKS_MAX = 32;
 
     /** Dispatches on the kind of message. */
@@ -59,10 +55,7 @@ public sealed interface SiteMessage extends TreeMessage {
         }
     }
 
-    /**
-     * The root's advice to a member to move to one of the given parents. Their sites are nearer to the member than the
-     * site of its current parent is.
-     */
+    /** The root's advice to a member to move to one of the given parents, which are in a nearer site. */
     record Advise(NodeId member, List<NodeId> parents) implements SiteMessage {
         public Advise {
             parents = bounded(parents, LANDMARKS_MAX);
@@ -97,12 +90,10 @@ public sealed interface SiteMessage extends TreeMessage {
     }
 
     /**
-     * Summarizes the tree links in the sender's subtree for its parent. A link is <i>short</i> if its round-trip time
-     * is below {@link SiteInference#BETWEEN_NANOS_MIN}, and otherwise <i>long</i>. The links of members behind a NAT
-     * are left out.
+     * Summarizes the tree links in the sender's subtree for its parent. The links of members behind a NAT are left out.
      *
-     * @param insideNanos the average round-trip time of the short links; 0 if it is at most {@link
-     *     SiteInference#INSIDE_NANOS_MIN}
+     * @param insideNanos the average round-trip time of the short links; 0 if it is at most
+     *     {@link SiteInference#INSIDE_NANOS_MIN}
      * @param betweenNanos the minimum round-trip time of the long links, except for those inside an inferred site;
      *     {@link Long#MAX_VALUE} if there are none
      * @param distant the members whose link to their parent is long

@@ -1,10 +1,16 @@
 /**
- * Contains the root's rules for sites. A site is a set of members with cheap links between them, such as a data centre.
- * The rules determine which members should change their parent so that only one tree link leads into each site. If no
- * member has a configured site, they also infer the sites from round-trip times.
+ * The root's rules for sites: which members should move so that only one tree link leads into each site, and which
+ * sites follow from round-trip times if no member has a label. The classes take a snapshot of the tree and measured
+ * times, and return the messages that the root must send. Timers and links do not belong in this package.
  *
- * <p>The classes take a snapshot of the tree and measured times, and return the messages that the root must send.
- * Timers and links do not belong in this package.
+ * <h2>Glossary</h2> See also {@link dev.banyan.tree.protocol}.
+ * <dl>
+ *   <dt>Region <dd>The sites with a common path prefix, such as {@code eu} for {@code eu/zone-a}.
+ *   <dt>Long link, short link <dd>A tree link is long if its round-trip time is at least 5 ms, and otherwise short.
+ *   <dt>Part, top member <dd>A part is a connected piece of the tree that lies in one site or, during inference, has no
+ *       long link. Its top member is the one closest to the root.
+ *   <dt>Landmark <dd>A member that represents one inferred site. Others measure their round-trip times to it.
+ * </dl>
  */
 @NullMarked
 package dev.banyan.tree.site;

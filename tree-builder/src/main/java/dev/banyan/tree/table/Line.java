@@ -18,10 +18,7 @@ import java.util.function.Predicate;
  * @param cells the cells, without quotes and surrounding spaces
  */
 record Line(int number, List<String> cells) {
-    /**
-     * The separators that take precedence over the comma, because a table that uses them may have commas inside
-     * numbers.
-     */
+    /** These take precedence over the comma, because a table that uses them may have commas inside numbers. */
     private static final List<Character> SEPARATORS = List.of('\t', ';', '|');
 
     private static final ObjectReader CELLS =

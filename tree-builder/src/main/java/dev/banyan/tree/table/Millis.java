@@ -6,18 +6,12 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-/**
- * Parses the cells of a table of round-trip times as milliseconds. Each constant stands for one decimal separator,
- * which applies to the whole table.
- */
+/** Parses the cells of a table as milliseconds. Each constant stands for a table's decimal separator. */
 enum Millis {
     POINT('.', ','),
     COMMA(',', '.');
 
-    /**
-     * The maximum value in milliseconds. No round trip on Earth takes longer, so a larger value indicates the wrong
-     * unit.
-     */
+    /** The maximum in milliseconds. No round trip on Earth takes longer, so a larger value has the wrong unit. */
     private static final double MAX = 60_000;
 
     private static final Set<String> MISSING = Set.of("", "-", "\u2013", "\u2014", "n/a", "#n/a", "na", "nan");
