@@ -241,11 +241,8 @@ public final class Main implements Runnable {
                 .setExecutionStrategy(parsed -> {
                     main.applyLogging(parsed);
                     return new CommandLine.RunLast().execute(parsed);
-                })
-                .setParameterExceptionHandler((error, args) -> Failures.showUsageError(console, error, args))
-                .setExecutionExceptionHandler(
-                        (error, command, parsed) -> Failures.show(console, error, main.showsStackTraces()));
-        return commandLine;
+                });
+        return Failures.install(commandLine, console, main::showsStackTraces);
     }
 
     private void applyLogging(ParseResult parsed) {

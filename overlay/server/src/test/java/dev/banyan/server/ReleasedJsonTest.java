@@ -84,7 +84,7 @@ class ReleasedJsonTest {
                 entry("token", cliRecord("identity.TokenCommand$Line")),
                 entry("topic", TopicReport.class),
                 entry("topic message", TopicLine.class),
-                entry("topics", cliRecord("inspect.TopicActions$Overview")),
+                entry("topics", cliRecord("inspect.TopicCommand$Overview")),
                 entry("transfer links", TransferLinks.class),
                 entry("transfer members", TransferMembers.class),
                 entry("transfers", cliRecord("client.TransferClient$Transfers")),

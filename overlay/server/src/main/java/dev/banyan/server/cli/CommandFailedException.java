@@ -22,6 +22,22 @@ public final class CommandFailedException extends RuntimeException {
         this.exitCode = ExitCode.FAILED;
     }
 
+    /** Reports a cause whose message is already meant for the user. */
+    public CommandFailedException(Throwable cause) {
+        this(String.valueOf(cause.getMessage()), cause);
+    }
+
+    /** Returns a failure with {@link ExitCode#USAGE}. Unlike a {@link UsageException}, it does not point to the help. */
+    public static CommandFailedException usage(String message) {
+        return new CommandFailedException(message, ExitCode.USAGE);
+    }
+
+    /** Restores the interrupt status of the current thread, and returns the failure to throw. */
+    public static CommandFailedException interrupted(InterruptedException cause) {
+        Thread.currentThread().interrupt();
+        return new CommandFailedException("interrupted", cause);
+    }
+
     public int exitCode() {
         return exitCode;
     }

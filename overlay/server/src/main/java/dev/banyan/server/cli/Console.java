@@ -4,6 +4,7 @@ import dev.banyan.overlay.base.platform.Encodings;
 import dev.banyan.overlay.base.platform.Permissions;
 import dev.banyan.overlay.base.platform.UnixAttributes;
 import dev.banyan.server.cli.text.Format;
+import dev.banyan.server.cli.text.Table;
 import java.io.FileDescriptor;
 import java.io.FileInputStream;
 import java.io.FileOutputStream;
@@ -17,11 +18,13 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import picocli.CommandLine.Help.Ansi;
 
 /**
@@ -233,6 +236,20 @@ public final class Console {
      */
     public boolean readerHasGone() {
         return outFailed() && outPath.isPresent() && (stdoutType() == PIPE || stdoutType() == SOCKET);
+    }
+
+    /** Writes a table to stdout, fitted to the terminal. */
+    public void print(Table table) {
+        table.lines(resultColumns()).forEach(this::print);
+    }
+
+    /** Writes a result to stdout: as JSON, or else as the given lines of text. */
+    public void printResult(boolean json, Object result, Supplier<List<String>> text) {
+        if (json) {
+            printJson(result);
+        } else {
+            text.get().forEach(this::print);
+        }
     }
 
     /** Writes the result to stdout as one line of JSON. */

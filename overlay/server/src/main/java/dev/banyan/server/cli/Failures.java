@@ -55,7 +55,7 @@ public final class Failures {
      *
      * @param arguments the whole command line
      */
-    public static int showUsageError(Console console, ParameterException error, String... arguments) {
+    static int showUsageError(Console console, ParameterException error, String... arguments) {
         String command = error.getCommandLine().getCommandSpec().qualifiedName();
         String hint = fileLikeOption(arguments)
                 .map(file -> " An argument that starts with a dash is an option; to name the file, write "

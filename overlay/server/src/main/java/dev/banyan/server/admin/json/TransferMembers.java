@@ -21,6 +21,11 @@ public record TransferMembers(
         members = List.copyOf(members);
     }
 
+    /** Returns a copy with the results of the separate requests for traffic and the bottleneck. */
+    public TransferMembers with(@Nullable CrossSite traffic, BottleneckReport.@Nullable Finding finding) {
+        return new TransferMembers(transfer, members, traffic, finding);
+    }
+
     /**
      * One recipient.
      *

@@ -18,7 +18,6 @@ import dev.banyan.server.access.RemoteCertificates;
 import dev.banyan.server.access.RemoteSettings;
 import dev.banyan.server.cli.CommandFailedException;
 import dev.banyan.server.cli.Console;
-import dev.banyan.server.cli.ExitCode;
 import dev.banyan.server.cli.Json;
 import dev.banyan.server.cli.options.NodeOptions;
 import dev.banyan.server.cli.text.Table;
@@ -110,10 +109,9 @@ public final class AccessCommand {
 
     private static Grant grant(String name, GrantOptions options, String secret) {
         if (!Grant.isName(name)) {
-            throw new CommandFailedException(
+            throw CommandFailedException.usage(
                     "the name of a grant must be up to 64 lower-case letters, digits, '_', '.' and '-', was '" + name
-                            + "'",
-                    ExitCode.USAGE);
+                            + "'");
         }
         try {
             Instant now = Instant.now();
@@ -127,7 +125,7 @@ public final class AccessCommand {
                     oidc == null ? Sha256.hex(secret) : null,
                     oidc);
         } catch (IllegalArgumentException e) {
-            throw new CommandFailedException(String.valueOf(e.getMessage()), ExitCode.USAGE);
+            throw CommandFailedException.usage(String.valueOf(e.getMessage()));
         }
     }
 
@@ -198,7 +196,7 @@ public final class AccessCommand {
                     grant.isExpired(Instant.now()) ? "expired" : Objects.requireNonNullElse(report.expires(), "never"),
                     oidc == null ? "secret" : oidc.issuer()));
         }
-        table.lines(console.resultColumns()).forEach(console::print);
+        console.print(table);
     }
 
     @Command(
@@ -242,7 +240,7 @@ public final class AccessCommand {
                     int limit,
             @Option(names = "--json", description = JSON) boolean json) {
         if (limit < 0) {
-            throw new CommandFailedException("--limit must be at least 0, was " + limit, ExitCode.USAGE);
+            throw CommandFailedException.usage("--limit must be at least 0, was " + limit);
         }
         List<AuditEntry> matching = run(new AuditLog(directory())::entries).stream()
                 .filter(entry -> grant == null || entry.grant().equals(grant))
@@ -324,7 +322,7 @@ public final class AccessCommand {
                             + "; run this as the user that runs the node",
                     e);
         } catch (IOException e) {
-            throw new CommandFailedException(String.valueOf(e.getMessage()), e);
+            throw new CommandFailedException(e);
         }
     }
 

@@ -8,8 +8,7 @@ import dev.banyan.server.access.OidcTrust;
 import dev.banyan.server.access.Permissions;
 import dev.banyan.server.access.Verb;
 import dev.banyan.server.cli.CommandFailedException;
-import dev.banyan.server.cli.DurationConverter;
-import dev.banyan.server.cli.ExitCode;
+import dev.banyan.server.cli.options.Ttl;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -21,11 +20,10 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.TypeConversionException;
 
-/** The terms of a new grant. The methods throw an {@link IllegalArgumentException} with a message for the user. */
+/** The terms of a new grant. Invalid options cause an {@link IllegalArgumentException} or a usage error. */
 final class GrantOptions {
-    private static final Duration LIFETIME_MAX = Duration.ofDays(3650);
+
     private static final Pattern NAME = Pattern.compile("[^\\p{Cntrl}]{1,255}");
     private static final Pattern ENVIRONMENT = Pattern.compile("[a-z0-9_.*-]{1,63}");
     private static final Pattern TAG = Pattern.compile("[\\w.*-]{1,128}");
@@ -163,27 +161,14 @@ final class GrantOptions {
     }
 
     private static CommandFailedException omitted(Grant former, String limit, String option, String unlimited) {
-        return new CommandFailedException(
-                "the grant '" + former.name() + "' " + limit + ", and was not replaced; pass " + option
-                        + " again, with " + unlimited,
-                ExitCode.USAGE);
+        return CommandFailedException.usage("the grant '" + former.name() + "' " + limit
+                + ", and was not replaced; pass " + option + " again, with " + unlimited);
     }
 
     /** Returns 0 for never. */
     long expiresMillis(Instant now) {
-        if (ttl == null || ttl.equals("none")) {
-            return 0;
-        }
-        try {
-            Duration lifetime = new DurationConverter().convert(ttl);
-            if (!lifetime.isZero() && lifetime.compareTo(LIFETIME_MAX) <= 0) {
-                return now.plus(lifetime).toEpochMilli();
-            }
-        } catch (TypeConversionException e) {
-            // Reported below.
-        }
-        throw new IllegalArgumentException(
-                "--ttl must be a duration of up to 3650d, such as 8h or 90d, or 'none', was '" + ttl + "'");
+        Duration lifetime = ttl == null ? Duration.ZERO : Ttl.parse(ttl, "8h or 90d");
+        return lifetime.isZero() ? 0 : now.plus(lifetime).toEpochMilli();
     }
 
     Optional<OidcTrust> oidc() {

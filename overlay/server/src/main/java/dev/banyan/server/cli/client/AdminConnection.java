@@ -72,7 +72,7 @@ abstract class AdminConnection {
     }
 
     /** As {@link #exchange}, but reports an unreachable node to the user. */
-    PlainHttp.Response send(String target, @Nullable Object body) {
+    Response send(String target, @Nullable Object body) {
         try {
             return exchange(target, body);
         } catch (IOException e) {
@@ -80,7 +80,7 @@ abstract class AdminConnection {
         }
     }
 
-    <T> T readDeferred(PlainHttp.Response response, Class<T> type) {
+    <T> T readDeferred(Response response, Class<T> type) {
         String json = response.body().stripLeading();
         if (json.startsWith("{\"error\":")) {
             throw rejection(response.status(), json);
@@ -88,8 +88,8 @@ abstract class AdminConnection {
         return read(response, type);
     }
 
-    <T> T read(PlainHttp.Response response, Class<T> type) {
-        if (response.status() / 100 != 2) {
+    <T> T read(Response response, Class<T> type) {
+        if (!response.isSuccess()) {
             throw rejection(response.status(), response.body());
         }
         try {
@@ -116,10 +116,10 @@ abstract class AdminConnection {
     abstract Path stateFile(String name);
 
     /** Returns the response whatever its status. Posts {@code body} as JSON, or sends a GET if it is null. */
-    abstract PlainHttp.Response exchange(String target, @Nullable Object body) throws IOException;
+    abstract Response exchange(String target, @Nullable Object body) throws IOException;
 
     /** Sends a GET whose response the node may delay by {@code wait}, in whole seconds, until it has a final result. */
-    PlainHttp.Response getWithin(String target, Duration wait) throws IOException {
+    Response getWithin(String target, Duration wait) throws IOException {
         return exchange(target, null);
     }
 
@@ -145,14 +145,9 @@ abstract class AdminConnection {
 
     /**
      * Opens a response that continues for as long as the node runs.
-     *
      * @param name describes the stream in error messages
+     * @throws CommandFailedException with an {@link IOException} as its cause if the failure is transient
      */
-    LineStream lines(String target, String name) {
-        return lines(target, name, Map.of());
-    }
-
-    /** As above, with further headers. The cause of a transient failure is an {@link IOException}. */
     LineStream lines(String target, String name, Map<String, String> headers) {
         throw localOnly();
     }

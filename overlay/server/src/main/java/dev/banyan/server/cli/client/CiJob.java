@@ -1,7 +1,6 @@
 package dev.banyan.server.cli.client;
 
 import dev.banyan.server.cli.CommandFailedException;
-import dev.banyan.server.cli.ExitCode;
 import dev.banyan.server.cli.Json;
 import java.io.IOException;
 import java.net.HttpURLConnection;
@@ -9,7 +8,6 @@ import java.net.URL;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -45,11 +43,10 @@ record CiJob(Map<String, String> environment) {
     /**
      * Returns the job's OIDC ID token, which is a secret.
      *
-     * @param audience called if the token must be requested from GitHub Actions
      * @throws IOException if GitHub does not respond, so that a retry may succeed
      * @throws CommandFailedException if the job has no ID token
      */
-    String idToken(String grant, Supplier<String> audience, Consumer<String> notes) throws IOException {
+    String idToken(String grant, Consumer<String> notes) throws IOException {
         Optional<String> given = variable(ID_TOKEN);
         if (given.isPresent()) {
             return given.get();
@@ -57,22 +54,24 @@ record CiJob(Map<String, String> environment) {
         Optional<String> url = variable("ACTIONS_ID_TOKEN_REQUEST_URL");
         Optional<String> bearer = variable("ACTIONS_ID_TOKEN_REQUEST_TOKEN");
         if (url.isEmpty() || bearer.isEmpty()) {
-            throw new CommandFailedException(
+            throw CommandFailedException.usage(
                     "the grant " + grant + " needs the ID token of a CI job; in GitHub Actions, add 'permissions:"
-                            + " id-token: write' to the job; elsewhere, put the ID token into " + ID_TOKEN,
-                    ExitCode.USAGE);
+                            + " id-token: write' to the job; elsewhere, put the ID token into " + ID_TOKEN);
         }
-        return fromGitHub(new URL(url.get()), bearer.get(), audience.get(), notes);
+        return fromGitHub(
+                new URL(url.get()), bearer.get(), environment.getOrDefault("BANYAN_ID_AUDIENCE", "banyan"), notes);
     }
 
     private String fromGitHub(URL url, String bearer, String audience, Consumer<String> notes) throws IOException {
         String target =
                 url.toExternalForm() + (url.getQuery() == null ? "?" : "&") + "audience=" + UrlText.encoded(audience);
-        PlainHttp.Response response;
+        Response response;
         try {
             response = new HttpsRoute(url, Optional.empty(), environment, notes)
-                    .send(new HttpsRoute.Request(
-                            "GET", target, Map.of("Authorization", "Bearer " + bearer), new byte[0]));
+                    .send(
+                            new HttpsRoute.Request(
+                                    "GET", target, Map.of("Authorization", "Bearer " + bearer), new byte[0]),
+                            HttpsRoute.READ_TIMEOUT);
         } catch (IOException e) {
             throw new IOException("no ID token from " + url.getHost() + ": " + HttpsRoute.describe(e), e);
         }

@@ -160,7 +160,7 @@ public final class DeploymentClient {
     }
 
     private <T> Optional<T> find(String path, Class<T> type) {
-        PlainHttp.Response response = connection.send(path, null);
+        Response response = connection.send(path, null);
         return response.status() == HttpURLConnection.HTTP_OK
                 ? Optional.of(connection.read(response, type))
                 : Optional.empty();

@@ -58,8 +58,7 @@ public final class DownloadClient {
                     onWait.run();
                 }
                 String json = (char) first + new String(body.readAllBytes(), StandardCharsets.UTF_8);
-                UploadReport report =
-                        connection.read(new PlainHttp.Response(response.status(), json), UploadReport.class);
+                UploadReport report = connection.read(new Response(response.status(), json), UploadReport.class);
                 if (report.sent() == null) {
                     throw connection.rejection(response.status(), json);
                 }

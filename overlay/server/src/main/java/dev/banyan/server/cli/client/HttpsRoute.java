@@ -73,13 +73,12 @@ final class HttpsRoute {
         return origin.getAuthority();
     }
 
-    /** Returns the complete response, whatever its status. The JDK may send the request twice, so it must be idempotent. */
-    PlainHttp.Response send(Request request) throws IOException {
-        return send(request, READ_TIMEOUT);
-    }
-
-    /** @param readTimeout how long the server may be silent */
-    PlainHttp.Response send(Request request, Duration readTimeout) throws IOException {
+    /**
+     * Returns the complete response, whatever its status. The JDK may send the request twice, so it must be idempotent.
+     *
+     * @param readTimeout how long the server may be silent
+     */
+    Response send(Request request, Duration readTimeout) throws IOException {
         HttpURLConnection connection =
                 (HttpURLConnection) new URL(origin, request.target()).openConnection(Proxy.NO_PROXY);
         if (connection instanceof HttpsURLConnection https) {
@@ -101,13 +100,13 @@ final class HttpsRoute {
             }
         }
         int status = connection.getResponseCode();
-        boolean failed = status >= HttpURLConnection.HTTP_BAD_REQUEST;
-        try (InputStream in = failed ? connection.getErrorStream() : connection.getInputStream()) {
-            byte[] body = in == null ? new byte[0] : in.readAllBytes();
-            if (!failed && body.length < connection.getContentLengthLong()) {
+
+        try (InputStream in = Response.bodyOf(connection)) {
+            byte[] body = in.readAllBytes();
+            if (status < HttpURLConnection.HTTP_BAD_REQUEST && body.length < connection.getContentLengthLong()) {
                 throw new EOFException("the response is incomplete");
             }
-            return new PlainHttp.Response(status, new String(body, StandardCharsets.UTF_8));
+            return new Response(status, new String(body, StandardCharsets.UTF_8));
         }
     }
 

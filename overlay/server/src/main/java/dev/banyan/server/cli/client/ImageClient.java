@@ -42,9 +42,9 @@ public final class ImageClient {
             return pushRemotely(archive, name, request);
         }
         String target = "/v1/images/push?pin=" + request.pin()
-                + parameter("tags", String.join(",", request.tags()))
-                + parameter("image", request.image())
-                + parameter("where", request.selector())
+                + UrlText.parameter("tags", String.join(",", request.tags()))
+                + UrlText.parameter("image", request.image())
+                + UrlText.parameter("where", request.selector())
                 + (request.allMembers() ? "&allMembers=true" : "")
                 + (request.keep().isPresent() ? "&keep=" + request.keep().getAsInt() : "")
                 + (request.maxFailures() > 0 ? "&maxFailures=" + request.maxFailures() : "");
@@ -68,10 +68,6 @@ public final class ImageClient {
                         "/v1/images/push",
                         body,
                         PushReport.class);
-    }
-
-    private static String parameter(String name, String value) {
-        return value.isEmpty() ? "" : "&" + name + "=" + UrlText.encoded(value);
     }
 
     /** The name under which the node knows an image. */

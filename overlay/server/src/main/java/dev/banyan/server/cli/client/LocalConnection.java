@@ -8,7 +8,10 @@ import dev.banyan.server.cli.Json;
 import dev.banyan.tree.config.Durations;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.net.HttpURLConnection;
+import java.net.Proxy;
+import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.net.http.HttpClient;
@@ -34,7 +37,6 @@ final class LocalConnection extends AdminConnection {
     private static final int PART_BYTES = 128 * 1024;
 
     private final NodeAddress address;
-    private final PlainHttp http = new PlainHttp(CONNECT_TIMEOUT, RESPONSE_TIMEOUT);
 
     /** Created on first use, because it is slow to start. */
     private @Nullable HttpClient streamingClient;
@@ -56,25 +58,76 @@ final class LocalConnection extends AdminConnection {
     }
 
     @Override
-    PlainHttp.Response exchange(String target, @Nullable Object body) throws IOException {
-        return http.request(uri(target), token(), body == null ? null : RequestWriter.write((Record) body));
+    Response exchange(String target, @Nullable Object body) throws IOException {
+        return request(target, token(), body, Map.of());
     }
 
     @Override
-    PlainHttp.Response getWithin(String target, Duration wait) throws IOException {
-        return http.request(uri(target), token(), null, Map.of("Prefer", "wait=" + wait.toSeconds()));
+    Response getWithin(String target, Duration wait) throws IOException {
+        return request(target, token(), null, Map.of("Prefer", "wait=" + wait.toSeconds()));
     }
 
     @Override
     StreamedResponse postStreaming(String target, Object body, Duration readTimeout, Map<String, String> headers)
             throws IOException {
-        return http.open(uri(target), token(), RequestWriter.write((Record) body), readTimeout, headers);
+        HttpURLConnection http = connection(target, token(), readTimeout, headers);
+        post(http, body);
+        return new StreamedResponse(http.getResponseCode(), Response.bodyOf(http), http::getHeaderField);
+    }
+
+    /** Posts {@code body} as JSON, or sends a GET if it is null, and reads the whole response. */
+    private Response request(String target, @Nullable String bearer, @Nullable Object body, Map<String, String> headers)
+            throws IOException {
+        HttpURLConnection http = connection(target, bearer, RESPONSE_TIMEOUT, headers);
+        try {
+            if (body != null) {
+                post(http, body);
+            }
+            try (InputStream in = Response.bodyOf(http)) {
+                return new Response(http.getResponseCode(), new String(in.readAllBytes(), StandardCharsets.UTF_8));
+            }
+        } catch (SocketTimeoutException e) {
+            throw timedOut();
+        } finally {
+            http.disconnect();
+        }
+    }
+
+    /** Avoids {@code java.net.http}, which takes longer to initialise than a short command needs to run. */
+    private HttpURLConnection connection(
+            String target, @Nullable String bearer, Duration readTimeout, Map<String, String> headers)
+            throws IOException {
+        HttpURLConnection http = (HttpURLConnection) uri(target).toURL().openConnection(Proxy.NO_PROXY);
+        http.setConnectTimeout((int) CONNECT_TIMEOUT.toMillis());
+        http.setReadTimeout((int) readTimeout.toMillis());
+        http.setInstanceFollowRedirects(false);
+        if (bearer != null) {
+            http.setRequestProperty("Authorization", "Bearer " + bearer);
+        }
+        headers.forEach(http::setRequestProperty);
+        return http;
+    }
+
+    private static void post(HttpURLConnection http, Object body) throws IOException {
+        byte[] json = RequestWriter.write((Record) body).getBytes(StandardCharsets.UTF_8);
+        http.setRequestMethod("POST");
+        http.setRequestProperty("Content-Type", "application/json");
+        http.setDoOutput(true);
+        // This also stops the JDK from silently repeating a POST that got no response.
+        http.setFixedLengthStreamingMode(json.length);
+        try (OutputStream out = http.getOutputStream()) {
+            out.write(json);
+        }
+    }
+
+    private static HttpTimeoutException timedOut() {
+        return new HttpTimeoutException("timed out after " + Durations.text(RESPONSE_TIMEOUT));
     }
 
     @Override
     <T> T upload(String target, InputStream content, Class<T> type, String errorPrefix) {
         try {
-            PlainHttp.Response response = put(target, content);
+            Response response = put(target, content);
             return switch (response.status()) {
                 case HttpURLConnection.HTTP_BAD_METHOD ->
                     type.cast(uploadToPreviousRelease(target, content, errorPrefix));
@@ -109,11 +162,11 @@ final class LocalConnection extends AdminConnection {
         return MessageSocket.send(this, target, parts, parser, errorPrefix);
     }
 
-    PlainHttp.Response put(String target, InputStream content) throws IOException {
+    Response put(String target, InputStream content) throws IOException {
         try {
             // A node of 0.3.0 may ask for the body before it refuses the method, and a pipe cannot be read again. Other
             // nodes refuse this probe for its unknown parameter.
-            PlainHttp.Response probe = StreamingPut.send(
+            Response probe = StreamingPut.send(
                     uri(target + "&probe="), token(), InputStream.nullInputStream(), RESPONSE_TIMEOUT);
             return probe.status() == HttpURLConnection.HTTP_BAD_METHOD
                     ? probe
@@ -126,7 +179,7 @@ final class LocalConnection extends AdminConnection {
 
     @Override
     void probe() throws IOException {
-        http.request(uri("/health"), null, null);
+        request("/health", null, null, Map.of());
     }
 
     @Override
@@ -231,10 +284,9 @@ final class LocalConnection extends AdminConnection {
             throw e.getCause() instanceof IOException io ? io : new IOException(e.getCause());
         } catch (TimeoutException e) {
             response.cancel(true);
-            throw new HttpTimeoutException("timed out after " + Durations.text(RESPONSE_TIMEOUT));
+            throw timedOut();
         } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new CommandFailedException("interrupted", e);
+            throw CommandFailedException.interrupted(e);
         }
     }
 

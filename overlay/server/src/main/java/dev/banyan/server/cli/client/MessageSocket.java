@@ -1,6 +1,7 @@
 package dev.banyan.server.cli.client;
 
 import dev.banyan.server.cli.CommandFailedException;
+import dev.banyan.server.cli.Threads;
 import java.io.IOException;
 import java.net.http.WebSocket;
 import java.nio.ByteBuffer;
@@ -65,16 +66,12 @@ public final class MessageSocket<R> implements WebSocket.Listener {
             AdminConnection connection, String target, Messages messages, ReportParser<R> parser, String errorPrefix) {
         MessageSocket<R> socket = new MessageSocket<>(parser);
         WebSocket open = connection.webSocket(target, socket);
-        // A read from a terminal cannot be interrupted, and must not keep the process alive after the node reports an
-        // error.
-        Thread sender = new Thread(() -> socket.send(open, messages), "banyan-sender");
-        sender.setDaemon(true);
-        sender.start();
+
+        Threads.daemon("banyan-sender", () -> socket.send(open, messages)).start();
         try {
             return socket.result.get();
         } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new CommandFailedException("interrupted", e);
+            throw CommandFailedException.interrupted(e);
         } catch (ExecutionException e) {
             throw new CommandFailedException(
                     errorPrefix + ": "

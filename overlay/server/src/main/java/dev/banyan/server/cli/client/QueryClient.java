@@ -8,6 +8,7 @@ import dev.banyan.server.cli.CommandFailedException;
 import dev.banyan.tree.config.Durations;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** The admin API calls for queries and their responses. See {@link AdminClient} for threads and errors. */
@@ -46,7 +47,7 @@ public final class QueryClient {
      */
     public LineStream listen(String topic, List<String> from) {
         String parameter = from.isEmpty() ? "" : "?from=" + UrlText.encoded(String.join(",", from));
-        return connection.lines(path(topic) + parameter, "the query stream");
+        return connection.lines(path(topic) + parameter, "the query stream", Map.of());
     }
 
     /** Responds to a query from {@link #listen}. */

@@ -36,10 +36,9 @@ final class RemoteConnection extends AdminConnection {
 
     /** @param code identifies the cause; null for most errors */
     record Failure(@Nullable String error, @Nullable String code) {
-        static Failure in(PlainHttp.Response response) {
+        static Failure in(Response response) {
             try {
-                return response.status() / 100 != 2
-                                || response.body().stripLeading().matches("(?s)\\{\"(error|code)\":.*")
+                return !response.isSuccess() || response.body().stripLeading().matches("(?s)\\{\"(error|code)\":.*")
                         ? Json.read(response.body(), Failure.class)
                         : new Failure(null, null);
             } catch (IOException e) {
@@ -114,14 +113,14 @@ final class RemoteConnection extends AdminConnection {
     }
 
     @Override
-    PlainHttp.Response exchange(String target, @Nullable Object body) {
+    Response exchange(String target, @Nullable Object body) {
         return body == null
                 ? send(new HttpsRoute.Request("GET", target, Map.of(), new byte[0]))
                 : post(target, (Record) body, newRequestKey());
     }
 
     /** Posts JSON. The node executes all requests with the same key once. */
-    PlainHttp.Response post(String target, Record body, String requestKey) {
+    Response post(String target, Record body, String requestKey) {
         return send(new HttpsRoute.Request(
                 "POST",
                 target,
@@ -130,9 +129,9 @@ final class RemoteConnection extends AdminConnection {
     }
 
     /** Returns the first response that is neither a transient failure nor a request to wait. */
-    PlainHttp.Response send(HttpsRoute.Request request) {
+    Response send(HttpsRoute.Request request) {
         while (true) {
-            PlainHttp.Response response;
+            Response response;
             try {
                 response = attempt(request);
             } catch (IOException e) {
@@ -157,12 +156,12 @@ final class RemoteConnection extends AdminConnection {
     }
 
     /** A node that rejects the token closes the connection without reading a large body, so its response is lost. */
-    private PlainHttp.Response attempt(HttpsRoute.Request request) throws IOException {
+    private Response attempt(HttpsRoute.Request request) throws IOException {
         try {
             return transport.send(request);
         } catch (IOException e) {
             if (request.body().length > SMALL_BODY_BYTES) {
-                PlainHttp.Response probe = transport.send(new HttpsRoute.Request("GET", ACCESS, Map.of(), new byte[0]));
+                Response probe = transport.send(new HttpsRoute.Request("GET", ACCESS, Map.of(), new byte[0]));
                 if (probe.status() == HttpURLConnection.HTTP_UNAUTHORIZED) {
                     return probe;
                 }
@@ -182,7 +181,7 @@ final class RemoteConnection extends AdminConnection {
 
     @Override
     <T> T poll(String target, Class<T> type) {
-        PlainHttp.Response response = exchange(target, null);
+        Response response = exchange(target, null);
         while (response.status() == HttpURLConnection.HTTP_CONFLICT && retries.awaitRejoin()) {
             response = exchange(target, null);
         }
@@ -190,7 +189,7 @@ final class RemoteConnection extends AdminConnection {
     }
 
     @Override
-    <T> T readDeferred(PlainHttp.Response response, Class<T> type) {
+    <T> T readDeferred(Response response, Class<T> type) {
         if (Failure.in(response).error() != null) {
             throw rejection(response.status(), response.body());
         }

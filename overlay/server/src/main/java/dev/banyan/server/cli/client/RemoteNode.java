@@ -4,7 +4,6 @@ import dev.banyan.overlay.group.enrol.JoinToken;
 import dev.banyan.server.access.AccessToken;
 import dev.banyan.server.cli.CommandFailedException;
 import dev.banyan.server.cli.Console;
-import dev.banyan.server.cli.ExitCode;
 
 /** A node that is reached through its remote port. See {@link AdminClient} for threads and errors. */
 public final class RemoteNode {
@@ -25,7 +24,7 @@ public final class RemoteNode {
             String problem = JoinToken.resembles(text)
                     ? "this is a join token, which adds a node to the cluster; create an access token with 'banyan access create' on the node with the remote port"
                     : e.getMessage();
-            throw new CommandFailedException("cannot use " + source + ": " + problem, ExitCode.USAGE);
+            throw CommandFailedException.usage("cannot use " + source + ": " + problem);
         }
     }
 

@@ -23,8 +23,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Makes one attempt at an authenticated request to a remote port, at each address of the token in turn. Thread-safe. */
 final class RemoteTransport {
-    private static final String AUDIENCE = "BANYAN_ID_AUDIENCE";
-    private static final String DEFAULT_AUDIENCE = "banyan";
 
     /** No address has responded. */
     static final class UnreachableException extends IOException {
@@ -98,14 +96,14 @@ final class RemoteTransport {
     }
 
     /** Returns the response, whatever its status. If a session cannot be created, returns the response to that request. */
-    PlainHttp.Response send(HttpsRoute.Request request) throws IOException {
+    Response send(HttpsRoute.Request request) throws IOException {
         for (boolean mayRenew = token.secret().isEmpty(); ; mayRenew = false) {
-            Optional<PlainHttp.Response> refusal = requireSession();
+            Optional<Response> refusal = requireSession();
             if (refusal.isPresent()) {
                 return refusal.get();
             }
             String used = credential();
-            PlainHttp.Response response = toAnyAddress(request.with("Authorization", "Bearer " + used));
+            Response response = toAnyAddress(request.with("Authorization", "Bearer " + used));
             if (response.status() != HttpURLConnection.HTTP_UNAUTHORIZED || !mayRenew) {
                 return response;
             }
@@ -125,25 +123,24 @@ final class RemoteTransport {
     }
 
     /** Returns the response if the node refuses to create a session. */
-    private synchronized Optional<PlainHttp.Response> requireSession() throws IOException {
+    private synchronized Optional<Response> requireSession() throws IOException {
         if (token.secret().isPresent() || session != null) {
             return Optional.empty();
         }
-        String jwt =
-                job.idToken(token.grant(), () -> job.environment().getOrDefault(AUDIENCE, DEFAULT_AUDIENCE), notes);
-        PlainHttp.Response response = toAnyAddress(new HttpsRoute.Request(
+        String jwt = job.idToken(token.grant(), notes);
+        Response response = toAnyAddress(new HttpsRoute.Request(
                 "POST",
                 "/v1/sessions",
                 Map.of("Content-Type", "application/json"),
                 Json.line(Map.of("grant", token.grant(), "jwt", jwt)).getBytes(StandardCharsets.UTF_8)));
-        if (response.status() / 100 != 2) {
+        if (!response.isSuccess()) {
             return Optional.of(response);
         }
         session = Json.read(response.body(), Session.class).token();
         return Optional.empty();
     }
 
-    private PlainHttp.Response toAnyAddress(HttpsRoute.Request request) throws UnreachableException {
+    private Response toAnyAddress(HttpsRoute.Request request) throws UnreachableException {
         HttpsRoute.Request named =
                 job.url().map(url -> request.with("Banyan-Job", url)).orElse(request);
         List<String> failures = new ArrayList<>();
@@ -153,7 +150,7 @@ final class RemoteTransport {
             int index = (first + attempt) % routes.size();
             HttpsRoute route = routes.get(index);
             try {
-                PlainHttp.Response response = route.send(named, readTimeout.get());
+                Response response = route.send(named, readTimeout.get());
                 preferred = index;
                 return response;
             } catch (IOException e) {

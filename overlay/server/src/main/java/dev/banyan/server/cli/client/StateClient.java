@@ -4,6 +4,7 @@ import dev.banyan.server.admin.json.ValueLine;
 import dev.banyan.server.admin.request.EmptyRequest;
 import dev.banyan.server.admin.request.PutValueRequest;
 import java.util.List;
+import java.util.Map;
 
 /** The admin API calls for replicated state. See {@link AdminClient} for threads and errors. */
 public final class StateClient {
@@ -47,7 +48,7 @@ public final class StateClient {
 
     /** Streams the current values and then each change, as {@link ValueLine}s. */
     public LineStream watch(String table) {
-        return connection.lines(path(table) + "/changes", "the change stream");
+        return connection.lines(path(table) + "/changes", "the change stream", Map.of());
     }
 
     private static String path(String table) {

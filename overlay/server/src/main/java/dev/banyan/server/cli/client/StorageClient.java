@@ -33,7 +33,7 @@ public final class StorageClient {
 
     /** Pins a set on members. Returns empty if the node runs an earlier release, which has no pins. */
     public Optional<PinReport.Added> pin(PinRequest request) {
-        PlainHttp.Response response = connection.send("/v1/pins", request);
+        Response response = connection.send("/v1/pins", request);
         return response.status() == HttpURLConnection.HTTP_NOT_FOUND
                 ? Optional.empty()
                 : Optional.of(connection.readDeferred(response, PinReport.Added.class));

@@ -1,5 +1,6 @@
 package dev.banyan.server.cli.client;
 
+import dev.banyan.server.cli.Threads;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -38,7 +39,7 @@ final class StreamingPut {
      * @param timeout for the connection and that acceptance; the upload itself has none
      * @throws IOException if the connection or the content fails. The server then sees an incomplete body
      */
-    static PlainHttp.Response send(URI uri, String token, InputStream content, Duration timeout) throws IOException {
+    static Response send(URI uri, String token, InputStream content, Duration timeout) throws IOException {
         AtomicReference<IOException> unreadable = new AtomicReference<>();
         try (Socket socket = new Socket(Proxy.NO_PROXY)) {
             socket.connect(new InetSocketAddress(uri.getHost(), uri.getPort()), (int) timeout.toMillis());
@@ -49,13 +50,12 @@ final class StreamingPut {
                     .write(ascii("PUT " + uri.getRawPath() + "?" + uri.getRawQuery() + " HTTP/1.1\r\nHost: "
                             + uri.getRawAuthority() + "\r\nAuthorization: Bearer " + token
                             + "\r\nTransfer-Encoding: chunked\r\nExpect: 100-continue\r\n\r\n"));
-            PlainHttp.Response response = receive(responses);
+            Response response = receive(responses);
             if (response.status() == CONTINUE) {
                 socket.setSoTimeout(0);
-                // A read from a terminal cannot be interrupted, and must not keep the process alive.
-                Thread sender = new Thread(() -> copy(content, socket, unreadable), "banyan-sender");
-                sender.setDaemon(true);
-                sender.start();
+
+                Threads.daemon("banyan-sender", () -> copy(content, socket, unreadable))
+                        .start();
                 response = receive(responses);
             }
             return response;
@@ -64,7 +64,7 @@ final class StreamingPut {
         }
     }
 
-    private static PlainHttp.Response receive(InputStream in) throws IOException {
+    private static Response receive(InputStream in) throws IOException {
         StringBuilder head = new StringBuilder();
         while (head.indexOf("\r\n\r\n", head.length() - 4) < 0 && head.length() < RESPONSE_HEAD_BYTES_MAX) {
             int next = in.read();
@@ -78,7 +78,7 @@ final class StreamingPut {
             throw new IOException("the response is not HTTP");
         }
         byte[] body = in.readNBytes(Integer.parseInt(Objects.requireNonNullElse(fields.group(2), "0")));
-        return new PlainHttp.Response(Integer.parseInt(fields.group(1)), new String(body, StandardCharsets.UTF_8));
+        return new Response(Integer.parseInt(fields.group(1)), new String(body, StandardCharsets.UTF_8));
     }
 
     private static void copy(InputStream content, Socket socket, AtomicReference<IOException> unreadable) {

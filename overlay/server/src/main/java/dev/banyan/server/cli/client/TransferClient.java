@@ -107,7 +107,7 @@ public final class TransferClient {
         long limit = options.limitBitsPerSecond();
         String target = "/v1/send?name=" + UrlText.encoded(name)
                 + (limit == 0 ? "" : "&limit=" + UrlText.encoded(new BitRate(limit).toString()))
-                + UrlText.recipients(options.receivers())
+                + UrlText.parameter("to", String.join(",", options.receivers()))
                 + AllowField.of(options)
                         .map(names -> "&allow=" + String.join(",", names))
                         .orElse("")
@@ -128,8 +128,7 @@ public final class TransferClient {
         while (true) {
             boolean mayRetry = System.nanoTime() - startNanos < RETRY_TIMEOUT.toNanos();
             try {
-                PlainHttp.Response response =
-                        connection.getWithin("/v1/transfers/" + id, awaitsEnd ? END_WAIT : Duration.ZERO);
+                Response response = connection.getWithin("/v1/transfers/" + id, awaitsEnd ? END_WAIT : Duration.ZERO);
                 if (!mayRetry || response.status() != HttpURLConnection.HTTP_UNAVAILABLE) {
                     return connection.read(response, SendReport.class);
                 }

@@ -10,6 +10,7 @@ import dev.banyan.server.admin.upload.UploadDescription.Purpose;
 import dev.banyan.server.admin.upload.UploadException;
 import dev.banyan.server.cli.CommandFailedException;
 import dev.banyan.server.cli.Progress;
+import dev.banyan.server.cli.Threads;
 import dev.banyan.server.cli.text.Format;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -118,7 +119,7 @@ final class Uploader {
     }
 
     /** The node calls an archive "it", because only the client knows its name. */
-    private <T> T result(PlainHttp.Response response, Class<T> type) {
+    private <T> T result(Response response, Class<T> type) {
         String error = RemoteConnection.Failure.in(response).error();
         if (purpose == Purpose.PUSH && error != null && response.status() != HttpURLConnection.HTTP_UNAUTHORIZED) {
             throw new CommandFailedException("cannot push " + label + ": " + error);
@@ -144,7 +145,7 @@ final class Uploader {
                 index.encoded());
     }
 
-    private static PlainHttp.Response unlessLost(PlainHttp.Response response) {
+    private static Response unlessLost(Response response) {
         if (UploadException.Reason.UNKNOWN
                 .code()
                 .equals(RemoteConnection.Failure.in(response).code())) {
@@ -176,11 +177,8 @@ final class Uploader {
             throws IOException {
         BlockingQueue<Integer> unsent =
                 new LinkedBlockingQueue<>(chunks.stream().boxed().toList());
-        ExecutorService threads = Executors.newFixedThreadPool(REQUESTS_IN_FLIGHT, task -> {
-            Thread thread = new Thread(task, "banyan-upload");
-            thread.setDaemon(true);
-            return thread;
-        });
+        ExecutorService threads =
+                Executors.newFixedThreadPool(REQUESTS_IN_FLIGHT, task -> Threads.daemon("banyan-upload", task));
         CompletionService<SentBatch> batches = new ExecutorCompletionService<>(threads);
         try (Progress progress = totalBytes < LOGGED_BYTES_MIN
                 ? connection.console().progress("uploading", totalBytes)
@@ -218,8 +216,7 @@ final class Uploader {
             connection.send(new HttpsRoute.Request("DELETE", upload, Map.of(), new byte[0]));
             throw e.getCause() instanceof IOException failure ? failure : new IOException(e);
         } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new CommandFailedException("interrupted", e);
+            throw CommandFailedException.interrupted(e);
         } finally {
             // An interrupt would close the files, which the next attempt needs.
             unsent.clear();
@@ -235,7 +232,7 @@ final class Uploader {
         }
         long startNanos = System.nanoTime();
         byte[] body = ChunkBatch.encode(content, index, batch);
-        PlainHttp.Response response = connection.send(
+        Response response = connection.send(
                 new HttpsRoute.Request("PUT", upload + "/chunks", Map.of("Content-Type", "application/gzip"), body));
         int offered =
                 connection.readDeferred(unlessLost(response), Stored.class).batchBytes();

@@ -3,15 +3,14 @@ package dev.banyan.server.cli.client;
 import dev.banyan.server.cli.CommandFailedException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
-import java.util.List;
 
 /** Encodes user input for the URLs of the admin API. */
 final class UrlText {
     private UrlText() {}
 
-    /** Returns the {@code to} parameter to append to a query, or nothing if all members are recipients. */
-    static String recipients(List<String> to) {
-        return to.isEmpty() ? "" : "&to=" + encoded(String.join(",", to));
+    /** Returns a parameter to append to a query, or nothing if its value is empty. */
+    static String parameter(String name, String value) {
+        return value.isEmpty() ? "" : "&" + name + "=" + encoded(value);
     }
 
     /** Encodes a path segment. Rejects the names that URL normalisation would remove. */

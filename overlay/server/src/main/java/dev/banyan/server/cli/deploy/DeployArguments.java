@@ -4,6 +4,7 @@ import dev.banyan.overlay.DeployOptions;
 import dev.banyan.overlay.DirectoryOptions;
 import dev.banyan.server.admin.json.DeploymentReport;
 import dev.banyan.server.cli.Console;
+import dev.banyan.server.cli.UsageException;
 import dev.banyan.server.cli.client.AdminClient;
 import dev.banyan.server.cli.client.DeploymentClient;
 import dev.banyan.server.cli.options.LabelCheck;
@@ -15,7 +16,6 @@ import java.util.function.Supplier;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 
 /** The options and the steps that {@code deploy} and {@code deployment promote} have in common. */
 final class DeployArguments {
@@ -68,7 +68,7 @@ final class DeployArguments {
     private final Confirmation confirmation = new Confirmation();
 
     /**
-     * Returns the options, or throws {@link ParameterException}.
+     * Returns the options, or throws {@link UsageException}.
      *
      * @param project supplies the hooks and images; empty for a promotion, which keeps the tested ones
      */
@@ -84,18 +84,16 @@ final class DeployArguments {
                     .withDirectory(directory.get());
             return allMembers
                     ? options.withAllMembers()
-                    : TargetOptions.selector(where, spec)
-                            .map(options::withSelector)
-                            .orElse(options);
+                    : TargetOptions.selector(where).map(options::withSelector).orElse(options);
         } catch (IllegalArgumentException e) {
-            throw new ParameterException(spec.commandLine(), String.valueOf(e.getMessage()));
+            throw new UsageException(String.valueOf(e.getMessage()));
         }
     }
 
     /** See {@link LabelCheck#beforeRecording}. */
-    void checkSelector(CommandSpec spec, Console console, AdminClient client) {
+    void checkSelector(Console console, AdminClient client) {
         if (!allMembers) {
-            TargetOptions.selector(where, spec).ifPresent(it -> LabelCheck.beforeRecording(it, console, client));
+            TargetOptions.selector(where).ifPresent(it -> LabelCheck.beforeRecording(it, console, client));
         }
     }
 

@@ -3,6 +3,7 @@ package dev.banyan.server.cli.deploy;
 import dev.banyan.overlay.DeployOptions;
 import dev.banyan.server.cli.Console;
 import dev.banyan.server.cli.JvmSignals;
+import dev.banyan.server.cli.UsageException;
 import dev.banyan.server.cli.client.AdminClient;
 import dev.banyan.server.cli.client.DeploymentClient;
 import dev.banyan.server.cli.options.DirectoryArguments;
@@ -16,7 +17,6 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
@@ -101,10 +101,8 @@ public final class DeployCommand implements Runnable {
                                 found.path().map(usual -> !usual.equals(path)).orElse(environment == null))
                         .isPresent();
         if (isImplied) {
-            throw new ParameterException(
-                    spec.commandLine(),
-                    "the project file describes " + deployed + ", and " + path
-                            + " is not its 'path'; add --name to say what it is");
+            throw new UsageException("the project file describes " + deployed + ", and " + path
+                    + " is not its 'path'; add --name to say what it is");
         }
         if (name == null && project.isEmpty()) {
             directories.requireDistinctName(path);
@@ -112,7 +110,7 @@ public final class DeployCommand implements Runnable {
         project.ifPresent(found -> environment = found.applyTo(spec, environment));
         DeployOptions options = arguments.options(spec, directories::options, project);
         AdminClient admin = node.localOrRemoteClient(console);
-        arguments.checkSelector(spec, console, admin);
+        arguments.checkSelector(console, admin);
         DeploymentClient client = admin.deployments().in(environment);
         arguments.execute(
                 console,
@@ -124,12 +122,11 @@ public final class DeployCommand implements Runnable {
 
     private Path path(Optional<Path> build) {
         if (file == null) {
-            return build.orElseThrow(() -> new ParameterException(
-                    spec.commandLine(), "FILE is missing; name it, or set 'path' in " + ProjectFile.NAME));
+            return build.orElseThrow(
+                    () -> new UsageException("FILE is missing; name it, or set 'path' in " + ProjectFile.NAME));
         }
         if (file.toString().isEmpty() || file.toString().equals("-")) {
-            throw new ParameterException(
-                    spec.commandLine(),
+            throw new UsageException(
                     "FILE must be a directory or a file, was '" + file + "'; use . for the working directory");
         }
         if (Set.of("status", "list", "history").contains(file.toString()) && Files.notExists(file)) {

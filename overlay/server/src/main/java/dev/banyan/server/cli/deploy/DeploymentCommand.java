@@ -21,11 +21,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ScopeType;
-import picocli.CommandLine.Spec;
 
 /** {@code banyan deployment}: shows and controls deployments. */
 @Command(
@@ -91,12 +89,8 @@ public final class DeploymentCommand {
         @Mixin
         private final ProjectFile.Locator projects = new ProjectFile.Locator();
 
-        @Spec(Spec.Target.MIXEE)
-        @SuppressWarnings("NullAway.Init") // picocli sets it before any method runs
-        private CommandSpec spec;
-
         String name() {
-            return projects.name(typed, spec);
+            return projects.name(typed);
         }
 
         Optional<ProjectFile> project() {
@@ -177,7 +171,7 @@ public final class DeploymentCommand {
         } else if (reports.isEmpty()) {
             console.note("banyan: there are no deployments; start one with 'banyan deploy'");
         } else {
-            DeploymentText.table(reports).lines(console.resultColumns()).forEach(console::print);
+            console.print(DeploymentText.table(reports));
         }
         reports.stream()
                 .flatMap(report -> report.notes().stream())
@@ -318,7 +312,7 @@ public final class DeploymentCommand {
     }
 
     private void print(DeploymentHistory history) {
-        DeploymentText.history(history).lines(console.resultColumns()).forEach(console::print);
+        console.print(DeploymentText.history(history));
     }
 
     @Command(
@@ -352,10 +346,6 @@ public final class DeploymentCommand {
     }
 
     private void show(DeploymentReport report) {
-        if (json) {
-            console.printJson(report);
-        } else {
-            console.print(DeploymentText.summary(report));
-        }
+        console.printResult(json, report, () -> List.of(DeploymentText.summary(report)));
     }
 }

@@ -10,6 +10,7 @@ import dev.banyan.overlay.DeployHook;
 import dev.banyan.overlay.DeployOptions;
 import dev.banyan.overlay.deploy.RolloutOption;
 import dev.banyan.overlay.node.config.ConfigFile;
+import dev.banyan.server.cli.UsageException;
 import dev.banyan.server.cli.options.DirectoryArguments;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -62,13 +63,13 @@ record ProjectFile(Path file, Config config) {
         private @Nullable Path given;
 
         /** The typed name, or else that in the file. */
-        String name(@Nullable String typed, CommandSpec command) {
+        String name(@Nullable String typed) {
             return typed != null
                     ? typed
                     : find(null)
                             .map(ProjectFile::name)
-                            .orElseThrow(() -> new ParameterException(
-                                    command.commandLine(), "NAME is missing, and there is no " + NAME + " here"));
+                            .orElseThrow(
+                                    () -> new UsageException("NAME is missing, and there is no " + NAME + " here"));
         }
 
         /**
@@ -201,10 +202,8 @@ record ProjectFile(Path file, Config config) {
                 ? ConfigFactory.empty()
                 : all.get(Objects.requireNonNullElse(environment, "").strip());
         if (own == null) {
-            throw new ParameterException(
-                    command.commandLine(),
-                    file + " defines the environments " + String.join(", ", all.keySet())
-                            + (given == null ? "; name one with --environment" : ", but not '" + given + "'"));
+            throw new UsageException(file + " defines the environments " + String.join(", ", all.keySet())
+                    + (given == null ? "; name one with --environment" : ", but not '" + given + "'"));
         }
         Set<String> decided = new HashSet<>();
         for (Config level : List.of(own, common())) {

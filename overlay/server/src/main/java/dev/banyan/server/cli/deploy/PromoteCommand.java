@@ -3,6 +3,7 @@ package dev.banyan.server.cli.deploy;
 import dev.banyan.overlay.DeployOptions;
 import dev.banyan.overlay.DirectoryOptions;
 import dev.banyan.server.cli.Console;
+import dev.banyan.server.cli.UsageException;
 import dev.banyan.server.cli.client.DeploymentClient;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -10,7 +11,6 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParentCommand;
 import picocli.CommandLine.Spec;
 
@@ -69,7 +69,7 @@ final class PromoteCommand implements Runnable {
     @Override
     public void run() {
         if (parent.namesOtherEnvironmentThan(to)) {
-            throw new ParameterException(spec.commandLine(), "--environment differs from --to; omit it");
+            throw new UsageException("--environment differs from --to; omit it");
         }
         String deployed = named.name();
         named.project().ifPresent(project -> project.applyTo(spec, to));
@@ -79,7 +79,7 @@ final class PromoteCommand implements Runnable {
                         ? DirectoryOptions.defaults()
                         : DirectoryOptions.defaults().withKeepVersions(keepVersions),
                 Optional.empty());
-        arguments.checkSelector(spec, console, parent.admin());
+        arguments.checkSelector(console, parent.admin());
         DeploymentClient client = parent.client().in(to);
         arguments.execute(
                 console,

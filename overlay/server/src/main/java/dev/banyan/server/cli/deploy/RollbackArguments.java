@@ -4,6 +4,7 @@ import dev.banyan.overlay.Selector;
 import dev.banyan.server.admin.json.DeploymentReport;
 import dev.banyan.server.admin.json.GenerationLine;
 import dev.banyan.server.admin.request.DeploymentRollbackRequest;
+import dev.banyan.server.cli.UsageException;
 import dev.banyan.server.cli.client.AdminClient;
 import dev.banyan.server.cli.client.DeploymentClient;
 import dev.banyan.server.cli.options.TargetOptions;
@@ -11,10 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** The options of {@code rollback} that apply only to deployments. */
 public final class RollbackArguments {
@@ -41,21 +39,16 @@ public final class RollbackArguments {
     @Mixin
     private final ProjectFile.Locator projects = new ProjectFile.Locator();
 
-    @Spec(Spec.Target.MIXEE)
-    @SuppressWarnings("NullAway.Init") // picocli sets it before any method runs
-    private CommandSpec spec;
-
     /** The typed name, or else that in the project file. */
     public String name(@Nullable String typed) {
-        return projects.name(typed, spec);
+        return projects.name(typed);
     }
 
     /** Whether the command means a deployment. Other members can have received the same name with {@code send}. */
     public boolean appliesTo(AdminClient client, String name, TargetOptions targets) {
         if (!targets.to().isEmpty()) {
             if (environment != null || now) {
-                throw new ParameterException(
-                        spec.commandLine(),
+                throw new UsageException(
                         "the members of a deployment are selected by their labels; use --where instead of --to");
             }
             return false;

@@ -61,11 +61,7 @@ public final class RolloutMonitor {
     /** Prints the result of a dry run. */
     void show(DeploymentPlan plan) {
         plan.notes().forEach(note -> console.note("banyan: " + note));
-        if (json) {
-            console.printJson(plan);
-        } else {
-            DeploymentText.plan(plan).forEach(console::print);
-        }
+        console.printResult(json, plan, () -> DeploymentText.plan(plan));
     }
 
     /** Suppresses a note that the operator has already confirmed. */

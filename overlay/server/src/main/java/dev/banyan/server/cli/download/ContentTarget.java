@@ -4,6 +4,7 @@ import dev.banyan.overlay.base.digest.Sha256;
 import dev.banyan.overlay.base.platform.Permissions;
 import dev.banyan.overlay.base.platform.Replacement;
 import dev.banyan.server.cli.CommandFailedException;
+import dev.banyan.server.cli.Threads;
 import dev.banyan.server.cli.transfer.FileNames;
 import java.io.FileOutputStream;
 import java.io.IOException;
@@ -289,16 +290,8 @@ final class ContentTarget implements AutoCloseable {
             }
         } finally {
             keptVersion = null;
-            removeExitHook();
+            Threads.removeShutdownHook(exitHook);
             Files.deleteIfExists(temporary);
-        }
-    }
-
-    private void removeExitHook() {
-        try {
-            Runtime.getRuntime().removeShutdownHook(exitHook);
-        } catch (IllegalStateException e) {
-            // The process is already shutting down.
         }
     }
 }

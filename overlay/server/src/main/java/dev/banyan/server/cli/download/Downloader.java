@@ -8,6 +8,7 @@ import dev.banyan.overlay.net.url.HttpUrl;
 import dev.banyan.server.cli.CommandFailedException;
 import dev.banyan.server.cli.Console;
 import dev.banyan.server.cli.Progress;
+import dev.banyan.server.cli.Threads;
 import dev.banyan.server.cli.client.AdminClient;
 import dev.banyan.server.cli.options.NodeOptions;
 import java.net.URI;
@@ -113,11 +114,7 @@ final class Downloader implements AutoCloseable {
 
     @Override
     public void close() {
-        try {
-            Runtime.getRuntime().removeShutdownHook(exitNotice);
-        } catch (IllegalStateException e) {
-            // The process is already shutting down.
-        }
+        Threads.removeShutdownHook(exitNotice);
         origin.ifStarted().ifPresent(Origin::close);
     }
 }

@@ -10,6 +10,8 @@ import dev.banyan.server.cli.Console;
 import dev.banyan.server.cli.DurationConverter;
 import dev.banyan.server.cli.JvmSignals;
 import dev.banyan.server.cli.Progress;
+import dev.banyan.server.cli.Threads;
+import dev.banyan.server.cli.UsageException;
 import dev.banyan.server.cli.options.NodeOptions;
 import dev.banyan.server.cli.options.TargetOptions;
 import dev.banyan.server.cli.transfer.FileNames;
@@ -33,13 +35,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
@@ -151,14 +151,13 @@ public final class GetCommand implements Runnable {
     @Override
     public void run() {
         if (HubReference.isOne(url) && (output != null || noOrigin || targets.isGiven())) {
-            throw new ParameterException(
-                    spec.commandLine(),
+            throw new UsageException(
                     noOrigin
                             ? "--no-origin cannot be combined with hf://, because the hub lists and authorizes the files"
                             : "with hf://, use --output-dir instead of -o, and 'banyan preload' for --to or --where");
         }
         list.validate(spec, List.of("--output", "--digest", "--to", "--where"), List.of("--output-dir", "--parallel"));
-        FetchOptions options = checked(() -> fetch.options(noOrigin));
+        FetchOptions options = UsageException.validating(() -> fetch.options(noOrigin));
         if (list.isGiven()) {
             OutputDirectory directory = new OutputDirectory(directoryOr(""));
             getAll(
@@ -167,18 +166,16 @@ public final class GetCommand implements Runnable {
             return;
         }
         if (HubReference.isOne(url)) {
-            getSnapshot(checked(() -> list.resolve(url, options, console, node, environment)));
+            getSnapshot(UsageException.validating(() -> list.resolve(url, options, console, node, environment)));
             return;
         }
-        URI uri = checked(() -> Origin.requireUri(url));
+        URI uri = UsageException.validating(() -> Origin.requireUri(url));
         boolean piped = STDOUT.equals(output);
         if (piped && json) {
-            throw new ParameterException(
-                    spec.commandLine(), "--json cannot be combined with -o -, because both write to stdout");
+            throw new UsageException("--json cannot be combined with -o -, because both write to stdout");
         }
         if (piped && targets.isGiven()) {
-            throw new ParameterException(
-                    spec.commandLine(),
+            throw new UsageException(
                     "--to and --where cannot be combined with -o -, because they print their result to stdout");
         }
         Path file = piped ? Path.of(STDOUT) : output == null ? namedAfter(uri) : given(output);
@@ -272,9 +269,7 @@ public final class GetCommand implements Runnable {
     /** Socket reads cannot be interrupted, so the work runs on a thread that can be abandoned. */
     private void withinTimeout(Runnable work) {
         FutureTask<Boolean> task = new FutureTask<>(work, true);
-        Thread thread = new Thread(task, "banyan-get");
-        thread.setDaemon(true);
-        thread.start();
+        Threads.daemon("banyan-get", task).start();
         try {
             task.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
         } catch (TimeoutException e) {
@@ -283,8 +278,7 @@ public final class GetCommand implements Runnable {
                             + " (--timeout); if a node is running, repeat the command to resume",
                     e);
         } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new CommandFailedException("interrupted", e);
+            throw CommandFailedException.interrupted(e);
         } catch (ExecutionException e) {
             throw e.getCause() instanceof RuntimeException known ? known : new IllegalStateException(e.getCause());
         } finally {
@@ -326,35 +320,24 @@ public final class GetCommand implements Runnable {
         }
     }
 
-    private <T> T checked(Supplier<T> value) {
-        try {
-            return value.get();
-        } catch (IllegalArgumentException e) {
-            throw new ParameterException(spec.commandLine(), String.valueOf(e.getMessage()), e);
-        }
-    }
-
     private Path given(String path) {
         try {
             return Path.of(path);
         } catch (InvalidPathException e) {
             // Without a drive, whose colon is allowed.
             String names = path.replace('\\', '/').replaceFirst("^\\p{Alpha}:", "");
-            throw new ParameterException(
-                    spec.commandLine(),
-                    "cannot write '" + path + "' (-o): "
-                            + FileNames.violation(names).orElse(e.getReason()));
+            throw new UsageException("cannot write '" + path + "' (-o): "
+                    + FileNames.violation(names).orElse(e.getReason()));
         }
     }
 
     private Path namedAfter(URI uri) {
         String last = HttpUrl.of(uri).lastSegment();
         FileNames.violation(last).ifPresent(rule -> {
-            throw new ParameterException(spec.commandLine(), "cannot write '" + last + "': " + rule + " (-o FILE)");
+            throw new UsageException("cannot write '" + last + "': " + rule + " (-o FILE)");
         });
         if (!FileNames.isValid(last)) {
-            throw new ParameterException(
-                    spec.commandLine(), "the URL does not end with a file name; give one with -o FILE");
+            throw new UsageException("the URL does not end with a file name; give one with -o FILE");
         }
         return FileNames.requireOwn(Path.of(last));
     }

@@ -12,7 +12,6 @@ import dev.banyan.overlay.files.fetch.origin.core.ResponseHead;
 import dev.banyan.overlay.net.url.HttpUrl;
 import dev.banyan.server.cli.CommandFailedException;
 import dev.banyan.server.cli.Console;
-import dev.banyan.server.cli.ExitCode;
 import dev.banyan.server.cli.Json;
 import dev.banyan.server.cli.Waiting;
 import dev.banyan.tree.config.Durations;
@@ -68,10 +67,8 @@ record HubClient(Console console, Origin origin, String endpoint, FetchOptions o
                 .map(file -> entry(commit, file.getKey(), file.getValue().digest()))
                 .toList();
         if (selected.isEmpty()) {
-            throw new CommandFailedException(
-                    "none of the " + files.size() + " files of " + reference + "@" + commit
-                            + " is selected; check the path, --include and --exclude",
-                    ExitCode.USAGE);
+            throw CommandFailedException.usage("none of the " + files.size() + " files of " + reference + "@" + commit
+                    + " is selected; check the path, --include and --exclude");
         }
         return new HubSnapshot(reference, commit, files, selected);
     }

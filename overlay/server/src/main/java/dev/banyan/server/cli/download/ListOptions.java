@@ -4,8 +4,8 @@ import dev.banyan.overlay.FetchOptions;
 import dev.banyan.overlay.files.fetch.origin.Origin;
 import dev.banyan.server.cli.CommandFailedException;
 import dev.banyan.server.cli.Console;
-import dev.banyan.server.cli.ExitCode;
 import dev.banyan.server.cli.Stdin;
+import dev.banyan.server.cli.UsageException;
 import dev.banyan.server.cli.options.NodeOptions;
 import dev.banyan.tree.config.TextFile;
 import java.io.File;
@@ -21,7 +21,6 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
 
 /** The options with which {@code get} and {@code preload} read a {@link DownloadList} or a {@link HubSnapshot}. */
@@ -66,31 +65,27 @@ final class ListOptions {
     void validate(CommandSpec spec, List<String> singleOnly, List<String> listOnly) {
         ParseResult given = spec.commandLine().getParseResult();
         if (isGiven() == given.hasMatchedPositional(0)) {
-            throw new ParameterException(
-                    spec.commandLine(),
+            throw new UsageException(
                     "give either " + spec.positionalParameters().get(0).paramLabel() + " or -i LIST");
         }
         String argument = given.matchedPositionalValue(0, "");
         // Other names of files are also valid names of images.
         if (LIST_NAME.matcher(argument).matches() && new File(argument).isFile()) {
-            throw new ParameterException(
-                    spec.commandLine(), "'" + argument + "' is a file; to read URLs from it, use -i " + argument);
+            throw new UsageException("'" + argument + "' is a file; to read URLs from it, use -i " + argument);
         }
         boolean isHub = HubReference.isOne(argument);
         if (!isHub && !(include.isEmpty() && exclude.isEmpty())) {
-            throw new ParameterException(spec.commandLine(), "--include and --exclude require hf://OWNER/NAME");
+            throw new UsageException("--include and --exclude require hf://OWNER/NAME");
         }
         String form = isHub ? "hf://" : "-i";
         for (String option : isGiven() || isHub ? singleOnly : listOnly) {
             if (given.hasMatchedOption(option)) {
-                throw new ParameterException(
-                        spec.commandLine(),
+                throw new UsageException(
                         option + (isGiven() || isHub ? " cannot be combined with " + form : " requires -i or hf://"));
             }
         }
         if (parallel < 1 || parallel > PARALLEL_MAX) {
-            throw new ParameterException(
-                    spec.commandLine(), "--parallel must be from 1 to " + PARALLEL_MAX + ", was " + parallel);
+            throw new UsageException("--parallel must be from 1 to " + PARALLEL_MAX + ", was " + parallel);
         }
     }
 
@@ -119,7 +114,7 @@ final class ListOptions {
     DownloadList read(InputStream stdin, FetchOptions options, boolean writesFiles) {
         String name = Objects.requireNonNull(file);
         if (name.contains("://")) {
-            throw new CommandFailedException("-i takes a file or '-', not a URL", ExitCode.USAGE);
+            throw CommandFailedException.usage("-i takes a file or '-', not a URL");
         }
         boolean piped = name.equals("-");
         try {
@@ -128,9 +123,9 @@ final class ListOptions {
                     : TextFile.read(Path.of(name), LIST_BYTES_MAX);
             return DownloadList.parse(text, options, writesFiles);
         } catch (NoSuchFileException | AccessDeniedException e) {
-            throw new CommandFailedException(name + " (-i) does not exist or is not readable", ExitCode.USAGE);
+            throw CommandFailedException.usage(name + " (-i) does not exist or is not readable");
         } catch (IOException | IllegalArgumentException e) {
-            throw new CommandFailedException((piped ? "stdin" : name) + ": " + e.getMessage(), ExitCode.USAGE);
+            throw CommandFailedException.usage((piped ? "stdin" : name) + ": " + e.getMessage());
         }
     }
 }

@@ -2,8 +2,8 @@ package dev.banyan.server.cli.download;
 
 import dev.banyan.server.cli.CommandFailedException;
 import dev.banyan.server.cli.Console;
-import dev.banyan.server.cli.ExitCode;
 import dev.banyan.server.cli.Progress;
+import dev.banyan.server.cli.Threads;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -41,21 +41,16 @@ final class ListRunner {
     void run(int parallel, BiConsumer<DownloadList.Entry, Progress> work) {
         if (entries.isEmpty()) {
             // The command that generates the list may have failed.
-            throw new CommandFailedException("the list (-i) has no entries; write one URL per line", ExitCode.USAGE);
+            throw CommandFailedException.usage("the list (-i) has no entries; write one URL per line");
         }
         List<Callable<Object>> tasks = Collections.nCopies(parallel, Executors.callable(() -> drain(work)));
-        ExecutorService workers = Executors.newFixedThreadPool(parallel, task -> {
-            Thread thread = new Thread(task, "banyan-list");
-            thread.setDaemon(true);
-            return thread;
-        });
+        ExecutorService workers = Executors.newFixedThreadPool(parallel, task -> Threads.daemon("banyan-list", task));
         try {
             for (Future<?> task : workers.invokeAll(tasks)) {
                 task.get();
             }
         } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new CommandFailedException("interrupted", e);
+            throw CommandFailedException.interrupted(e);
         } catch (ExecutionException e) {
             throw e.getCause() instanceof RuntimeException known ? known : new IllegalStateException(e.getCause());
         } finally {

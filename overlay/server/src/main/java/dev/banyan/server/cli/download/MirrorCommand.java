@@ -4,7 +4,6 @@ import dev.banyan.overlay.files.fetch.origin.OriginSettings;
 import dev.banyan.overlay.node.config.NodeConfig;
 import dev.banyan.server.cli.CommandFailedException;
 import dev.banyan.server.cli.Console;
-import dev.banyan.server.cli.ExitCode;
 import dev.banyan.server.cli.options.NodeOptions;
 import dev.banyan.server.mirror.config.MirrorSettings;
 import dev.banyan.server.mirror.setup.ClientSetup;
@@ -72,8 +71,8 @@ public final class MirrorCommand {
                     Path undone) {
         if (undone != null) {
             if (directory != null || client != ClientSetup.Client.CONTAINERD) {
-                throw new CommandFailedException(
-                        "--undo is supported only for containerd, and not together with --write", ExitCode.USAGE);
+                throw CommandFailedException.usage(
+                        "--undo is supported only for containerd, and not together with --write");
             }
             change(undone, ContainerdSetup::undo);
             return;
@@ -96,8 +95,8 @@ public final class MirrorCommand {
             change(directory, setup -> setup.write(settings, caFile));
             RuntimeSurvey.unread(directory, Path.of("/")).ifPresent(console::error);
         } else {
-            throw new CommandFailedException(
-                    "--write is supported only for containerd, whose mirrors have files of their own", ExitCode.USAGE);
+            throw CommandFailedException.usage(
+                    "--write is supported only for containerd, whose mirrors have files of their own");
         }
     }
 
@@ -107,7 +106,7 @@ public final class MirrorCommand {
 
     private void change(Path directory, Change change) {
         if (directory.toString().isEmpty()) {
-            throw new CommandFailedException("DIR is empty; name containerd's config_path", ExitCode.USAGE);
+            throw CommandFailedException.usage("DIR is empty; name containerd's config_path");
         }
         try {
             change.apply(new ContainerdSetup(directory, console::print, console::error));

@@ -33,7 +33,7 @@ final class OriginSource implements ContentSource {
             if (e.isWorthRetrying()) {
                 throw new Outage(String.valueOf(e.getMessage()), e.status() > 0, e.retryAfter());
             }
-            throw new CommandFailedException(String.valueOf(e.getMessage()), e);
+            throw new CommandFailedException(e);
         }
     }
 

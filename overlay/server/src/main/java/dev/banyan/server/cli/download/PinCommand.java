@@ -79,11 +79,8 @@ public final class PinCommand {
                 Format.bytes(pin.bytes()),
                 pin.missingBytes() == 0 ? "" : Format.bytes(pin.missingBytes()),
                 Format.names(members, MEMBERS_SHOWN))));
-        if (json) {
-            console.printJson(report);
-        } else {
-            (holders.isEmpty() ? List.of("no pins") : table.lines(console.resultColumns())).forEach(console::print);
-        }
+        console.printResult(
+                json, report, () -> (holders.isEmpty() ? List.of("no pins") : table.lines(console.resultColumns())));
         requireAll(report.unsupported(), report.unreported());
     }
 

@@ -20,6 +20,7 @@ import dev.banyan.server.cli.ExitCode;
 import dev.banyan.server.cli.JvmSignals;
 import dev.banyan.server.cli.Progress;
 import dev.banyan.server.cli.Signals;
+import dev.banyan.server.cli.UsageException;
 import dev.banyan.server.cli.client.AdminClient;
 import dev.banyan.server.cli.client.StorageClient;
 import dev.banyan.server.cli.options.NodeOptions;
@@ -51,7 +52,6 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
@@ -157,17 +157,16 @@ public final class PreloadCommand implements Runnable {
     public void run() {
         list.validate(spec, List.of("--digest", "--platform"), List.of("--parallel"));
         if (waiting.detaches() && (list.isGiven() || HubReference.isOne(content) || !content.contains("://"))) {
-            throw new ParameterException(
-                    spec.commandLine(),
+            throw new UsageException(
                     "--detach needs a single URL, because this command starts each transfer of an image, a model or a list");
         }
         if (noPin && pinName != null) {
-            throw new ParameterException(spec.commandLine(), "--pin and --no-pin exclude each other; omit one");
+            throw new UsageException("--pin and --no-pin exclude each other; omit one");
         }
         startNanos = System.nanoTime();
         List<String> to = targets.to();
         if (to.equals(List.of("0"))) {
-            throw new ParameterException(spec.commandLine(), "--to 0 selects no member; give a count of 1 or more");
+            throw new UsageException("--to 0 selects no member; give a count of 1 or more");
         }
         boolean isNumber = to.size() == 1 && NUMBER.matcher(to.get(0)).matches();
         members = isNumber ? Integer.parseInt(to.get(0)) : 0;
@@ -211,7 +210,7 @@ public final class PreloadCommand implements Runnable {
                 preload(ImageName.parse(content), options);
             }
         } catch (IllegalArgumentException e) {
-            throw new ParameterException(spec.commandLine(), String.valueOf(e.getMessage()), e);
+            throw new UsageException(String.valueOf(e.getMessage()));
         }
     }
 
@@ -423,7 +422,7 @@ public final class PreloadCommand implements Runnable {
                     files,
                     () -> preloadParts(client, registry, contents.parts(), options));
         } catch (OriginException | OverlayException e) {
-            throw new CommandFailedException(String.valueOf(e.getMessage()), e);
+            throw new CommandFailedException(e);
         }
     }
 
@@ -435,7 +434,7 @@ public final class PreloadCommand implements Runnable {
                 ImageRegistry.Part now = registry.renewed(part);
                 preload(client, now.uri(), now.options().withLimit(options.limitBitsPerSecond()));
             } catch (OriginException e) {
-                throw new CommandFailedException(String.valueOf(e.getMessage()), e);
+                throw new CommandFailedException(e);
             } catch (CommandFailedException e) {
                 if (e.exitCode() != ExitCode.FAILED) {
                     throw e;

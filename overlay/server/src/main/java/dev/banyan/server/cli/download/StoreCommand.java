@@ -12,7 +12,6 @@ import dev.banyan.server.admin.request.BadRequestException;
 import dev.banyan.server.admin.request.StorageBodies.PruneRequest;
 import dev.banyan.server.cli.CommandFailedException;
 import dev.banyan.server.cli.Console;
-import dev.banyan.server.cli.ExitCode;
 import dev.banyan.server.cli.options.NodeOptions;
 import dev.banyan.server.cli.text.Format;
 import dev.banyan.server.cli.text.ShellWord;
@@ -111,19 +110,18 @@ public final class StoreCommand {
             @Parameters(paramLabel = "FILE", description = "The file to create.") Path file,
             @Option(names = "--json", description = "Print the result as one JSON object.") boolean json) {
         DurableBackup backup = node.client().backUpStore(file);
-        if (json) {
-            console.printJson(backup);
-        } else {
-            console.print("backed up the store to " + backup.path() + " (messages: " + backup.messages() + ", size: "
-                    + Format.bytes(backup.bytes()) + ")");
-        }
+        console.printResult(
+                json,
+                backup,
+                () -> List.of("backed up the store to " + backup.path() + " (messages: " + backup.messages()
+                        + ", size: " + Format.bytes(backup.bytes()) + ")"));
     }
 
     private static Selector selector(String text) {
         try {
             return Selector.parse(text);
         } catch (IllegalArgumentException e) {
-            throw new CommandFailedException("--where: " + e.getMessage(), ExitCode.USAGE);
+            throw CommandFailedException.usage("--where: " + e.getMessage());
         }
     }
 
@@ -151,14 +149,10 @@ public final class StoreCommand {
         try {
             request.selected();
         } catch (BadRequestException e) {
-            throw new CommandFailedException(String.valueOf(e.getMessage()), ExitCode.USAGE);
+            throw CommandFailedException.usage(String.valueOf(e.getMessage()));
         }
         PruneReport report = node.client().storage().prune(request);
-        if (json) {
-            console.printJson(report);
-        } else {
-            StorageText.of(report, console.resultColumns()).forEach(console::print);
-        }
+        console.printResult(json, report, () -> StorageText.of(report, console.resultColumns()));
         if (!report.failures().isEmpty()) {
             throw new CommandFailedException(report.failures().get(0)
                     + (report.failures().size() > 1
@@ -197,7 +191,7 @@ public final class StoreCommand {
             console.print("the cache is empty");
             console.note("banyan: 'banyan store usage" + node.typed() + "' shows versions, images and other content");
         } else {
-            table.lines(console.resultColumns()).forEach(console::print);
+            console.print(table);
         }
     }
 

@@ -24,7 +24,7 @@ import picocli.CommandLine.Model.PositionalParamSpec;
  * </ul>
  */
 public final class CommandHelp {
-    private static final List<String> LEADING_VERBS = List.of("list", "status");
+    private static final List<String> LEADING_VERBS = List.of("list", "status", "limit");
 
     private final CommandSpec spec;
 
@@ -129,7 +129,7 @@ public final class CommandHelp {
         return new Entry(term, lines(argument.description()).collect(Collectors.joining(" ")));
     }
 
-    /** Returns the visible subcommands. Those of a noun start with {@code list} and {@code status}. */
+    /** Returns the visible subcommands. Those of a noun start with {@code list}, {@code status} and {@code limit}. */
     public List<CommandHelp> subcommands() {
         return spec.subcommands().values().stream()
                 .filter(command -> !command.getCommandSpec().usageMessage().hidden())

@@ -79,7 +79,7 @@ public final class AdoptCommand implements Runnable {
             console.print("node " + settings.name() + " is the issuer; imported "
                     + Format.count(imported, "name", "names") + " from " + directory);
         } catch (IOException e) {
-            throw new CommandFailedException(String.valueOf(e.getMessage()), e);
+            throw new CommandFailedException(e);
         }
         node.runningClient()
                 .ifPresentOrElse(

@@ -88,7 +88,7 @@ public final class EndorseCommand implements Runnable {
                                         .toList()) + "; check that it is the former CA's certificate");
             }
         } catch (IOException e) {
-            throw new CommandFailedException(String.valueOf(e.getMessage()), e);
+            throw new CommandFailedException(e);
         }
     }
 }

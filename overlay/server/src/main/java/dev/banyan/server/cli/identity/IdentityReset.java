@@ -94,8 +94,7 @@ public final class IdentityReset {
             console.error("warning: " + file + " sets the name " + banyan.optionalText("name")
                     + "; change it if another machine has that name");
         }
-        boolean isInstalled =
-                file.equals(NodeOptions.installed().toAbsolutePath().normalize());
+        boolean isInstalled = NodeOptions.isInstalled(file);
         console.print("enrol this machine with:");
         console.print(
                 isInstalled || file.endsWith("node.conf")

@@ -5,11 +5,9 @@ import dev.banyan.overlay.group.enrol.Declaration;
 import dev.banyan.overlay.group.enrol.EnrolResponse;
 import dev.banyan.overlay.group.enrol.LocalMachine;
 import dev.banyan.overlay.net.link.ListenSettings;
-import dev.banyan.overlay.node.config.NodeConfig;
 import dev.banyan.server.cli.CommandFailedException;
 import dev.banyan.server.cli.Console;
 import dev.banyan.server.cli.DurationConverter;
-import dev.banyan.server.cli.ExitCode;
 import dev.banyan.server.identity.issuer.IssuerDirectory;
 import dev.banyan.server.identity.issuer.IssuerSettings;
 import dev.banyan.tree.config.Durations;
@@ -65,17 +63,12 @@ public final class InitCommand implements Runnable {
 
     @Override
     public void run() {
-        if (cluster != null && !NodeConfig.isName(cluster)) {
-            throw new CommandFailedException(
-                    "--cluster must be 1 to 64 letters, digits, '_' or '-', starting with a letter or digit, was '"
-                            + cluster + "'",
-                    ExitCode.USAGE);
-        }
+        SetupOptions.requireClusterName(cluster);
         if (lifetime != null
                 && (lifetime.compareTo(IssuerSettings.LIFETIME_MIN) < 0
                         || lifetime.compareTo(IssuerSettings.LIFETIME_MAX) > 0)) {
-            throw new CommandFailedException(
-                    "--certificate-lifetime must be 10s to 3650d, was " + Durations.text(lifetime), ExitCode.USAGE);
+            throw CommandFailedException.usage(
+                    "--certificate-lifetime must be 10s to 3650d, was " + Durations.text(lifetime));
         }
         SetupOptions.requireDeployers(deployers);
         NodeSetup setup = NodeSetup.of(options);
@@ -96,7 +89,7 @@ public final class InitCommand implements Runnable {
             setup.report(console, isNew ? "initialised" : "already initialised", Optional.empty());
             requireApplied(NodeSetup.of(options).configured());
         } catch (IOException e) {
-            throw new CommandFailedException(String.valueOf(e.getMessage()), e);
+            throw new CommandFailedException(e);
         }
         console.print("add machines with:");
         console.print("  " + NodeSetup.command() + " token create" + setup.nodeOption());

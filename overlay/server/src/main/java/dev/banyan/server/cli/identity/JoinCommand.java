@@ -13,7 +13,6 @@ import dev.banyan.overlay.node.config.NodeConfig;
 import dev.banyan.server.cli.CommandFailedException;
 import dev.banyan.server.cli.Console;
 import dev.banyan.server.cli.DurationConverter;
-import dev.banyan.server.cli.ExitCode;
 import dev.banyan.server.cli.options.NodeOptions;
 import dev.banyan.tree.config.Section;
 import java.io.Closeable;
@@ -91,11 +90,8 @@ public final class JoinCommand implements Runnable {
                                 .toList())
                         .config(),
                 "banyan.link");
-        boolean isInstalled = config.toAbsolutePath()
-                .normalize()
-                .equals(NodeOptions.installed().toAbsolutePath().normalize());
         Outcome outcome;
-        if (isInstalled) {
+        if (NodeOptions.isInstalled(config)) {
             outcome = join.join(NodeSetup.of(join.options), link);
         } else {
             Path directory = Objects.requireNonNull(config.toAbsolutePath().getParent());
@@ -119,7 +115,7 @@ public final class JoinCommand implements Runnable {
         setup.checkLabels();
         // Rejects an invalid --address before anything is created or contacted.
         setup.link();
-        JoinRoute routes = new JoinRoute(configuredLink, Optional.ofNullable(proxy), System.getenv(), this::note);
+        JoinRoute routes = new JoinRoute(configuredLink, Optional.ofNullable(proxy), System.getenv(), console::error);
         IdentityDirectory identity = setup.identity();
         try (Closeable ignored = setup.lock()) {
             boolean isNew = !identity.exists();
@@ -152,19 +148,19 @@ public final class JoinCommand implements Runnable {
                             identity.enrolment().getString("name"),
                             setup.declaration(link),
                             left,
-                            this::note);
+                            console::error);
                 }
             }
             routes.record(identity, route);
             setup.writeConfig(link, isNew, List.of());
             if (route.proxy().isPresent()
                     && !identity.enrolment().getString("role").equals("edge")) {
-                note(
+                console.error(
                         "warning: only links use the proxy; a core node also needs direct connections to the other core nodes");
             }
             return new Outcome(obtains, JoinRoute.describe(route, token.issuer()));
         } catch (IOException e) {
-            throw new CommandFailedException(String.valueOf(e.getMessage()), e);
+            throw new CommandFailedException(e);
         }
     }
 
@@ -184,7 +180,7 @@ public final class JoinCommand implements Runnable {
         String name = setup.givenName().orElseGet(() -> LocalMachine.name(link.advertisedHost()));
         Declaration declaration = setup.declaration(link);
         try {
-            setup.identity().join(token, route, name, declaration, patience, this::note);
+            setup.identity().join(token, route, name, declaration, patience, console::error);
         } catch (EnrolException e) {
             if (e.kind() != EnrolResponse.Cause.NAME_TAKEN
                     || setup.givenName().isPresent()
@@ -194,18 +190,14 @@ public final class JoinCommand implements Runnable {
             // Probably a second node on this machine.
             String other =
                     LocalMachine.label(name + "-" + declaration.linkAddress().replaceFirst(":7360$", ""));
-            note("the name " + name + " is taken; using " + other);
-            setup.identity().join(token, route, other, declaration, patience, this::note);
+            console.error("the name " + name + " is taken; using " + other);
+            setup.identity().join(token, route, other, declaration, patience, console::error);
         }
-    }
-
-    private void note(String text) {
-        console.error(text);
     }
 
     private JoinToken token() {
         if (tokenFile != null && !words.isEmpty()) {
-            throw new CommandFailedException("pass either TOKEN or --token-file", ExitCode.USAGE);
+            throw CommandFailedException.usage("pass either TOKEN or --token-file");
         }
         String variable = Objects.requireNonNullElse(System.getenv(JoinToken.VARIABLE), "");
         try {
@@ -223,7 +215,7 @@ public final class JoinCommand implements Runnable {
             // A terminal or a mail program may have wrapped the token.
             return JoinToken.parse(words.isEmpty() ? variable : String.join("", words));
         } catch (IllegalArgumentException e) {
-            throw new CommandFailedException(String.valueOf(e.getMessage()), ExitCode.USAGE);
+            throw CommandFailedException.usage(String.valueOf(e.getMessage()));
         } catch (IOException e) {
             throw new CommandFailedException(
                     "cannot read the token from " + Objects.toString(tokenFile, "stdin") + ": " + SecretFiles.reason(e),

@@ -7,7 +7,6 @@ import dev.banyan.overlay.group.enrol.RouteSearch;
 import dev.banyan.overlay.net.proxy.ProxySettings;
 import dev.banyan.overlay.net.proxy.ProxyVariables;
 import dev.banyan.server.cli.CommandFailedException;
-import dev.banyan.server.cli.ExitCode;
 import dev.banyan.tree.config.Durations;
 import dev.banyan.tree.config.Section;
 import java.io.IOException;
@@ -41,14 +40,13 @@ final class JoinRoute {
         try {
             this.option = url.map(text -> ProxySettings.of(text, noProxy()));
         } catch (IllegalArgumentException e) {
-            throw new CommandFailedException("--proxy " + e.getMessage(), ExitCode.USAGE);
+            throw CommandFailedException.usage("--proxy " + e.getMessage());
         }
         if (ProxySettings.isConfigured(link)
                 && option.filter(asked -> !asked.equals(ProxySettings.from(link)))
                         .isPresent()) {
-            throw new CommandFailedException(
-                    "--proxy differs from banyan.link.proxy in the node's configuration; omit the option, or remove that setting",
-                    ExitCode.USAGE);
+            throw CommandFailedException.usage(
+                    "--proxy differs from banyan.link.proxy in the node's configuration; omit the option, or remove that setting");
         }
     }
 

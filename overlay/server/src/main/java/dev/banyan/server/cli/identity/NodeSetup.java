@@ -22,7 +22,6 @@ import dev.banyan.overlay.node.config.NodeConfig;
 import dev.banyan.overlay.node.config.NodeSettings;
 import dev.banyan.server.cli.CommandFailedException;
 import dev.banyan.server.cli.Console;
-import dev.banyan.server.cli.ExitCode;
 import dev.banyan.server.cli.options.NodeOptions;
 import dev.banyan.server.cli.text.ShellWord;
 import dev.banyan.server.identity.issuer.IssuerDirectory;
@@ -69,11 +68,7 @@ final class NodeSetup {
                         ? NodeConfig.raw(file)
                         : OverlaySettings.load().config())
                 .getConfig("banyan");
-        if (options.name != null && !NodeConfig.isNodeName(options.name)) {
-            throw usage(
-                    "--name must be 1 to 64 letters, digits, '_' or '-', starting with a letter or digit, or a fully qualified host name of up to 128 characters, was '"
-                            + options.name + "'");
-        }
+        SetupOptions.requireNodeName("--name", options.name);
         if (!existing.getString("security.certificate").isEmpty() && !isConfigured()) {
             throw new CommandFailedException(
                     this.file
@@ -87,10 +82,6 @@ final class NodeSetup {
             return new NodeSetup(options, options.directory.resolve("node.conf"), options.directory);
         }
         return new NodeSetup(options, NodeOptions.installed(), Path.of(System.getProperty("banyan.home", ""), "data"));
-    }
-
-    private static CommandFailedException usage(String text) {
-        return new CommandFailedException(text, ExitCode.USAGE);
     }
 
     /** The section {@code banyan} as it was before this command. */
@@ -177,7 +168,7 @@ final class NodeSetup {
             String host = Hosts.parse(hasPort ? text.substring(0, text.lastIndexOf(':')) : text);
             port = hasPort ? DataAddress.parse(text).getPort() : port;
             if (LocalMachine.lacksLoopbackAddress(host)) {
-                throw usage("this machine does not have the loopback address " + host
+                throw CommandFailedException.usage("this machine does not have the loopback address " + host
                         + "; use 127.0.0.1 with a port of its own, such as --address 127.0.0.1:7380");
             }
             if (!Hosts.isWildcard(host) && port > PORT_DISTANCE) {
@@ -187,7 +178,7 @@ final class NodeSetup {
         } catch (IllegalArgumentException e) {
             // Reported below.
         }
-        throw usage(
+        throw CommandFailedException.usage(
                 "--address must be an IP address or host name at which other machines reach this one, optionally with a port, such as 10.0.0.7 or [fd00::7]:7360, was '"
                         + text + "'");
     }
@@ -216,7 +207,7 @@ final class NodeSetup {
                     .address()
                     .map(address -> address.detected() && address.host().equals(configuredHost()));
         } catch (IOException e) {
-            throw new CommandFailedException(String.valueOf(e.getMessage()), e);
+            throw new CommandFailedException(e);
         }
     }
 
@@ -322,14 +313,10 @@ final class NodeSetup {
         lines.add("security.trusted = " + quoted(files.trusted()));
         List<String> deployers = identity().deployers(Section.at(existing, ""));
         if (!deployers.isEmpty()) {
-            lines.add(deployers.stream()
-                    .map(NodeSetup::quoted)
-                    .collect(Collectors.joining(", ", "deploy.from = [", "]")));
+            lines.add(list("deploy.from", deployers));
         }
         if (!options.applicationHooks.isEmpty()) {
-            lines.add(options.applicationHooks.stream()
-                    .map(NodeSetup::quoted)
-                    .collect(Collectors.joining(", ", "deploy.application-hooks = [", "]")));
+            lines.add(list("deploy.application-hooks", options.applicationHooks));
         }
         lines.addAll(more);
         append(lines);
@@ -409,6 +396,10 @@ final class NodeSetup {
     private static String listen(String section, ListenSettings listen) {
         return section + " { host = " + quoted(listen.host()) + ", advertised-host = " + quoted(listen.advertisedHost())
                 + ", port = " + listen.port() + " }";
+    }
+
+    private static String list(String key, List<String> values) {
+        return values.stream().map(NodeSetup::quoted).collect(Collectors.joining(", ", key + " = [", "]"));
     }
 
     private static String quoted(Object value) {

@@ -107,7 +107,7 @@ public final class RestoreCommand implements Runnable {
         if (Hosts.isAbsent(host)) {
             console.error("warning: this machine does not have the issuer's address " + host
                     + "; assign it, or move the issuer with '" + NodeSetup.command() + " init --address HOST"
-                    + (config.equals(NodeOptions.installed().toAbsolutePath().normalize())
+                    + (NodeOptions.isInstalled(config)
                             ? ""
                             : " --directory " + ShellWord.of(Objects.requireNonNull(config.getParent())))
                     + "'");

@@ -41,7 +41,7 @@ public final class RevocationCommand {
                     line.name(),
                     line.at(),
                     line.replaced() ? "replaced by another machine" : "revoked by an operator")));
-            table.lines(console.resultColumns()).forEach(console::print);
+            console.print(table);
         }
     }
 }

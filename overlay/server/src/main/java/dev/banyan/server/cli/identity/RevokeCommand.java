@@ -15,7 +15,6 @@ import dev.banyan.server.admin.json.RevocationReport;
 import dev.banyan.server.cli.CommandFailedException;
 import dev.banyan.server.cli.Console;
 import dev.banyan.server.cli.DurationConverter;
-import dev.banyan.server.cli.ExitCode;
 import dev.banyan.server.cli.Waiting;
 import dev.banyan.server.cli.client.AdminClient;
 import dev.banyan.server.cli.options.NodeOptions;
@@ -111,20 +110,17 @@ public final class RevokeCommand implements Runnable {
     @Override
     public void run() {
         if ((name == null) == (imported == null) || (exported != null && (caDirectory == null || name == null))) {
-            throw new CommandFailedException(
-                    "pass either NAME or --import; --export needs NAME and --ca; 'banyan revocation list' lists the revocations",
-                    ExitCode.USAGE);
+            throw CommandFailedException.usage(
+                    "pass either NAME or --import; --export needs NAME and --ca; 'banyan revocation list' lists the revocations");
         }
         if (name != null && !NodeConfig.isNodeName(name)) {
-            throw new CommandFailedException(
-                    "NAME must be one node name without wildcards, was '" + name + "'", ExitCode.USAGE);
+            throw CommandFailedException.usage("NAME must be one node name without wildcards, was '" + name + "'");
         }
         if (keepToken
                 && (exported != null
                         || !IssuerDirectory.in(node.stateDirectory()).exists())) {
-            throw new CommandFailedException(
-                    "--keep-token works only on the issuer, and not with --export; pass it with --import there",
-                    ExitCode.USAGE);
+            throw CommandFailedException.usage(
+                    "--keep-token works only on the issuer, and not with --export; pass it with --import there");
         }
         try {
             if (imported != null) {

@@ -2,7 +2,6 @@ package dev.banyan.server.cli.identity;
 
 import dev.banyan.overlay.node.config.NodeConfig;
 import dev.banyan.server.cli.CommandFailedException;
-import dev.banyan.server.cli.ExitCode;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -12,6 +11,9 @@ import picocli.CommandLine.Option;
 
 /** The options that {@code init} and {@code join} share. */
 public final class SetupOptions {
+    private static final String NAME_RULE =
+            " must be 1 to 64 letters, digits, '_' or '-', starting with a letter or digit";
+
     @Option(names = "--name", paramLabel = "NAME", description = "The node name (default: the host name).")
     @Nullable
     String name;
@@ -50,10 +52,24 @@ public final class SetupOptions {
     static void requireDeployers(List<String> names) {
         for (String name : names) {
             if (!NodeConfig.isNodeName(name)) {
-                throw new CommandFailedException(
-                        "--deploy-from must list node names, such as build-1, but contains '" + name + "'",
-                        ExitCode.USAGE);
+                throw CommandFailedException.usage(
+                        "--deploy-from must list node names, such as build-1, but contains '" + name + "'");
             }
+        }
+    }
+
+    /** Checks the value of {@code --cluster}, if there is one. */
+    public static void requireClusterName(@Nullable String name) {
+        if (name != null && !NodeConfig.isName(name)) {
+            throw CommandFailedException.usage("--cluster" + NAME_RULE + ", was '" + name + "'");
+        }
+    }
+
+    /** Checks the node name in an argument, if there is one. */
+    public static void requireNodeName(String argument, @Nullable String name) {
+        if (name != null && !NodeConfig.isNodeName(name)) {
+            throw CommandFailedException.usage(argument + NAME_RULE
+                    + ", or a fully qualified host name of up to 128 characters, was '" + name + "'");
         }
     }
 }

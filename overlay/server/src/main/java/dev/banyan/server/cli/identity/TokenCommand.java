@@ -8,13 +8,11 @@ import dev.banyan.overlay.node.config.NodeConfig;
 import dev.banyan.overlay.node.config.NodeSettings;
 import dev.banyan.server.cli.CommandFailedException;
 import dev.banyan.server.cli.Console;
-import dev.banyan.server.cli.DurationConverter;
-import dev.banyan.server.cli.ExitCode;
 import dev.banyan.server.cli.options.NodeOptions;
+import dev.banyan.server.cli.options.Ttl;
 import dev.banyan.server.cli.text.Format;
 import dev.banyan.server.cli.text.Table;
 import dev.banyan.server.identity.issuer.IssuerDirectory;
-import dev.banyan.server.identity.issuer.IssuerSettings;
 import dev.banyan.server.identity.issuer.TokenEntry;
 import dev.banyan.tree.config.Section;
 import java.io.IOException;
@@ -34,7 +32,6 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.TypeConversionException;
 
 /** {@code banyan token}: manages the issuer's join tokens. */
 @Command(
@@ -162,7 +159,7 @@ public final class TokenCommand {
     void create(@Mixin CreateOptions options) {
         node.explainMissingNode();
         TokenEntry.Terms terms = terms(options);
-        Duration lifetime = lifetime(options.ttl);
+        Duration lifetime = Ttl.parse(options.ttl, "30m or 7d");
         IssuerDirectory issuer = issuer();
         List<String> addresses = addresses(options.addresses);
         console.makeOutPrivate();
@@ -188,7 +185,7 @@ public final class TokenCommand {
                         + "; run the command above on each machine");
             }
         } catch (IOException e) {
-            throw new CommandFailedException(String.valueOf(e.getMessage()), e);
+            throw new CommandFailedException(e);
         }
     }
 
@@ -198,15 +195,13 @@ public final class TokenCommand {
             if (wildcards == 0
                     ? !NodeConfig.isNodeName(name)
                     : wildcards > WILDCARDS_MAX || !NAME_PATTERN.matcher(name).matches()) {
-                throw new CommandFailedException(
-                        "--name must be a node name, or a pattern with up to " + WILDCARDS_MAX
-                                + " wildcards such as 'web-*', was '" + name + "'",
-                        ExitCode.USAGE);
+                throw CommandFailedException.usage("--name must be a node name, or a pattern with up to "
+                        + WILDCARDS_MAX + " wildcards such as 'web-*', was '" + name + "'");
             }
         }
         if (options.uses != null && options.uses < 1) {
-            throw new CommandFailedException(
-                    "--uses must be at least 1, was " + options.uses + "; omit it for no limit", ExitCode.USAGE);
+            throw CommandFailedException.usage(
+                    "--uses must be at least 1, was " + options.uses + "; omit it for no limit");
         }
         int byNames = options.names.stream().anyMatch(name -> name.contains("*")) ? 0 : options.names.size();
         return new TokenEntry.Terms(
@@ -226,20 +221,6 @@ public final class TokenCommand {
         return names;
     }
 
-    private static Duration lifetime(String ttl) {
-        try {
-            Duration lifetime = ttl.equals("none") ? Duration.ZERO : new DurationConverter().convert(ttl);
-            if (ttl.equals("none") || (!lifetime.isZero() && lifetime.compareTo(IssuerSettings.LIFETIME_MAX) <= 0)) {
-                return lifetime;
-            }
-        } catch (TypeConversionException e) {
-            // Reported below.
-        }
-        throw new CommandFailedException(
-                "--ttl must be a duration of up to 3650d, such as 30m or 7d, or 'none', was '" + ttl + "'",
-                ExitCode.USAGE);
-    }
-
     private List<String> addresses(List<String> given) {
         if (given.isEmpty()) {
             ListenSettings link = ListenSettings.from(Section.at(node.settings().config(), "banyan.link"));
@@ -255,10 +236,8 @@ public final class TokenCommand {
         } catch (IllegalArgumentException e) {
             // Reported below.
         }
-        throw new CommandFailedException(
-                "--address must be up to " + IssuerLocation.ADDRESSES_MAX + " addresses such as 10.0.0.7:7360, was "
-                        + given,
-                ExitCode.USAGE);
+        throw CommandFailedException.usage("--address must be up to " + IssuerLocation.ADDRESSES_MAX
+                + " addresses such as 10.0.0.7:7360, was " + given);
     }
 
     @Command(
@@ -291,14 +270,14 @@ public final class TokenCommand {
                         line.names().isEmpty() ? "any" : String.join(",", line.names())));
             }
         } catch (IOException e) {
-            throw new CommandFailedException(String.valueOf(e.getMessage()), e);
+            throw new CommandFailedException(e);
         }
         if (json) {
             console.printJson(Map.of("tokens", lines));
         } else if (lines.isEmpty()) {
             console.note("no tokens; create one with 'banyan token create" + node.typed() + "'");
         } else {
-            table.lines(console.resultColumns()).forEach(console::print);
+            console.print(table);
         }
     }
 

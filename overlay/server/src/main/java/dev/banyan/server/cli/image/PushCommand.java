@@ -7,6 +7,7 @@ import dev.banyan.server.admin.json.ImageRequest;
 import dev.banyan.server.admin.json.PushReport;
 import dev.banyan.server.cli.CommandFailedException;
 import dev.banyan.server.cli.Console;
+import dev.banyan.server.cli.UsageException;
 import dev.banyan.server.cli.Waiting;
 import dev.banyan.server.cli.client.AdminClient;
 import dev.banyan.server.cli.client.ImageClient;
@@ -28,7 +29,6 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
@@ -114,7 +114,7 @@ final class PushCommand implements Runnable {
         ImageClient.Archive archive = ImageSource.of(file);
         AdminClient admin = node.localOrRemoteClient(console);
         admin.waitAtMost(waiting.limit());
-        TargetOptions.selector(where, spec).ifPresent(it -> LabelCheck.beforeRecording(it, console, admin));
+        TargetOptions.selector(where).ifPresent(it -> LabelCheck.beforeRecording(it, console, admin));
         ImageClient client = admin.images();
         PushReport pushed = client.push(archive, file.toString().equals("-") ? "stdin" : file.toString(), request);
         pushed.notes().forEach(note -> console.note("banyan: " + note));
@@ -156,17 +156,13 @@ final class PushCommand implements Runnable {
     private ImageRequest request() {
         TargetOptions.requireNoSelector(allMembers, spec);
         if (maxFailures < 0) {
-            throw new ParameterException(spec.commandLine(), "--max-failures must be 0 or more, was " + maxFailures);
+            throw new UsageException("--max-failures must be 0 or more, was " + maxFailures);
         }
-        try {
-            tags.forEach(PushedName::parseTag);
-        } catch (IllegalArgumentException e) {
-            throw new ParameterException(spec.commandLine(), String.valueOf(e.getMessage()));
-        }
+        tags.forEach(tag -> UsageException.validating(() -> PushedName.parseTag(tag)));
         return new ImageRequest(
                 tags,
                 image,
-                TargetOptions.selector(where, spec).map(Selector::toString).orElse(""),
+                TargetOptions.selector(where).map(Selector::toString).orElse(""),
                 allMembers,
                 keep == null ? OptionalInt.empty() : OptionalInt.of(keepCount(keep)),
                 pin,
@@ -178,8 +174,7 @@ final class PushCommand implements Runnable {
             return ImageRequest.KEEP_ALL;
         }
         if (!text.matches("[1-9][0-9]{0,8}") || Integer.parseInt(text) > ImageCatalog.KEEP_MAX) {
-            throw new ParameterException(
-                    spec.commandLine(), "--keep must be 1 to " + ImageCatalog.KEEP_MAX + " or 'all', was " + text);
+            throw new UsageException("--keep must be 1 to " + ImageCatalog.KEEP_MAX + " or 'all', was " + text);
         }
         return Integer.parseInt(text);
     }

@@ -2,6 +2,7 @@ package dev.banyan.server.cli.inspect;
 
 import dev.banyan.server.admin.json.JournalEntry;
 import dev.banyan.server.cli.Console;
+import dev.banyan.server.cli.UsageException;
 import dev.banyan.server.cli.options.NodeOptions;
 import dev.banyan.server.cli.text.Wrapping;
 import java.time.LocalDate;
@@ -9,10 +10,7 @@ import java.time.ZoneId;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** {@code banyan journal}: shows the node's event log. */
 @Command(
@@ -43,10 +41,6 @@ public final class JournalCommand implements Runnable {
     @Mixin
     private final NodeOptions node = new NodeOptions();
 
-    @Spec
-    @SuppressWarnings("NullAway.Init") // picocli sets it before any method runs
-    private CommandSpec spec;
-
     JournalCommand(Console console) {
         this.console = console;
     }
@@ -54,8 +48,7 @@ public final class JournalCommand implements Runnable {
     @Override
     public void run() {
         if (limit < 1 || limit > LIMIT_MAX) {
-            throw new ParameterException(
-                    spec.commandLine(), "--limit must be between 1 and " + LIMIT_MAX + ", was " + limit);
+            throw new UsageException("--limit must be between 1 and " + LIMIT_MAX + ", was " + limit);
         }
         List<JournalEntry> entries = node.client().events(limit);
         if (json) {

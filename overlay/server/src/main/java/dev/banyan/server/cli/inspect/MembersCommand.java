@@ -25,10 +25,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code banyan member list}: lists the members of the group. */
 @Command(
@@ -90,17 +88,13 @@ public final class MembersCommand implements Runnable {
     @Mixin
     private final NodeOptions node = new NodeOptions();
 
-    @Spec
-    @SuppressWarnings("NullAway.Init") // picocli sets it before any method runs
-    private CommandSpec spec;
-
     MembersCommand(Console console) {
         this.console = console;
     }
 
     @Override
     public void run() {
-        Optional<Selector> selector = TargetOptions.selector(where, spec);
+        Optional<Selector> selector = TargetOptions.selector(where);
         AdminClient client = node.localOrRemoteClient(console);
         List<MemberLine> members = client.withRelays(client.members());
         selector.ifPresent(conditions -> LabelCheck.refuseInferredSites(conditions, members));
@@ -171,7 +165,7 @@ public final class MembersCommand implements Runnable {
                             .collect(Collectors.joining(" ")),
                     versions.areMixed() ? Objects.requireNonNullElse(member.version(), "-") : ""));
         }
-        table.lines(console.resultColumns()).forEach(console::print);
+        console.print(table);
         listing.rest(matching.size(), "use --all, or filter by NAME, --where or --role")
                 .forEach(console::print);
     }

@@ -32,11 +32,9 @@ public final class StatusCommand implements Runnable {
     @Override
     public void run() {
         NodeStatus status = node.client().status();
-        if (json) {
-            console.printJson(status);
-        } else {
-            StatusText.of(status, console.resultColumns(), new Listing(console.outIsTerminal()))
-                    .forEach(console::print);
-        }
+        console.printResult(
+                json,
+                status,
+                () -> StatusText.of(status, console.resultColumns(), new Listing(console.outIsTerminal())));
     }
 }

@@ -1,7 +1,10 @@
 package dev.banyan.server.cli.inspect;
 
+import dev.banyan.overlay.group.status.DurableReport;
 import dev.banyan.server.cli.Console;
 import dev.banyan.server.cli.options.NodeOptions;
+import java.util.List;
+import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -33,7 +36,16 @@ public final class SubscriberCommand {
             },
             footer = {"banyan subscriber list"})
     void list(@Option(names = "--json", description = "Print the result as a JSON array.") boolean json) {
-        new TopicActions(console, node.client(), json).listSubscribers();
+        DurableReport durable = node.client().durableTopics();
+        TopicTables tables = new TopicTables(console);
+        if (json) {
+            console.printJson(durable.subscribers());
+        } else if (durable.subscribers().isEmpty()) {
+            console.note("no durable subscribers");
+        } else {
+            tables.printSubscribers(durable);
+        }
+        tables.noteIncomplete(durable);
     }
 
     @Command(
@@ -46,6 +58,7 @@ public final class SubscriberCommand {
     void remove(
             @Parameters(paramLabel = "NAME", description = "The durable name.") String name,
             @Option(names = "--json", description = "Print the result as a JSON object.") boolean json) {
-        new TopicActions(console, node.client(), json).removeSubscriber(name);
+        node.client().deleteDurableName(name);
+        console.printResult(json, Map.of("deleted", name), () -> List.of("deleted the durable name " + name));
     }
 }

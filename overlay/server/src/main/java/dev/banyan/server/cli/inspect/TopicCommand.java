@@ -1,11 +1,20 @@
 package dev.banyan.server.cli.inspect;
 
+import dev.banyan.overlay.group.status.DurableReport;
+import dev.banyan.server.admin.json.PurgeReport;
+import dev.banyan.server.admin.json.TopicReport;
+import dev.banyan.server.cli.CommandFailedException;
 import dev.banyan.server.cli.Console;
 import dev.banyan.server.cli.client.AdminClient;
 import dev.banyan.server.cli.options.NodeOptions;
+import dev.banyan.server.cli.text.Format;
+import dev.banyan.server.cli.text.Table;
+import java.util.List;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
 /** {@code banyan topic}: lists and purges topics. */
 @Command(
@@ -14,21 +23,18 @@ import picocli.CommandLine.Option;
             "List topics, and purge their stored messages.",
             "A topic exists while it is in use or stored, so it is neither created nor removed. 'banyan subscriber' manages the durable subscribers."
         },
-        footer = {"banyan topic list", "banyan topic purge orders.eu"},
-        subcommands = {TopicPurgeCommand.class, TopicPurgesCommand.class})
+        footer = {"banyan topic list", "banyan topic purge orders.eu"})
 public final class TopicCommand {
     private final Console console;
 
     @Mixin
     private final NodeOptions node = new NodeOptions();
 
+    /** The JSON result of {@code list}. */
+    record Overview(List<TopicReport> topics, DurableReport durable) {}
+
     TopicCommand(Console console) {
         this.console = console;
-    }
-
-    /** Returns a client for the node that this command or its subcommand selects. */
-    AdminClient client() {
-        return node.client();
     }
 
     @Command(
@@ -39,6 +45,76 @@ public final class TopicCommand {
             },
             footer = {"banyan topic list"})
     void list(@Option(names = "--json", description = "Print the result as a JSON object.") boolean json) {
-        new TopicActions(console, client(), json).listTopics();
+        AdminClient client = node.client();
+        Overview overview = new Overview(client.knownTopics(), client.durableTopics());
+        if (json) {
+            console.printJson(overview);
+        } else {
+            new TopicTables(console).printAll(overview.topics(), overview.durable());
+        }
+    }
+
+    @Command(
+            name = "purge",
+            description = {
+                "Delete a topic's stored messages on all stores.",
+                "Later messages are not affected, and durable names get a gap. The command fails if no store knows the topic, or if a store is pending, for example because it is offline. That store completes the purge when it can; 'banyan topic purges' shows its progress."
+            },
+            footer = {"banyan topic purge orders.eu", "banyan topic purge 'orders.>' --pattern"})
+    void purge(
+            @Parameters(paramLabel = "TOPIC", description = "The topic, or with --pattern a pattern of topics.")
+                    String topic,
+            @Option(names = "--pattern", description = "Purge all topics that match TOPIC.") boolean pattern,
+            @Option(names = "--json", description = "Print the result as a JSON object.") boolean json) {
+        PurgeReport report = node.client().purge(topic, pattern);
+        if (json) {
+            console.printJson(report);
+        } else if (report.matched() && !report.purged().isEmpty()) {
+            console.print("purged " + topic + " on " + Format.names(report.purged()));
+        }
+        if (!report.matched()) {
+            throw new CommandFailedException("nothing was deleted, because no store knows a topic "
+                    + (pattern ? "that matches '" : "'") + topic + "'; 'banyan topic list' lists the stored topics");
+        }
+        if (!report.complete()) {
+            throw new CommandFailedException("the purge is recorded, but pending on " + pending(report)
+                    + "; follow it with 'banyan topic purges'");
+        }
+    }
+
+    private static String pending(PurgeReport report) {
+        return report.pending().entrySet().stream()
+                .map(store -> store.getKey() + " (" + store.getValue() + ")")
+                .collect(Collectors.joining(", "));
+    }
+
+    @Command(
+            name = "purges",
+            description = {
+                "List the latest purges and their pending stores.",
+                "Shows the latest purge of up to 100 topics and patterns, newest first."
+            },
+            footer = {"banyan topic purges"})
+    void purges(@Option(names = "--json", description = "Print the result as a JSON array.") boolean json) {
+        List<PurgeReport> purges = node.client().purges();
+        if (json) {
+            console.printJson(purges);
+        } else if (purges.isEmpty()) {
+            console.print("no purges");
+        } else {
+            Table table = new Table()
+                    .name("topic")
+                    .text("requested", 1)
+                    .text("author", 2)
+                    .text("purged", 3)
+                    .name("pending");
+            purges.forEach(purge -> table.row(List.of(
+                    purge.topic(),
+                    purge.requestedAt(),
+                    purge.author(),
+                    String.join(" ", purge.purged()),
+                    purge.complete() ? "-" : pending(purge))));
+            console.print(table);
+        }
     }
 }

@@ -3,6 +3,7 @@ package dev.banyan.server.cli.inspect;
 import dev.banyan.server.admin.json.TreeReport;
 import dev.banyan.server.cli.CommandFailedException;
 import dev.banyan.server.cli.Console;
+import dev.banyan.server.cli.UsageException;
 import dev.banyan.server.cli.options.NodeOptions;
 import dev.banyan.server.cli.text.Listing;
 import java.util.List;
@@ -12,11 +13,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code banyan tree}: the tree of a running node's group. */
 @Command(
@@ -47,10 +45,6 @@ public final class TreeCommand implements Runnable {
     @Mixin
     private final NodeOptions node = new NodeOptions();
 
-    @Spec
-    @SuppressWarnings("NullAway.Init") // picocli sets it before any method runs
-    private CommandSpec spec;
-
     TreeCommand(Console console) {
         this.console = console;
     }
@@ -58,7 +52,7 @@ public final class TreeCommand implements Runnable {
     @Override
     public void run() {
         if (depth != null && depth < 0) {
-            throw new ParameterException(spec.commandLine(), "--depth must be 0 or more, was " + depth);
+            throw new UsageException("--depth must be 0 or more, was " + depth);
         }
         TreeReport report = node.client().tree();
         if (member != null && new TreeShape(report).node(member).isEmpty()) {

@@ -3,7 +3,6 @@ package dev.banyan.server.cli.login;
 import dev.banyan.server.access.AccessToken;
 import dev.banyan.server.cli.CommandFailedException;
 import dev.banyan.server.cli.Console;
-import dev.banyan.server.cli.ExitCode;
 import dev.banyan.server.cli.Stdin;
 import dev.banyan.server.cli.client.RemoteNode;
 import dev.banyan.server.cli.client.StoredLogin;
@@ -55,9 +54,8 @@ public final class LoginCommand implements Runnable {
     @Override
     public void run() {
         if (!arguments.isEmpty() && !arguments.equals(List.of("-"))) {
-            throw new CommandFailedException(
-                    "login takes no argument, because other users can see those; enter the token at the prompt, or pipe it in",
-                    ExitCode.USAGE);
+            throw CommandFailedException.usage(
+                    "login takes no argument, because other users can see those; enter the token at the prompt, or pipe it in");
         }
         NodeChoice choice = new NodeChoice(NodeOptions.defaultFile(), console.environment());
         if (print) {

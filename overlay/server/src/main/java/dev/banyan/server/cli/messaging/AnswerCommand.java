@@ -6,6 +6,7 @@ import dev.banyan.server.cli.CommandFailedException;
 import dev.banyan.server.cli.Console;
 import dev.banyan.server.cli.DurationConverter;
 import dev.banyan.server.cli.Json;
+import dev.banyan.server.cli.Threads;
 import dev.banyan.server.cli.client.LineStream;
 import dev.banyan.server.cli.client.QueryClient;
 import dev.banyan.server.cli.options.NodeOptions;
@@ -127,8 +128,8 @@ public final class AnswerCommand implements Runnable {
         }
         try {
             CompletableFuture<byte[]> output = new CompletableFuture<>();
-            background(() -> read(program, output));
-            background(() -> write(program, question));
+            Threads.daemon("answer", () -> read(program, output)).start();
+            Threads.daemon("answer", () -> write(program, question)).start();
             byte[] answer = output.get(endNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
             if (answer.length > ANSWER_BYTES_MAX) {
                 throw new CommandFailedException("the response is too long: " + name + " printed more than "
@@ -155,12 +156,6 @@ public final class AnswerCommand implements Runnable {
             program.descendants().forEach(ProcessHandle::destroyForcibly);
             program.destroyForcibly();
         }
-    }
-
-    private static void background(Runnable task) {
-        Thread thread = new Thread(task, "answer");
-        thread.setDaemon(true);
-        thread.start();
     }
 
     private static void read(Process program, CompletableFuture<byte[]> output) {

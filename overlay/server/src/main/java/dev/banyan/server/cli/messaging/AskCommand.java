@@ -85,10 +85,7 @@ public final class AskCommand implements Runnable {
     @Override
     public void run() {
         AdminClient client = node.client();
-        // Prints the current matches. The node gets the selector itself, so that it also counts members that are down.
-        targets.members(console, client);
-        List<String> selection =
-                targets.where().map(where -> where.restrict(targets.to())).orElse(targets.to());
+        List<String> selection = targets.selection(console, client, true);
         AnswersReport report = client.queries().ask(topic, text, timeout, selection);
         Listing listing = new Listing(console.outIsTerminal() && !all);
         List<String> without = report.without().stream()

@@ -5,14 +5,15 @@ import dev.banyan.overlay.base.platform.Programs;
 import dev.banyan.server.admin.json.TopicLine;
 import dev.banyan.server.cli.CommandFailedException;
 import dev.banyan.server.cli.ExitCode;
+import dev.banyan.server.cli.Waiting;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.Base64;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 
 /** The shell command of {@code subscribe --exec}, which runs once for each message. Not thread-safe. */
 final class MessageProgram {
@@ -68,12 +69,7 @@ final class MessageProgram {
         pauseMillis =
                 name.equals(lastMessage) ? Math.min(PAUSE_MILLIS_MAX, Math.max(PAUSE_MILLIS_MIN, 2 * pauseMillis)) : 0;
         lastMessage = name;
-        try {
-            TimeUnit.MILLISECONDS.sleep(pauseMillis);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new CommandFailedException("interrupted", e);
-        }
+        Waiting.pause(Duration.ofMillis(pauseMillis));
     }
 
     private static String nameOf(TopicLine message) {
@@ -116,8 +112,7 @@ final class MessageProgram {
         } catch (IOException e) {
             throw new NotStarted(String.valueOf(e.getMessage()));
         } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new CommandFailedException("interrupted", e);
+            throw CommandFailedException.interrupted(e);
         }
     }
 

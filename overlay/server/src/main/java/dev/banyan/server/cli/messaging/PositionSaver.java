@@ -2,6 +2,7 @@ package dev.banyan.server.cli.messaging;
 
 import dev.banyan.server.cli.CommandFailedException;
 import dev.banyan.server.cli.Console;
+import dev.banyan.server.cli.Threads;
 import java.time.Duration;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -20,11 +21,8 @@ final class PositionSaver implements AutoCloseable {
     private final Console console;
     private final PrintedEvents printed;
     private final Node node;
-    private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(task -> {
-        Thread thread = new Thread(task, "banyan-acknowledger");
-        thread.setDaemon(true);
-        return thread;
-    });
+    private final ScheduledExecutorService timer =
+            Executors.newSingleThreadScheduledExecutor(task -> Threads.daemon("banyan-acknowledger", task));
     private boolean isFailing;
     private boolean isClosed;
 

@@ -4,7 +4,6 @@ import dev.banyan.server.admin.json.PublishReport;
 import dev.banyan.server.cli.CommandFailedException;
 import dev.banyan.server.cli.Console;
 import dev.banyan.server.cli.DurationConverter;
-import dev.banyan.server.cli.ExitCode;
 import dev.banyan.server.cli.Stdin;
 import dev.banyan.server.cli.client.AdminClient;
 import dev.banyan.server.cli.client.MessageSocket;
@@ -18,6 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -123,7 +123,7 @@ public final class PublishCommand implements Runnable {
     public void run() {
         Path path = file;
         if (path != null && message != null) {
-            throw new CommandFailedException("give either MESSAGE or --file, not both", ExitCode.USAGE);
+            throw CommandFailedException.usage("give either MESSAGE or --file, not both");
         }
         if (path != null && !Files.isReadable(path)) {
             throw new CommandFailedException("cannot read " + path + " (--file): not found or not readable");
@@ -171,7 +171,7 @@ public final class PublishCommand implements Runnable {
 
     private static void require(boolean condition, String problem) {
         if (!condition) {
-            throw new CommandFailedException(problem, ExitCode.USAGE);
+            throw CommandFailedException.usage(problem);
         }
     }
 
@@ -206,11 +206,7 @@ public final class PublishCommand implements Runnable {
     }
 
     private void show(PublishReport.OfMessage acknowledgement) {
-        if (json) {
-            console.printJson(acknowledgement);
-        } else {
-            console.print(text(acknowledgement));
-        }
+        console.printResult(json, acknowledgement, () -> List.of(text(acknowledgement)));
     }
 
     private static String text(PublishReport.OfMessage acknowledgement) {

@@ -3,7 +3,6 @@ package dev.banyan.server.cli.messaging;
 import dev.banyan.server.admin.json.ValueLine;
 import dev.banyan.server.cli.CommandFailedException;
 import dev.banyan.server.cli.Console;
-import dev.banyan.server.cli.ExitCode;
 import dev.banyan.server.cli.Json;
 import dev.banyan.server.cli.Stdin;
 import dev.banyan.server.cli.options.NodeOptions;
@@ -108,7 +107,7 @@ public final class StateCommand {
                     value.shown(),
                     age(value, now) + " ago",
                     Boolean.TRUE.equals(value.alive()) ? "" : "left the group")));
-            lines.lines(console.resultColumns()).forEach(console::print);
+            console.print(lines);
         }
     }
 
@@ -138,7 +137,7 @@ public final class StateCommand {
             @Option(names = "--allow-empty", description = "Store an empty value instead of refusing it.")
                     boolean allowEmpty) {
         if ((file == null) == (value == null)) {
-            throw new CommandFailedException("give either VALUE or --file", ExitCode.USAGE);
+            throw CommandFailedException.usage("give either VALUE or --file");
         }
         String text = file == null ? String.valueOf(value) : read(file);
         if (text.isEmpty() && !allowEmpty) {

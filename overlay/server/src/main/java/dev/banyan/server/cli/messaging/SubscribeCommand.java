@@ -10,6 +10,8 @@ import dev.banyan.server.cli.Console;
 import dev.banyan.server.cli.Json;
 import dev.banyan.server.cli.JvmSignals;
 import dev.banyan.server.cli.Signals;
+import dev.banyan.server.cli.UsageException;
+import dev.banyan.server.cli.Waiting;
 import dev.banyan.server.cli.client.AdminClient;
 import dev.banyan.server.cli.client.LineStream;
 import dev.banyan.server.cli.client.TopicClient;
@@ -25,15 +27,11 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code banyan subscribe}: prints the messages of a topic. */
 @Command(
@@ -184,10 +182,6 @@ public final class SubscribeCommand implements Runnable {
     @Mixin
     private final NodeOptions node = new NodeOptions();
 
-    @Spec
-    @SuppressWarnings("NullAway.Init") // picocli sets it before any method runs
-    private CommandSpec spec;
-
     public SubscribeCommand(Console console) {
         this(console, new JvmSignals());
     }
@@ -202,11 +196,10 @@ public final class SubscribeCommand implements Runnable {
     public void run() {
         String start = from.toLowerCase(Locale.ROOT);
         if (StartPositions.parse(start, Instant.now()).isEmpty()) {
-            throw new ParameterException(
-                    spec.commandLine(), "--from must be " + StartPositions.FORMS + ", was '" + from + "'");
+            throw new UsageException("--from must be " + StartPositions.FORMS + ", was '" + from + "'");
         }
         if (count < 1) {
-            throw new ParameterException(spec.commandLine(), "--count must be 1 or more, was " + count);
+            throw new UsageException("--count must be 1 or more, was " + count);
         }
         checkProcessing();
         program = exec == null ? null : new MessageProgram(exec);
@@ -238,21 +231,18 @@ public final class SubscribeCommand implements Runnable {
 
     private void checkProcessing() {
         if (exec != null && (json || exec.isBlank())) {
-            throw new ParameterException(
-                    spec.commandLine(), "--exec needs a command, and cannot be combined with --json");
+            throw new UsageException("--exec needs a command, and cannot be combined with --json");
         }
         if (maxDeliveries == null && deadLetter == null) {
             return;
         }
         if (maxDeliveries == null || deadLetter == null || durable == null) {
-            throw new ParameterException(
-                    spec.commandLine(),
-                    "a delivery limit requires all of --durable, --max-deliveries and --dead-letter");
+            throw new UsageException("a delivery limit requires all of --durable, --max-deliveries and --dead-letter");
         }
         try {
             DeliveryLimit unused = new DeliveryLimit(maxDeliveries, deadLetter);
         } catch (IllegalArgumentException e) {
-            throw new ParameterException(spec.commandLine(), String.valueOf(e.getMessage()), e);
+            throw new UsageException(String.valueOf(e.getMessage()));
         }
     }
 
@@ -278,12 +268,7 @@ public final class SubscribeCommand implements Runnable {
             }
             delay = ready ? RETRY_MIN : Collections.min(List.of(delay.multipliedBy(2), RETRY_MAX));
             ready = false;
-            try {
-                TimeUnit.MILLISECONDS.sleep(delay.toMillis());
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-                throw new CommandFailedException("interrupted", e);
-            }
+            Waiting.pause(delay);
         }
     }
 
@@ -437,7 +422,7 @@ public final class SubscribeCommand implements Runnable {
             if (maxDeliveries != null) {
                 saver.decline();
             }
-            throw new CommandFailedException(String.valueOf(e.getMessage()), e);
+            throw new CommandFailedException(e);
         }
     }
 

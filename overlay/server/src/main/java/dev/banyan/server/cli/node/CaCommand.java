@@ -2,14 +2,13 @@ package dev.banyan.server.cli.node;
 
 import com.typesafe.config.ConfigUtil;
 import dev.banyan.overlay.net.security.SecuritySettings;
-import dev.banyan.overlay.node.config.NodeConfig;
 import dev.banyan.server.cli.CommandFailedException;
 import dev.banyan.server.cli.Console;
-import dev.banyan.server.cli.ExitCode;
 import dev.banyan.server.cli.identity.AdoptCommand;
 import dev.banyan.server.cli.identity.BackupCommand;
 import dev.banyan.server.cli.identity.EndorseCommand;
 import dev.banyan.server.cli.identity.RestoreCommand;
+import dev.banyan.server.cli.identity.SetupOptions;
 import dev.banyan.server.cli.text.ShellWord;
 import dev.banyan.server.identity.ca.CaDirectory;
 import java.io.IOException;
@@ -18,7 +17,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
-import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -71,12 +69,12 @@ public final class CaCommand {
                             defaultValue = "3650",
                             description = "Validity of the CA in days (default: ${DEFAULT-VALUE}).")
                     int days) {
-        requireName("--cluster", cluster, NodeConfig.isName(cluster), "");
+        SetupOptions.requireClusterName(cluster);
         Instant end;
         try {
             end = new CaDirectory(directory).create(cluster, lifetime(days), Instant.now());
         } catch (IOException e) {
-            throw new CommandFailedException(String.valueOf(e.getMessage()), e);
+            throw new CommandFailedException(e);
         }
         console.print("created a CA for cluster " + cluster + " in " + directory + ", valid until " + day(end));
         console.note("next, for each node: banyan ca issue NODE"
@@ -121,8 +119,7 @@ public final class CaCommand {
                     List<Path> others,
             @Option(names = "--edge", description = "Restrict the certificate to the edge role.") boolean edge,
             @Option(names = "--replace", description = "Overwrite existing files.") boolean replace) {
-        requireName(
-                "NODE", node, NodeConfig.isNodeName(node), ", or a fully qualified host name of up to 128 characters");
+        SetupOptions.requireNodeName("NODE", node);
         Path target = into == null ? directory.resolve(node) : into;
         CaDirectory.Issued issued;
         try {
@@ -132,7 +129,7 @@ public final class CaCommand {
                                     node, lifetime(days), target, others == null ? List.of() : others, replace, edge),
                             Instant.now());
         } catch (IOException e) {
-            throw new CommandFailedException(String.valueOf(e.getMessage()), e);
+            throw new CommandFailedException(e);
         }
         settings(issued.files()).forEach(console::print);
         console.note(
@@ -142,30 +139,21 @@ public final class CaCommand {
     }
 
     private static List<String> settings(SecuritySettings.Files files) {
-        List<String> lines = new ArrayList<>(List.of("banyan.security {"));
-        lines.add("  certificate = " + quoted(files.certificate()));
-        lines.add("  key = " + quoted(files.key()));
-        lines.add("  trusted = " + quoted(files.trusted()));
-        lines.add("}");
-        return lines;
+        return List.of(
+                "banyan.security {",
+                "  certificate = " + quoted(files.certificate()),
+                "  key = " + quoted(files.key()),
+                "  trusted = " + quoted(files.trusted()),
+                "}");
     }
 
     private static String quoted(Path file) {
         return ConfigUtil.quoteString(file.toAbsolutePath().normalize().toString());
     }
 
-    private static void requireName(String what, String name, boolean valid, String alternative) {
-        if (!valid) {
-            throw new CommandFailedException(
-                    what + " must be 1 to 64 letters, digits, '_' or '-', starting with a letter or digit" + alternative
-                            + ", was '" + name + "'",
-                    ExitCode.USAGE);
-        }
-    }
-
     private static Duration lifetime(int days) {
         if (days < 1 || days > 36_500) {
-            throw new CommandFailedException("--days must be 1 to 36500, was " + days, ExitCode.USAGE);
+            throw CommandFailedException.usage("--days must be 1 to 36500, was " + days);
         }
         return Duration.ofDays(days);
     }

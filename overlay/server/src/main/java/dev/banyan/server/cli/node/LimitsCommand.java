@@ -74,11 +74,7 @@ public final class LimitsCommand implements Runnable {
         LimitsRequest changes = new LimitsRequest(text(up), text(down), text(source), text(crossSite));
         AdminClient client = node.client();
         LimitsReport limits = changes.isEmpty() ? client.limits() : client.changeLimits(changes);
-        if (json) {
-            console.printJson(limits);
-        } else {
-            Wrapping.lines(LimitsText.of(limits), console.resultColumns(), 2).forEach(console::print);
-        }
+        console.printResult(json, limits, () -> Wrapping.lines(LimitsText.of(limits), console.resultColumns(), 2));
     }
 
     private static Optional<String> text(@Nullable BitRate rate) {

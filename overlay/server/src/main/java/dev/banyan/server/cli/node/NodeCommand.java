@@ -140,7 +140,7 @@ public final class NodeCommand implements Runnable, OwnLogging {
                     @Nullable
                     Path file) {
         if (check || !allOverrides().isEmpty()) {
-            throw new CommandFailedException("'node reset' accepts only --config", ExitCode.USAGE);
+            throw CommandFailedException.usage("'node reset' accepts only --config");
         }
         new IdentityReset(file == null ? config : file).run(console);
     }
@@ -220,7 +220,7 @@ public final class NodeCommand implements Runnable, OwnLogging {
             return runner.start(settings, process);
         } catch (OverlayException | UnavailableSettingException e) {
             // Not exit code 2, after which systemd would not start the node again.
-            throw new CommandFailedException(String.valueOf(e.getMessage()), e);
+            throw new CommandFailedException(e);
         }
     }
 

@@ -2,7 +2,6 @@ package dev.banyan.server.cli.node;
 
 import dev.banyan.server.cli.CommandFailedException;
 import dev.banyan.server.cli.DurationConverter;
-import dev.banyan.server.cli.ExitCode;
 import dev.banyan.server.cli.Waiting;
 import dev.banyan.tree.config.Durations;
 import java.io.IOException;
@@ -98,15 +97,13 @@ final class StartReport {
             return Optional.empty();
         }
         if (!environment.containsKey("RUNTIME_DIRECTORY")) {
-            throw new CommandFailedException(
-                    TIMEOUT_VARIABLE
-                            + " needs RuntimeDirectory=banyan and RuntimeDirectoryPreserve=restart in the unit",
-                    ExitCode.USAGE);
+            throw CommandFailedException.usage(TIMEOUT_VARIABLE
+                    + " needs RuntimeDirectory=banyan and RuntimeDirectoryPreserve=restart in the unit");
         }
         try {
             return Optional.of(new DurationConverter().convert(text));
         } catch (TypeConversionException e) {
-            throw new CommandFailedException(TIMEOUT_VARIABLE + ": " + e.getMessage(), ExitCode.USAGE);
+            throw CommandFailedException.usage(TIMEOUT_VARIABLE + ": " + e.getMessage());
         }
     }
 

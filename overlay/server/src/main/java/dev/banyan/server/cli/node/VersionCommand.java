@@ -3,6 +3,7 @@ package dev.banyan.server.cli.node;
 import dev.banyan.overlay.base.platform.OperatingSystem;
 import dev.banyan.overlay.group.status.BuildVersion;
 import dev.banyan.server.cli.Console;
+import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.IVersionProvider;
 import picocli.CommandLine.Option;
@@ -51,11 +52,7 @@ public final class VersionCommand implements Runnable, IVersionProvider {
     @Override
     public void run() {
         Versions versions = Versions.current();
-        if (json) {
-            console.printJson(versions);
-        } else {
-            console.print(versions.line());
-        }
+        console.printResult(json, versions, () -> List.of(versions.line()));
     }
 
     @Override

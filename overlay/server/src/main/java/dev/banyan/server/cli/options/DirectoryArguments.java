@@ -1,15 +1,13 @@
 package dev.banyan.server.cli.options;
 
 import dev.banyan.overlay.DirectoryOptions;
+import dev.banyan.server.cli.UsageException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** The options for reading a directory and retaining its versions. */
 public final class DirectoryArguments {
@@ -49,19 +47,13 @@ public final class DirectoryArguments {
                     + " the last value; at first, 1). A previous version always remains for at least 10 minutes.")
     private @Nullable Integer keepVersions;
 
-    @Spec(Spec.Target.MIXEE)
-    @SuppressWarnings("NullAway.Init") // picocli sets it before any method runs
-    private CommandSpec spec;
-
-    /** Throws {@link ParameterException} if a directory's own name would not tell its application from others. */
+    /** Throws {@link UsageException} if a directory's own name would not tell its application from others. */
     public void requireDistinctName(Path path) {
         String name = String.valueOf(path.getFileName());
         if (BUILD_DIRECTORIES.contains(name) && Files.isDirectory(path)) {
-            throw new ParameterException(
-                    spec.commandLine(),
-                    "any project can have a directory " + name
-                            + ", so one could replace another; name the application with --name, or confirm with --name "
-                            + name);
+            throw new UsageException("any project can have a directory " + name
+                    + ", so one could replace another; name the application with --name, or confirm with --name "
+                    + name);
         }
     }
 
@@ -75,7 +67,7 @@ public final class DirectoryArguments {
         return !executable.isEmpty();
     }
 
-    /** Returns the options, or throws {@link ParameterException}. */
+    /** Returns the options, or throws {@link UsageException}. */
     public DirectoryOptions options() {
         try {
             DirectoryOptions options = DirectoryOptions.defaults()
@@ -85,7 +77,7 @@ public final class DirectoryArguments {
                     .withOwners(withOwners);
             return keepVersions == null ? options : options.withKeepVersions(keepVersions);
         } catch (IllegalArgumentException e) {
-            throw new ParameterException(spec.commandLine(), "--keep-versions: " + e.getMessage());
+            throw new UsageException("--keep-versions: " + e.getMessage());
         }
     }
 }

@@ -5,7 +5,6 @@ import dev.banyan.overlay.node.config.NodeConfig;
 import dev.banyan.server.access.AccessToken;
 import dev.banyan.server.cli.CommandFailedException;
 import dev.banyan.server.cli.Console;
-import dev.banyan.server.cli.ExitCode;
 import dev.banyan.server.cli.client.RemoteNode;
 import dev.banyan.server.cli.client.StoredLogin;
 import java.nio.file.Files;
@@ -64,13 +63,12 @@ public record NodeChoice(Path config, Map<String, String> environment) {
                     StoredLogin.in(environment).read(), "the token that 'banyan login' has stored", console);
         }
         if (text == null) {
-            throw new CommandFailedException(
-                    "there is no token; set " + AccessToken.VARIABLE + ", or run 'banyan login'", ExitCode.USAGE);
+            throw CommandFailedException.usage(
+                    "there is no token; set " + AccessToken.VARIABLE + ", or run 'banyan login'");
         }
         if (text.isBlank()) {
-            throw new CommandFailedException(
-                    AccessToken.VARIABLE + " is empty; check that the secret is available to this job, or unset it",
-                    ExitCode.USAGE);
+            throw CommandFailedException.usage(
+                    AccessToken.VARIABLE + " is empty; check that the secret is available to this job, or unset it");
         }
         return new RemoteNode(RemoteNode.parse(text, VARIABLE), VARIABLE, console);
     }
@@ -80,11 +78,9 @@ public record NodeChoice(Path config, Map<String, String> environment) {
         String text = environment.get(AccessToken.VARIABLE);
         boolean hasToken = (text != null && AccessToken.resembles(text)) || StoredLogin.existsIn(environment);
         if (hasToken && !hasLocalNode()) {
-            throw new CommandFailedException(
-                    "'" + command
-                            + "' does not work with an access token; run it on a node's machine, as its user. The remote"
-                            + " commands are deploy, deployment, rollback, send, transfer, release, image, member and console",
-                    ExitCode.USAGE);
+            throw CommandFailedException.usage("'" + command
+                    + "' does not work with an access token; run it on a node's machine, as its user. The remote"
+                    + " commands are deploy, deployment, rollback, send, transfer, release, image, member and console");
         }
     }
 }

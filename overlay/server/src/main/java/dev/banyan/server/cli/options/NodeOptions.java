@@ -1,5 +1,6 @@
 package dev.banyan.server.cli.options;
 
+import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import dev.banyan.overlay.OverlaySettings;
 import dev.banyan.overlay.files.fetch.cache.ContentCache;
@@ -8,7 +9,6 @@ import dev.banyan.overlay.node.config.NodeConfig;
 import dev.banyan.server.access.AccessToken;
 import dev.banyan.server.cli.CommandFailedException;
 import dev.banyan.server.cli.Console;
-import dev.banyan.server.cli.ExitCode;
 import dev.banyan.server.cli.client.AdminClient;
 import dev.banyan.server.cli.client.NodeAddress;
 import dev.banyan.server.cli.client.RemoteNode;
@@ -72,6 +72,13 @@ public final class NodeOptions {
                 : Path.of(System.getProperty("banyan.home", ""), "conf", "node.conf");
     }
 
+    /** Whether a path names the {@linkplain #installed installation's configuration file}. */
+    public static boolean isInstalled(Path file) {
+        return file.toAbsolutePath()
+                .normalize()
+                .equals(installed().toAbsolutePath().normalize());
+    }
+
     /** The selected configuration file. */
     public Path file() {
         return config;
@@ -80,7 +87,7 @@ public final class NodeOptions {
     /** Selects the file that {@code --directory} implies. */
     public void select(Path file) {
         if (!isDefault()) {
-            throw new CommandFailedException("pass either --directory or --node", ExitCode.USAGE);
+            throw CommandFailedException.usage("pass either --directory or --node");
         }
         config = file;
     }
@@ -106,8 +113,8 @@ public final class NodeOptions {
             config = installed();
         }
         if (!overrides.isEmpty() && Files.notExists(config)) {
-            throw new CommandFailedException(
-                    "--set needs the missing file " + config + "; choose a place with --directory", ExitCode.USAGE);
+            throw CommandFailedException.usage(
+                    "--set needs the missing file " + config + "; choose a place with --directory");
         }
         return config.toAbsolutePath().normalize();
     }
@@ -115,14 +122,16 @@ public final class NodeOptions {
     /** Returns the node's state directory, without validating other settings. */
     public Path stateDirectory() {
         explainMissingNode();
-        String directory = (overrides.isEmpty()
-                        ? NodeConfig.glance(config)
-                        : settings().config())
-                .getString("banyan.state-directory");
+        String directory = unvalidated().getString("banyan.state-directory");
         if (directory.isEmpty()) {
             throw new ConfigException.Generic(config + ": banyan.state-directory is not set; set it");
         }
         return Path.of(directory);
+    }
+
+    /** Without overrides, avoids the cost of loading the complete settings. */
+    private Config unvalidated() {
+        return overrides.isEmpty() ? NodeConfig.glance(config) : settings().config();
     }
 
     /** Returns these options, each preceded by a space, for use in a suggested command. */
@@ -157,8 +166,7 @@ public final class NodeOptions {
 
     /** Returns the cache directory of a node that has a state directory, without validating other settings. */
     public Path cacheDirectory() {
-        Section banyan = Section.at(
-                overrides.isEmpty() ? NodeConfig.glance(config) : settings().config(), "banyan");
+        Section banyan = Section.at(unvalidated(), "banyan");
         return OriginSettings.directory(banyan.section("origin"), banyan.optionalPath("state-directory"))
                 .orElseThrow();
     }

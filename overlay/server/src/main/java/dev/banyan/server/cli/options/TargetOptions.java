@@ -6,6 +6,7 @@ import dev.banyan.overlay.group.Recipients;
 import dev.banyan.server.admin.json.MemberLine;
 import dev.banyan.server.cli.CommandFailedException;
 import dev.banyan.server.cli.Console;
+import dev.banyan.server.cli.UsageException;
 import dev.banyan.server.cli.client.AdminClient;
 import dev.banyan.server.cli.text.Format;
 import dev.banyan.server.cli.text.ShellWord;
@@ -17,8 +18,6 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** The options {@code --to} and {@code --where}, which choose the members that a command addresses. */
 public final class TargetOptions {
@@ -36,10 +35,6 @@ public final class TargetOptions {
                     + " stage=test,role!=db. With --to, a member must match both options.")
     private List<String> where = List.of();
 
-    @Spec(Spec.Target.MIXEE)
-    @SuppressWarnings("NullAway.Init") // picocli sets it before any method runs
-    private CommandSpec spec;
-
     /** Whether either option was given. */
     public boolean isGiven() {
         return !to.isEmpty() || !where.isEmpty();
@@ -51,8 +46,7 @@ public final class TargetOptions {
         for (String value : to) {
             // An unset shell variable, as in --to "$A,$B", must not select all members.
             if (value.replace(',', ' ').isBlank()) {
-                throw new ParameterException(
-                        spec.commandLine(), "--to '" + value + "' names no member; omit it to address all members");
+                throw new UsageException("--to '" + value + "' names no member; omit it to address all members");
             }
             entries.addAll(List.of(value.split(",")));
         }
@@ -61,22 +55,22 @@ public final class TargetOptions {
 
     /** The conditions of all {@code --where} options. */
     public Optional<Selector> where() {
-        return selector(where, spec);
+        return selector(where);
     }
 
     /** Parses the values of a command's {@code --where} options; empty if there are none. */
-    public static Optional<Selector> selector(List<String> where, CommandSpec spec) {
+    public static Optional<Selector> selector(List<String> where) {
         try {
             return where.isEmpty() ? Optional.empty() : Optional.of(Selector.parse(String.join(",", where)));
         } catch (IllegalArgumentException e) {
-            throw new ParameterException(spec.commandLine(), "--where: " + e.getMessage());
+            throw new UsageException("--where: " + e.getMessage());
         }
     }
 
-    /** Throws {@link ParameterException} if both {@code --all-members} and {@code --where} were typed. */
+    /** Throws {@link UsageException} if both {@code --all-members} and {@code --where} were typed. */
     public static void requireNoSelector(boolean allMembers, CommandSpec spec) {
         if (allMembers && spec.commandLine().getParseResult().hasMatchedOption("--where")) {
-            throw new ParameterException(spec.commandLine(), "--all-members and --where exclude each other; omit one");
+            throw new UsageException("--all-members and --where exclude each other; omit one");
         }
     }
 
@@ -134,7 +128,7 @@ public final class TargetOptions {
             chosen = new ArrayList<>(
                     Recipients.resolve(selector.map(it -> it.restrict(listed)).orElse(listed), known));
         } catch (OverlayException e) {
-            throw new CommandFailedException(String.valueOf(e.getMessage()), e);
+            throw new CommandFailedException(e);
         }
         // A remote node omits itself.
         if (!withSelf && !client.isRemote()) {

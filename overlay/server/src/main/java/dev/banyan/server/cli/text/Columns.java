@@ -21,13 +21,6 @@ public final class Columns {
         return Collections.nCopies(columns, Align.LEFT);
     }
 
-    /** Returns the alignments of a left-aligned name followed by right-aligned numbers. */
-    public static List<Align> figures(int columns) {
-        List<Align> aligns = new ArrayList<>(Collections.nCopies(columns, Align.RIGHT));
-        aligns.set(0, Align.LEFT);
-        return aligns;
-    }
-
     /**
      * Returns one line per row, without trailing spaces.
      *

@@ -2,7 +2,6 @@ package dev.banyan.server.cli.text;
 
 import dev.banyan.server.cli.text.Columns.Align;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.TreeSet;
@@ -10,7 +9,7 @@ import java.util.function.Function;
 
 /** Draws trees as text, with one line per node. Not thread-safe. */
 public final class TreeDrawing {
-    private final Lines lines;
+    private final Glyphs glyphs;
     private final Function<String, List<String>> children;
     private final Function<String, Row> rowOf;
     private final List<Line> rows = new ArrayList<>();
@@ -19,21 +18,8 @@ public final class TreeDrawing {
     /** @param branches the prefix of the label */
     private record Line(String branches, Row row) {}
 
-    /** The pieces a tree is drawn with. */
-    private enum Lines {
-        UNICODE("├─ ", "└─ ", "│  "),
-        ASCII("|- ", "`- ", "|  ");
-
-        private final String branch;
-        private final String lastBranch;
-        private final String passing;
-
-        Lines(String branch, String lastBranch, String passing) {
-            this.branch = branch;
-            this.lastBranch = lastBranch;
-            this.passing = passing;
-        }
-    }
+    /** @param passing the vertical line beside the descendants of a child that is not the last */
+    private record Glyphs(String branch, String lastBranch, String passing) {}
 
     /**
      * The content of a node's line.
@@ -56,7 +42,7 @@ public final class TreeDrawing {
      * @param rowOf returns the content of a node's line
      */
     public TreeDrawing(boolean unicode, Function<String, List<String>> children, Function<String, Row> rowOf) {
-        this.lines = unicode ? Lines.UNICODE : Lines.ASCII;
+        this.glyphs = unicode ? new Glyphs("├─ ", "└─ ", "│  ") : new Glyphs("|- ", "`- ", "|  ");
         this.children = children;
         this.rowOf = rowOf;
     }
@@ -78,14 +64,9 @@ public final class TreeDrawing {
             add(
                     next.get(i),
                     indent + below,
-                    last ? lines.lastBranch : lines.branch,
-                    last ? " ".repeat(lines.passing.length()) : lines.passing);
+                    last ? glyphs.lastBranch() : glyphs.branch(),
+                    last ? " ".repeat(glyphs.passing().length()) : glyphs.passing());
         }
-    }
-
-    /** Those of {@code nodes} that are not drawn, in their order. */
-    public List<String> missing(Collection<String> nodes) {
-        return nodes.stream().filter(node -> !drawn.contains(node)).toList();
     }
 
     /** The lines of the drawing. */

@@ -2,11 +2,13 @@ package dev.banyan.server.cli.transfer;
 
 import dev.banyan.overlay.base.platform.NameRules;
 import dev.banyan.server.cli.CommandFailedException;
+import dev.banyan.server.cli.UsageException;
 import java.io.IOException;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Validates the file names that users give. */
 public final class FileNames {
@@ -50,6 +52,15 @@ public final class FileNames {
                     && path.toString().equals(text);
         } catch (InvalidPathException e) {
             return false;
+        }
+    }
+
+    /** Throws {@link UsageException} unless the value of an option is absent or {@linkplain #isValid valid}. */
+    static void requireValid(String option, @Nullable String name) {
+        if (name != null && !isValid(name)) {
+            throw new UsageException(violation(name)
+                    .map(rule -> option + ": " + rule)
+                    .orElse(option + " must be a file name without a path, was '" + name + "'"));
         }
     }
 }

@@ -182,8 +182,7 @@ final class FileReception {
         } catch (ExecutionException e) {
             throw new CommandFailedException("cannot join group " + name + ": " + e.getCause(), e);
         } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new CommandFailedException("interrupted", e);
+            throw CommandFailedException.interrupted(e);
         }
     }
 

@@ -14,6 +14,7 @@ import dev.banyan.server.cli.JvmSignals;
 import dev.banyan.server.cli.LeaveOnSignal;
 import dev.banyan.server.cli.LogLevel;
 import dev.banyan.server.cli.Signals;
+import dev.banyan.server.cli.UsageException;
 import dev.banyan.server.service.ServiceFiles;
 import dev.banyan.tree.config.Section;
 import java.io.IOException;
@@ -28,11 +29,8 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code banyan receive}: receives one file with a temporary node. */
 @Command(
@@ -120,10 +118,6 @@ public final class ReceiveCommand implements Runnable {
     @Option(names = "--json", description = "Print the result as a JSON object.")
     private boolean json;
 
-    @Spec
-    @SuppressWarnings("NullAway.Init") // picocli sets it before any method runs
-    private CommandSpec spec;
-
     ReceiveCommand(Console console) {
         this(console, Overlay::start, new JvmSignals());
     }
@@ -137,21 +131,13 @@ public final class ReceiveCommand implements Runnable {
 
     @Override
     public void run() {
-        Optional.ofNullable(file).flatMap(FileNames::violation).ifPresent(rule -> {
-            throw new ParameterException(spec.commandLine(), "--file: " + rule);
-        });
-        if (file != null && !FileNames.isValid(file)) {
-            throw new ParameterException(
-                    spec.commandLine(), "--file must be a file name without a path, was '" + file + "'");
-        }
+        FileNames.requireValid("--file", file);
         if (into.toString().isEmpty()) {
-            throw new ParameterException(
-                    spec.commandLine(),
+            throw new UsageException(
                     "--into is empty, as after an unset variable; for the current directory, pass --into .");
         }
         if (seeds.isEmpty() == edgeSeeds.isEmpty()) {
-            throw new ParameterException(
-                    spec.commandLine(),
+            throw new UsageException(
                     "give either --seed=HOST:PORT to join as a core node, or --edge-seed=HOST:PORT to join as an edge node");
         }
         Path directory = directory();
@@ -163,15 +149,11 @@ public final class ReceiveCommand implements Runnable {
         try {
             result = receive(settings(staging), staging, directory);
         } catch (OverlayException e) {
-            throw new CommandFailedException(String.valueOf(e.getMessage()), e);
+            throw new CommandFailedException(e);
         } finally {
             remove(staging);
         }
-        if (json) {
-            console.printJson(result);
-        } else {
-            console.print(result.path());
-        }
+        console.printResult(json, result, () -> List.of(result.path()));
     }
 
     private FileReception.Result receive(OverlaySettings settings, Path staging, Path directory) {

@@ -105,7 +105,7 @@ public final class ReleasesCommand implements Runnable {
             console.note(
                     "banyan: no member has received " + (name == null ? "a directory" : "a directory named " + name));
         } else {
-            table.lines(console.resultColumns()).forEach(console::print);
+            console.print(table);
         }
         report.versions().stream()
                 .map(Version::name)

@@ -10,6 +10,7 @@ import dev.banyan.server.cli.Console;
 import dev.banyan.server.cli.JvmSignals;
 import dev.banyan.server.cli.Signals;
 import dev.banyan.server.cli.Stdin;
+import dev.banyan.server.cli.UsageException;
 import dev.banyan.server.cli.client.AdminClient;
 import dev.banyan.server.cli.options.DirectoryArguments;
 import dev.banyan.server.cli.options.LimitConverter;
@@ -32,7 +33,6 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
@@ -174,21 +174,12 @@ public final class SendCommand implements Runnable {
 
     private SendReport begin(AdminClient client) {
         if (file.toString().isEmpty()) {
-            throw new ParameterException(
-                    spec.commandLine(),
-                    "FILE is an empty string; is a variable unset? Use . for the working directory");
+            throw new UsageException("FILE is an empty string; is a variable unset? Use . for the working directory");
         }
         boolean piped = file.toString().equals(STDIN);
-        Optional.ofNullable(name).flatMap(FileNames::violation).ifPresent(rule -> {
-            throw new ParameterException(spec.commandLine(), "--name: " + rule);
-        });
-        if (name != null && !FileNames.isValid(name)) {
-            throw new ParameterException(
-                    spec.commandLine(), "--name must be a file name without a path, was '" + name + "'");
-        }
+        FileNames.requireValid("--name", name);
         if (directories.withOwners() && (piped || Files.isRegularFile(file))) {
-            throw new ParameterException(
-                    spec.commandLine(), "--owner applies only to a directory; send the file in one, or omit --owner");
+            throw new UsageException("--owner applies only to a directory; send the file in one, or omit --owner");
         }
         if (!piped) {
             requireNoUrl();
@@ -196,8 +187,7 @@ public final class SendCommand implements Runnable {
                 directories.requireDistinctName(file.toAbsolutePath().normalize());
             }
             if (mode != null) {
-                throw new ParameterException(
-                        spec.commandLine(), "--mode applies only to stdin; a file keeps its own mode");
+                throw new UsageException("--mode applies only to stdin; a file keeps its own mode");
             }
             return client.transfers()
                     .send(
@@ -206,17 +196,16 @@ public final class SendCommand implements Runnable {
                             options(client, OptionalInt.empty()));
         }
         if (name == null) {
-            throw new ParameterException(spec.commandLine(), "sending stdin requires a name: send - --name NAME");
+            throw new UsageException("sending stdin requires a name: send - --name NAME");
         }
         if (dryRun) {
-            throw new ParameterException(spec.commandLine(), "--dry-run cannot be used with stdin");
+            throw new UsageException("--dry-run cannot be used with stdin");
         }
         if (directories.namesExecutables()) {
-            throw new ParameterException(spec.commandLine(), "--executable cannot be used with stdin");
+            throw new UsageException("--executable cannot be used with stdin");
         }
         if (mode != null && !mode.matches("0?[0-7]{3}")) {
-            throw new ParameterException(
-                    spec.commandLine(), "--mode must be octal permissions such as 600, was '" + mode + "'");
+            throw new UsageException("--mode must be octal permissions such as 600, was '" + mode + "'");
         }
         OptionalInt permissions = mode == null ? stdin.mode() : OptionalInt.of(Integer.parseInt(mode, 8));
         return client.transfers().send(stdin, name, options(client, permissions));
@@ -259,13 +248,8 @@ public final class SendCommand implements Runnable {
             String shown = HttpUrl.redact(typed);
             throw new CommandFailedException(shown + " is a URL, not a file; use 'banyan get' or"
                     + " 'banyan preload', or pipe it: "
-                    + piped(
-                            "curl -fL " + (shown.equals(typed) ? ShellWord.of(typed) : "URL"),
-                            last == null ? "NAME" : last));
+                    + "curl -fL " + (shown.equals(typed) ? ShellWord.of(typed) : "URL") + " | banyan send - --name "
+                    + ShellWord.of(last == null ? "NAME" : last) + node.typed());
         }
-    }
-
-    private String piped(String source, String as) {
-        return source + " | banyan send - --name " + ShellWord.of(as) + node.typed();
     }
 }

@@ -1,13 +1,22 @@
 package dev.banyan.server.cli.transfer;
 
+import dev.banyan.server.admin.json.BottleneckReport;
+import dev.banyan.server.admin.json.SendReport;
+import dev.banyan.server.admin.json.TransferMembers;
 import dev.banyan.server.admin.json.TransferReport;
+import dev.banyan.server.cli.CommandFailedException;
 import dev.banyan.server.cli.Console;
 import dev.banyan.server.cli.client.TransferClient;
+import dev.banyan.server.cli.options.LimitConverter;
 import dev.banyan.server.cli.options.NodeOptions;
+import dev.banyan.server.cli.text.Listing;
+import dev.banyan.tree.config.BitRate;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
 /** {@code banyan transfer}: the transfers at a running node. */
 @Command(
@@ -16,9 +25,10 @@ import picocli.CommandLine.Option;
             "List, inspect, limit or cancel transfers.",
             "Commands such as 'banyan send' and 'banyan preload' start transfers. With --detach, they print the transfer ID."
         },
-        footer = {"banyan transfer list", "banyan transfer status node-1/1700000000000/3"},
-        subcommands = {TransferStatusCommand.class, TransferLimitCommand.class, TransferCancelCommand.class})
+        footer = {"banyan transfer list", "banyan transfer status node-1/1700000000000/3"})
 public final class TransferCommand {
+    private static final String ID = "The transfer ID, as listed by 'banyan transfer list'.";
+
     private final Console console;
 
     @Mixin
@@ -28,8 +38,7 @@ public final class TransferCommand {
         this.console = console;
     }
 
-    /** Returns a client for the node that this command or its subcommand selects. */
-    TransferClient client() {
+    private TransferClient client() {
         return node.localOrRemoteClient(console).transfers();
     }
 
@@ -60,5 +69,87 @@ public final class TransferCommand {
         } else {
             TransferTable.of(transfers, console.resultColumns()).forEach(console::print);
         }
+    }
+
+    @Command(
+            name = "status",
+            description = {
+                "Show each recipient's progress in a transfer.",
+                "Works during and after the transfer. Run this on the source; any other node knows only its"
+                        + " own progress. In a group with several sites, any node also shows the bytes between them.",
+                "For a running transfer, it measures for a few seconds what holds back the slowest recipient."
+            },
+            footer = {"banyan transfer status node-1/1700000000000/3"})
+    void status(
+            @Parameters(paramLabel = "ID", converter = TransferIdConverter.class, description = ID) String id,
+            @Option(
+                            names = "--all",
+                            description =
+                                    "List all recipients on a terminal, not only the 50 that are furthest behind.")
+                    boolean all,
+            @Option(names = "--json", description = "Print the result as a JSON object.") boolean json) {
+        TransferMembers found = client().recipients(id);
+        TransferMembers report = found.with(
+                found.crossSite() == null ? null : client().links(id).crossSite(),
+                isRunning(found) ? bottleneck(id) : null);
+        console.printResult(
+                json,
+                report,
+                () -> RecipientsText.of(report, console.resultColumns(), new Listing(console.outIsTerminal() && !all)));
+    }
+
+    /** A download has an outcome as soon as this node has the file, while it may still supply others. */
+    private static boolean isRunning(TransferMembers found) {
+        return found.transfer().outcome() == null
+                || found.members().stream().anyMatch(member -> member.state().equals("RECEIVING"));
+    }
+
+    private BottleneckReport.@Nullable Finding bottleneck(String id) {
+        try {
+            return client().bottleneck(id).bottleneck();
+        } catch (CommandFailedException unavailable) {
+            // The progress report is valid without the measurement.
+            return null;
+        }
+    }
+
+    @Command(
+            name = "limit",
+            description = {
+                "Change the rate limit of a running transfer.",
+                "The limit applies to each node's total upload rate for this transfer. Run this on the"
+                        + " source of the transfer."
+            },
+            footer = {
+                "banyan transfer limit node-1/1700000000000/3 40mbit",
+                "banyan transfer limit node-1/1700000000000/3 none"
+            })
+    void limit(
+            @Parameters(index = "0", paramLabel = "ID", converter = TransferIdConverter.class, description = ID)
+                    String id,
+            @Parameters(
+                            index = "1",
+                            paramLabel = "RATE",
+                            converter = LimitConverter.class,
+                            description =
+                                    "Bits per second, such as 64kbit, 40mbit or 1.5gbit; 'none' removes the limit.")
+                    BitRate rate) {
+        client().limit(id, rate);
+        console.print(id + ": " + (rate.bitsPerSecond() == 0 ? "no limit" : "limited to " + rate + " per node"));
+    }
+
+    @Command(
+            name = "cancel",
+            description = {
+                "Cancel a transfer on all members.",
+                "Members delete their partial copies. Run this on the source of the transfer."
+            },
+            footer = {"banyan transfer cancel node-1/1700000000000/3"})
+    void cancel(@Parameters(paramLabel = "ID", converter = TransferIdConverter.class, description = ID) String id) {
+        SendReport report = client().cancel(id);
+        String had = report.verified() == 0
+                ? ""
+                : "; " + report.verified() + " of " + report.members() + " recipients already have the file";
+        console.print(id + ": cancelled" + had);
     }
 }

@@ -41,36 +41,28 @@ public final class TransferMonitor {
     private final Signals signals;
     private final NodeOptions node;
     private final WaitTarget wait;
-    private final Optional<Duration> limit;
     private final boolean json;
+    private Optional<Duration> limit = Optional.empty();
     private String advice = "; members that return within the source's banyan.bulk.keep still receive it";
 
     /** @param json whether to print the result as JSON */
     public TransferMonitor(Console console, Signals signals, NodeOptions node, WaitTarget wait, boolean json) {
-        this(console, signals, node, wait, Optional.empty(), json);
-    }
 
-    private TransferMonitor(
-            Console console,
-            Signals signals,
-            NodeOptions node,
-            WaitTarget wait,
-            Optional<Duration> limit,
-            boolean json) {
         this.console = console;
         this.signals = signals;
         this.node = node;
         this.wait = wait;
-        this.limit = limit;
+
         this.json = json;
     }
 
-    /** Returns a monitor that fails when it has waited this long for a transfer. The transfer continues. */
+    /** Makes the monitor fail when it has waited this long for a transfer. The transfer continues. */
     public TransferMonitor within(Optional<Duration> timeout) {
-        return new TransferMonitor(console, signals, node, wait, timeout, json);
+        limit = timeout;
+        return this;
     }
 
-    /** Sets the advice for the case that recipients are down. Call it last. */
+    /** Sets the advice for the case that recipients are down.  */
     TransferMonitor advising(String text) {
         advice = "; " + text;
         return this;

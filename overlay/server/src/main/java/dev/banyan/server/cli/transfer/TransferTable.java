@@ -22,7 +22,7 @@ final class TransferTable {
     static List<String> of(List<TransferReport> transfers, int width) {
         boolean whole = width == Integer.MAX_VALUE;
         boolean rejected = transfers.stream().anyMatch(t -> t.rejectedChunks() > 0);
-        boolean saved = transfers.stream().anyMatch(t -> savedBytes(t) > 0);
+        boolean saved = transfers.stream().anyMatch(t -> t.savings().totalBytes() > 0);
         Table table = new Table()
                 .text("id", 0)
                 .name("file")
@@ -50,15 +50,11 @@ final class TransferTable {
                     Format.bytes(t.bytesSent()),
                     t.limitBitsPerSecond() == 0 ? "-" : Format.bitRate(t.limitBitsPerSecond()),
                     Format.bytes(t.resumedBytes()),
-                    saved ? Format.bytes(savedBytes(t)) : "",
+                    saved ? Format.bytes(t.savings().totalBytes()) : "",
                     whole ? note(t) : ""));
         }
         List<String> lines = table.lines(width);
         return whole ? lines : withNotes(lines, transfers, width);
-    }
-
-    private static long savedBytes(TransferReport transfer) {
-        return transfer.savings().totalBytes();
     }
 
     private static List<String> withNotes(List<String> table, List<TransferReport> transfers, int width) {

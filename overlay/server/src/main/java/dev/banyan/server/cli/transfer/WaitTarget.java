@@ -1,11 +1,11 @@
 package dev.banyan.server.cli.transfer;
 
 import dev.banyan.server.admin.json.SendReport;
+import dev.banyan.server.cli.UsageException;
 import dev.banyan.server.cli.options.WaitArguments;
 import java.util.regex.Pattern;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.TypeConversionException;
 
 /**
@@ -25,7 +25,7 @@ public record WaitTarget(int members) {
             return this;
         }
         if (spec.commandLine().getParseResult().hasMatchedOption("--wait")) {
-            throw new ParameterException(spec.commandLine(), "--detach cannot be combined with --wait");
+            throw new UsageException("--detach cannot be combined with --wait");
         }
         return NONE;
     }

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 class CiJobTest {
     private static String idToken(Map<String, String> environment) throws IOException {
-        return new CiJob(environment).idToken("ci", () -> "banyan", note -> {});
+        return new CiJob(environment).idToken("ci", note -> {});
     }
 
     @Test

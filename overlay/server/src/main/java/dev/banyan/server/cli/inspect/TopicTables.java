@@ -3,74 +3,31 @@ package dev.banyan.server.cli.inspect;
 import dev.banyan.overlay.group.status.DurableReport;
 import dev.banyan.server.admin.json.TopicReport;
 import dev.banyan.server.cli.Console;
-import dev.banyan.server.cli.client.AdminClient;
 import dev.banyan.server.cli.text.Format;
 import dev.banyan.server.cli.text.Table;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Function;
 
-/** Requests and prints what the commands for topics and durable subscribers show. */
-final class TopicActions {
+/** Prints the tables of topics, stores and durable subscribers, separated by blank lines. Omits empty tables. */
+final class TopicTables {
     private final Console console;
-    private final AdminClient client;
-    private final boolean json;
+    private boolean hasPrinted;
 
-    record Overview(List<TopicReport> topics, DurableReport durable) {}
-
-    TopicActions(Console console, AdminClient client, boolean json) {
+    TopicTables(Console console) {
         this.console = console;
-        this.client = client;
-        this.json = json;
     }
 
-    void listTopics() {
-        if (json) {
-            console.printJson(new Overview(client.knownTopics(), client.durableTopics()));
-        } else {
-            print(client.knownTopics(), client.durableTopics());
-        }
-    }
-
-    void listSubscribers() {
-        DurableReport durable = client.durableTopics();
-        if (json) {
-            console.printJson(durable.subscribers());
-        } else if (durable.subscribers().isEmpty()) {
-            console.note("no durable subscribers");
-        } else {
-            List<String> lines = new ArrayList<>();
-            appendSubscribers(lines, durable);
-            lines.forEach(console::print);
-        }
-        noteIncomplete(durable);
-    }
-
-    void removeSubscriber(String name) {
-        client.deleteDurableName(name);
-        if (json) {
-            console.printJson(Map.of("deleted", name));
-        } else {
-            console.print("deleted the durable name " + name);
-        }
-    }
-
-    private void print(List<TopicReport> topics, DurableReport durable) {
-        List<String> lines = new ArrayList<>();
-        append(
-                lines,
+    void printAll(List<TopicReport> topics, DurableReport durable) {
+        print(
                 new Table().name("topic").figure("publishers", 1).figure("subscribers", 1),
                 topics,
                 topic -> List.of(
                         topic.topic(), String.valueOf(topic.publishers()), String.valueOf(topic.subscribers())));
-        append(
-                lines,
+        print(
                 new Table().name("store").name("patterns").name("state"),
                 durable.stores(),
                 store -> List.of(store.node(), String.join(" ", store.patterns()), state(store)));
-        append(
-                lines,
+        print(
                 new Table()
                         .name("stored topic")
                         .name("store")
@@ -79,17 +36,15 @@ final class TopicActions {
                 durable.topics(),
                 copy -> List.of(
                         copy.topic(), copy.node(), String.valueOf(copy.messages()), Format.bytes(copy.bytes())));
-        appendSubscribers(lines, durable);
-        lines.forEach(console::print);
-        if (lines.isEmpty()) {
+        printSubscribers(durable);
+        if (!hasPrinted) {
             console.note("no topic is in use or stored");
         }
         noteIncomplete(durable);
     }
 
-    private void appendSubscribers(List<String> lines, DurableReport durable) {
-        append(
-                lines,
+    void printSubscribers(DurableReport durable) {
+        print(
                 new Table()
                         .name("durable name")
                         .name("node")
@@ -105,7 +60,7 @@ final class TopicActions {
                         subscriber.lag() + (subscriber.lagComplete() ? "" : "+")));
     }
 
-    private void noteIncomplete(DurableReport durable) {
+    void noteIncomplete(DurableReport durable) {
         if (!durable.incomplete().isEmpty()) {
             console.note("entries may be missing for " + Format.names(durable.incomplete()));
         }
@@ -118,13 +73,14 @@ final class TopicActions {
         return store.failure().isEmpty() ? "online" : "failing: " + store.failure();
     }
 
-    private <T> void append(List<String> lines, Table table, List<T> rows, Function<T, List<String>> cells) {
+    private <T> void print(Table table, List<T> rows, Function<T, List<String>> cells) {
         if (!rows.isEmpty()) {
             rows.forEach(row -> table.row(cells.apply(row)));
-            if (!lines.isEmpty()) {
-                lines.add("");
+            if (hasPrinted) {
+                console.print("");
             }
-            lines.addAll(table.lines(console.resultColumns()));
+            console.print(table);
+            hasPrinted = true;
         }
     }
 }
