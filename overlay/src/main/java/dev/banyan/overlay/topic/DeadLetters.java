@@ -32,18 +32,7 @@ final class DeadLetters {
     DeadLetters(TopicWiring source, String name, String durableName) {
         this.durableName = durableName;
         this.messageBytesMax = source.settings().messageBytesMax();
-        this.topic = new LiveTopic<>(
-                new TopicWiring(
-                        name,
-                        source.streams(),
-                        source.settings(),
-                        source.runtime(),
-                        source.addressees(),
-                        source.listeners(),
-                        source.survey(),
-                        name,
-                        source.durable()),
-                TopicCodec.bytes());
+        this.topic = new LiveTopic<>(source.forTopic(name, name), TopicCodec.bytes());
     }
 
     /** Completes when a store has synced the dead letter. Each has its own publisher, so that an idle name holds none. */

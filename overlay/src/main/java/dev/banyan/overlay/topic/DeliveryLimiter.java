@@ -93,9 +93,9 @@ final class DeliveryLimiter<T> {
             held = next;
             state = State.WAITING;
             if (isUndecodable(next)) {
-                giveUp(1);
+                moveToDeadLetters(1);
             } else {
-                count();
+                countAttempt();
             }
         }
         parked = true;
@@ -111,7 +111,7 @@ final class DeliveryLimiter<T> {
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // counting does not fail
-    private synchronized void count() {
+    private synchronized void countAttempt() {
         if (!stopped && state == State.WAITING) {
             DeadLetters.Original message = Objects.requireNonNull(original);
             wiring.subscription()
@@ -130,11 +130,11 @@ final class DeliveryLimiter<T> {
             }
             wiring.callbacks().execute(this::unpark);
         } else if (!stopped) {
-            giveUp(earlier);
+            moveToDeadLetters(earlier);
         }
     }
 
-    private void giveUp(int attempts) {
+    private void moveToDeadLetters(int attempts) {
         DeadLetters.Original message = Objects.requireNonNull(original);
         wiring.deadLetters()
                 .publish(message, attempts)
@@ -183,7 +183,7 @@ final class DeliveryLimiter<T> {
                 ? 0
                 : Math.min(PAUSE_MILLIS_MAX, PAUSE_MILLIS_MIN << Math.min(attempt - 1, Short.SIZE));
         CompletableFuture.delayedExecutor(pauseMillis, TimeUnit.MILLISECONDS, wiring.callbacks())
-                .execute(this::count);
+                .execute(this::countAttempt);
     }
 
     /**

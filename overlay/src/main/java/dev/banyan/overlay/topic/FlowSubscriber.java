@@ -1,5 +1,6 @@
 package dev.banyan.overlay.topic;
 
+import dev.banyan.overlay.Headers;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.PublishingSubscriber;
 import java.util.Objects;
@@ -35,7 +36,7 @@ final class FlowSubscriber<T> implements PublishingSubscriber<T> {
     private volatile boolean requested;
     private volatile boolean inputEnded;
     private volatile @Nullable Throwable failure;
-    private volatile boolean over;
+    private volatile boolean finished;
 
     FlowSubscriber(LivePublisher<T> publisher, Executor threads) {
         this.publisher = publisher;
@@ -62,7 +63,7 @@ final class FlowSubscriber<T> implements PublishingSubscriber<T> {
     @Override
     public void onNext(T item) {
         Objects.requireNonNull(item, "item");
-        if (over || failure != null) {
+        if (finished || failure != null) {
             return;
         }
         if (!requested || held != null) {
@@ -70,7 +71,7 @@ final class FlowSubscriber<T> implements PublishingSubscriber<T> {
                     "the upstream sent an item that was not requested (Reactive Streams rule 1.1)");
         } else {
             try {
-                held = publisher.encode(item);
+                held = publisher.encode(item, Headers.NONE);
             } catch (OverlayException e) {
                 failure = e;
             }
@@ -99,7 +100,7 @@ final class FlowSubscriber<T> implements PublishingSubscriber<T> {
         }
         for (long served = 1; served != 0; served = wakeUps.addAndGet(-served)) {
             try {
-                if (!over) {
+                if (!finished) {
                     advance();
                 }
             } catch (Throwable e) {
@@ -114,7 +115,7 @@ final class FlowSubscriber<T> implements PublishingSubscriber<T> {
         Throwable failed = failure;
         OutgoingMessage message = held;
         if (message != null) {
-            while (!publisher.offer(message)) {
+            while (!publisher.offer(message, null)) {
                 publisher.stopAwaitingRoom(wakeLater);
                 if (publisher.awaitRoom(message.bytes(), wakeLater)) {
                     return;
@@ -136,7 +137,7 @@ final class FlowSubscriber<T> implements PublishingSubscriber<T> {
     }
 
     private void end(@Nullable Throwable cause) {
-        over = true;
+        finished = true;
         held = null;
         publisher
                 .close()

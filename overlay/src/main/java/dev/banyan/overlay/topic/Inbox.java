@@ -23,7 +23,7 @@ final class Inbox implements SubscriberListener {
     @FunctionalInterface
     interface Event {
         /** The reader takes it up, and what it holds. */
-        void tell(Reception<?> reception);
+        void applyTo(Reception<?> reception);
 
         /** Nobody reads any more. */
         default void drop() {}
@@ -31,7 +31,7 @@ final class Inbox implements SubscriberListener {
 
     private record Bytes(StreamId stream, ByteBuf bytes) implements Event {
         @Override
-        public void tell(Reception<?> reception) {
+        public void applyTo(Reception<?> reception) {
             reception.delivered(stream, bytes);
         }
 
@@ -41,7 +41,7 @@ final class Inbox implements SubscriberListener {
         }
     }
 
-    private final ConcurrentLinkedQueue<Event> told = new ConcurrentLinkedQueue<>();
+    private final ConcurrentLinkedQueue<Event> events = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean asleep = new AtomicBoolean();
     private final CompletableFuture<Done> ready = new CompletableFuture<>();
     private final Executor callbacks;
@@ -60,13 +60,13 @@ final class Inbox implements SubscriberListener {
     /** What was told next; null: nothing. On the reader's thread. */
     @Nullable
     Event poll() {
-        return told.poll();
+        return events.poll();
     }
 
     /** The reader goes to sleep; false: there is something to read after all. */
     boolean sleep() {
         asleep.set(true);
-        return told.isEmpty() || !asleep.compareAndSet(true, false);
+        return events.isEmpty() || !asleep.compareAndSet(true, false);
     }
 
     /** Completes when the subscription is ready. */
@@ -81,13 +81,13 @@ final class Inbox implements SubscriberListener {
     }
 
     private void dropAll() {
-        for (Event event = told.poll(); event != null; event = told.poll()) {
+        for (Event event = events.poll(); event != null; event = events.poll()) {
             event.drop();
         }
     }
 
-    private void tell(Event event) {
-        told.add(event);
+    private void enqueue(Event event) {
+        events.add(event);
         if (closed) {
             dropAll();
             return;
@@ -104,42 +104,42 @@ final class Inbox implements SubscriberListener {
 
     @Override
     public void started(StreamId stream, StreamPosition at, long fromNumber) {
-        tell(reception -> reception.started(stream, at, fromNumber));
+        enqueue(reception -> reception.started(stream, at, fromNumber));
     }
 
     @Override
     public void delivered(StreamId stream, ByteBuf bytes) {
-        tell(new Bytes(stream, bytes));
+        enqueue(new Bytes(stream, bytes));
     }
 
     @Override
     public void gap(StreamId stream, StreamPosition resume, GapReason reason) {
-        tell(reception -> reception.gap(stream, resume, reason));
+        enqueue(reception -> reception.gap(stream, resume, reason));
     }
 
     @Override
     public void ended(StreamId stream, EndCause cause) {
-        tell(reception -> reception.ended(stream, cause));
+        enqueue(reception -> reception.ended(stream, cause));
     }
 
     @Override
     public void interrupted() {
-        tell(reception -> reception.interrupted(false));
+        enqueue(reception -> reception.interrupted(false));
     }
 
     @Override
     public void storesInterrupted() {
-        tell(reception -> reception.interrupted(true));
+        enqueue(reception -> reception.interrupted(true));
     }
 
     @Override
     public void cursorMoved(String cursor) {
-        tell(reception -> reception.cursorMoved(cursor));
+        enqueue(reception -> reception.cursorMoved(cursor));
     }
 
     @Override
     public void replayEnded() {
-        tell(Reception::replayEnded);
+        enqueue(Reception::replayEnded);
     }
 
     @Override
@@ -149,6 +149,6 @@ final class Inbox implements SubscriberListener {
 
     @Override
     public void closed(String reason, boolean failure) {
-        tell(reception -> reception.closed(reason, failure));
+        enqueue(reception -> reception.closed(reason, failure));
     }
 }

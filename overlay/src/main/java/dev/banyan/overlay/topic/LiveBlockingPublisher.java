@@ -42,8 +42,8 @@ final class LiveBlockingPublisher<T> implements BlockingPublisher<T> {
     public void publish(T value, Headers headers) {
         NonBlockingThread.rejectBlocking("BlockingPublisher.publish");
         OutgoingMessage message = publisher.encode(value, headers);
-        if (!publisher.offer(message)) {
-            offerWhenThereIsRoom(message, () -> publisher.offer(message));
+        if (!publisher.offer(message, null)) {
+            offerWhenThereIsRoom(message, () -> publisher.offer(message, null));
         }
     }
 

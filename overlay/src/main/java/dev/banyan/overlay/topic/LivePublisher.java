@@ -15,6 +15,7 @@ import dev.banyan.overlay.engine.live.PublisherListener;
 import dev.banyan.overlay.engine.live.core.LiveEffect;
 import dev.banyan.overlay.topic.DeliveryCheck.Verdict;
 import dev.banyan.overlay.topic.store.StoredAcks;
+import dev.banyan.overlay.topic.store.StreamKey;
 import dev.banyan.tree.config.Durations;
 import io.netty.buffer.ByteBuf;
 import java.time.Duration;
@@ -35,7 +36,7 @@ import org.jspecify.annotations.Nullable;
 /** A publisher on a live stream. Values are encoded by the threads that publish them; one short lock keeps their messages in order. */
 final class LivePublisher<T> implements Publisher<T> {
     private static final Duration CONTACT_POLL = Duration.ofMillis(100);
-    private static final String ALONE =
+    private static final String NO_CONTACT =
             "this node has not met another member of its group, so nobody has received it; check its seeds";
     private static final String WITHOUT_STORE =
             "; to publish without waiting for a store, use --ack sent (ack=sent, AckRequirement.none())";
@@ -46,25 +47,25 @@ final class LivePublisher<T> implements Publisher<T> {
     private final Ack ack;
     private final int storedCopies;
     private final BooleanSupplier awaitsStore;
-    private final PublisherRecipients receivers;
+    private final PublisherRecipients recipients;
     private final Duration timeout;
     private final Executor callbacks;
     private final SubscriberWaiters audience;
 
     private final Outbox outbox;
-    private final ReceiptLine receipts = new ReceiptLine();
+    private final PendingReceipts receipts = new PendingReceipts();
     private final List<Runnable> awaitingRoom = new ArrayList<>();
     private final List<Runnable> awaitingEnd = new ArrayList<>();
     /** Somebody waits for a receipt of what is in the outbox. */
     private boolean receiptWanted;
 
-    private boolean timerRuns;
+    private boolean timerRunning;
     private Runnable cancelTimer = () -> {};
 
     /** The latest acknowledgement, while it is withheld because nobody can have received the messages. */
     private @Nullable Runnable withheld;
 
-    private Optional<String> over = Optional.empty();
+    private Optional<String> stopReason = Optional.empty();
     private @Nullable CompletableFuture<Done> closed;
 
     private final OutgoingStream stream;
@@ -87,7 +88,7 @@ final class LivePublisher<T> implements Publisher<T> {
     private long handedEnd;
 
     /** The last messages for which a report of {@link Ack#ALL} has been requested, and has arrived. */
-    private long askedNumber;
+    private long requestedNumber;
 
     private volatile long reportedNumber;
 
@@ -113,8 +114,8 @@ final class LivePublisher<T> implements Publisher<T> {
                         && wiring.durable().isPresent()
                 ? wiring.durable().get().presence(wiring.topic())
                 : () -> storedCopies > 0;
-        this.receivers = new PublisherRecipients(
-                options.receivers(), wiring.addressees(), wiring.runtime().nanoClock());
+        this.recipients = new PublisherRecipients(
+                options.receivers(), wiring.resolver(), wiring.runtime().nanoClock());
         this.timeout = options.timeout().orElse(wiring.settings().receiptTimeout());
         this.callbacks = callbacks;
         this.audience = new SubscriberWaiters(wiring.topic(), wiring.runtime().timer(), callbacks);
@@ -122,11 +123,11 @@ final class LivePublisher<T> implements Publisher<T> {
                 wiring.settings().publishBufferBytes(), wiring.settings().batchBytes());
         synchronized (lock) {
             this.stream = wiring.streams().publish(wiring.topic(), new Listener());
-            this.id = Publishers.idOf(stream.stream());
+            this.id = StreamKey.of(stream.stream()).publisher();
             this.check = new DeliveryCheck(
                     wiring,
                     id,
-                    receivers,
+                    recipients,
                     new DeliveryCheck.Demand(options.ack() == Ack.ALL, requirement.minMembers(), timeout));
         }
     }
@@ -146,7 +147,7 @@ final class LivePublisher<T> implements Publisher<T> {
         CompletableFuture<Receipt> receipt = new CompletableFuture<>();
         try {
             OutgoingMessage message = encode(value, headers);
-            if (!add(message, receipt)) {
+            if (!offer(message, receipt)) {
                 throw new OverlayException("cannot publish " + message.bytes() + " bytes: the buffer of publisher "
                         + name() + " is full; wait for acknowledgements, use the sink, or raise"
                         + " banyan.topic.publish-buffer (currently "
@@ -165,7 +166,7 @@ final class LivePublisher<T> implements Publisher<T> {
 
     @Override
     public boolean tryPublish(T value, Headers headers) {
-        return add(encode(value, headers), null);
+        return offer(encode(value, headers), null);
     }
 
     @Override
@@ -191,12 +192,10 @@ final class LivePublisher<T> implements Publisher<T> {
     @Override
     public CompletionStage<Done> close() {
         synchronized (lock) {
-            CompletableFuture<Done> known = closed;
-            if (known == null) {
-                known = over.isPresent() ? CompletableFuture.failedFuture(refusal()) : end("it is closed");
-                closed = known;
+            if (closed == null) {
+                closed = stopReason.isPresent() ? CompletableFuture.failedFuture(stoppedError()) : end("it is closed");
             }
-            return known;
+            return closed;
         }
     }
 
@@ -216,7 +215,7 @@ final class LivePublisher<T> implements Publisher<T> {
                     done.completeExceptionally(first);
                 }
             });
-            ReceiptLine.Waiting waiting = waiting(Math.min(firstWithoutReceipt, outbox.number()), last);
+            PendingReceipts.Waiting waiting = waiting(Math.min(firstWithoutReceipt, outbox.number()), last);
             if (!isPending || reportedNumber == outbox.number()) {
                 settleAfter(List.of(waiting), verdict);
             } else {
@@ -227,32 +226,12 @@ final class LivePublisher<T> implements Publisher<T> {
             done.complete(Done.getInstance());
         }
         stream.close();
-        over(why);
+        stop(why);
         return done;
     }
 
-    /** What to publish for a value, without headers. */
-    OutgoingMessage encode(T value) {
-        return encode(value, Headers.NONE);
-    }
-
     OutgoingMessage encode(T value, Headers headers) {
-        return OutgoingMessage.of(wiring, codec, value, RecipientHeader.add(headers, receivers.now()));
-    }
-
-    /**
-     * Publishes, if there is room.
-     *
-     * @return whether there was
-     * @throws OverlayException if nothing can be published any more
-     */
-    boolean offer(OutgoingMessage message) {
-        return add(message, null);
-    }
-
-    /** Like {@link #offer(OutgoingMessage)}, with a receipt. */
-    boolean offer(OutgoingMessage message, CompletableFuture<Receipt> receipt) {
-        return add(message, receipt);
+        return OutgoingMessage.of(wiring, codec, value, RecipientHeader.add(headers, recipients.entries()));
     }
 
     /** Most receipts that can be waited for; one is kept free for the close. */
@@ -263,7 +242,7 @@ final class LivePublisher<T> implements Publisher<T> {
     /** Runs the task when there may be room again; false: there may be now, and it will not be run. */
     boolean awaitRoom(int messageBytes, Runnable task) {
         synchronized (lock) {
-            if (over.isPresent() || outbox.hasRoomFor(messageBytes)) {
+            if (stopReason.isPresent() || outbox.hasRoomFor(messageBytes)) {
                 return false;
             }
             awaitingRoom.add(task);
@@ -286,7 +265,7 @@ final class LivePublisher<T> implements Publisher<T> {
     /** Runs the task when nothing more can be published. */
     void awaitEnd(Runnable task) {
         synchronized (lock) {
-            if (over.isPresent()) {
+            if (stopReason.isPresent()) {
                 task.run();
             } else {
                 awaitingEnd.add(task);
@@ -297,13 +276,18 @@ final class LivePublisher<T> implements Publisher<T> {
     /** @throws OverlayException if nothing more can be published */
     void checkOpen() {
         synchronized (lock) {
-            if (over.isPresent()) {
-                throw refusal();
+            if (stopReason.isPresent()) {
+                throw stoppedError();
             }
         }
     }
 
-    private boolean add(OutgoingMessage message, @Nullable CompletableFuture<Receipt> receipt) {
+    /**
+     * Publishes a message, or returns false if the buffer has no room for it.
+     *
+     * @throws OverlayException if the publisher has stopped, or has too many pending receipts
+     */
+    boolean offer(OutgoingMessage message, @Nullable CompletableFuture<Receipt> receipt) {
         long micros = wiring.runtime().microClock().getAsLong();
         synchronized (lock) {
             checkOpen();
@@ -337,12 +321,12 @@ final class LivePublisher<T> implements Publisher<T> {
         }
     }
 
-    private void gatherOrHandOver() {
+    private void startGatheringOrHandOver() {
         Duration gather = wiring.settings().gather();
-        if (!gather.isZero() && outbox.beginsToGather()) {
+        if (!gather.isZero() && outbox.tryBeginGathering()) {
             stream.after(gather, () -> {
                 synchronized (lock) {
-                    outbox.gathered();
+                    outbox.endGathering();
                     handOver(outbox.takeDue());
                 }
             });
@@ -355,11 +339,11 @@ final class LivePublisher<T> implements Publisher<T> {
         if (batch.isEmpty()) {
             return;
         }
-        boolean asks = receiptWanted || askedNumber == reportedNumber;
+        boolean asks = receiptWanted || requestedNumber == reportedNumber;
         receiptWanted = false;
         handedNumber = outbox.number();
         handedEnd = outbox.end();
-        outbox.left(wiring.runtime().nanoClock().getAsLong());
+        outbox.startTiming(wiring.runtime().nanoClock().getAsLong());
         stream.write(batch.get());
         if (asks) {
             askForReport();
@@ -368,34 +352,34 @@ final class LivePublisher<T> implements Publisher<T> {
 
     /** A report names only the members that depart while it is awaited, so one is awaited even if the application wants no receipts. */
     private void askForReport() {
-        if (ack == Ack.ALL && askedNumber < handedNumber) {
-            askedNumber = handedNumber;
+        if (ack == Ack.ALL && requestedNumber < handedNumber) {
+            requestedNumber = handedNumber;
             stream.askReceipt(handedNumber, handedEnd);
         }
     }
 
-    private ReceiptLine.Waiting waiting(long from, CompletableFuture<Receipt> receipt) {
+    private PendingReceipts.Waiting waiting(long from, CompletableFuture<Receipt> receipt) {
         long deadline = wiring.runtime().nanoClock().getAsLong() + timeout.toNanos();
-        return new ReceiptLine.Waiting(from, outbox.number(), outbox.end(), deadline, receipt);
+        return new PendingReceipts.Waiting(from, outbox.number(), outbox.end(), deadline, receipt);
     }
 
-    private void await(ReceiptLine.Waiting waiting) {
+    private void await(PendingReceipts.Waiting waiting) {
         receipts.add(waiting);
-        if (!timerRuns) {
-            timerRuns = true;
-            cancelTimer = wiring.runtime().timer().after(timeout, this::late);
+        if (!timerRunning) {
+            timerRunning = true;
+            cancelTimer = wiring.runtime().timer().after(timeout, this::expireReceipts);
         }
     }
 
     /** The timer would keep a finished publisher in memory until the timeout. */
     private void releaseTimer() {
-        if (timerRuns && over.isPresent() && receipts.isIdle()) {
-            timerRuns = false;
+        if (timerRunning && stopReason.isPresent() && receipts.isIdle()) {
+            timerRunning = false;
             cancelTimer.run();
         }
     }
 
-    private void late() {
+    private void expireReceipts() {
         synchronized (lock) {
             long now = wiring.runtime().nanoClock().getAsLong();
             fail(
@@ -404,23 +388,23 @@ final class LivePublisher<T> implements Publisher<T> {
                             + " of publisher " + name() + " within " + Durations.text(timeout)
                             + (withheld == null
                                     ? "; the message was published and may still reach all subscribers"
-                                    : "; " + ALONE)));
-            timerRuns = !receipts.isIdle();
-            if (timerRuns) {
+                                    : "; " + NO_CONTACT)));
+            timerRunning = !receipts.isIdle();
+            if (timerRunning) {
                 cancelTimer = wiring.runtime()
                         .timer()
-                        .after(Duration.ofNanos(receipts.nextDeadlineNanos() - now), this::late);
+                        .after(Duration.ofNanos(receipts.nextDeadlineNanos() - now), this::expireReceipts);
             }
         }
     }
 
-    private void fail(List<ReceiptLine.Waiting> waiting, Function<ReceiptLine.Waiting, OverlayException> why) {
+    private void fail(List<PendingReceipts.Waiting> waiting, Function<PendingReceipts.Waiting, OverlayException> why) {
         if (!waiting.isEmpty()) {
             callbacks.execute(() -> waiting.forEach(next -> next.receipt().completeExceptionally(why.apply(next))));
         }
     }
 
-    private void settleAfter(List<ReceiptLine.Waiting> waiting, CompletionStage<Verdict> next) {
+    private void settleAfter(List<PendingReceipts.Waiting> waiting, CompletionStage<Verdict> next) {
         judgedCount += waiting.size();
         verdict = next.thenApply(known -> {
             synchronized (lock) {
@@ -432,7 +416,7 @@ final class LivePublisher<T> implements Publisher<T> {
     }
 
     /** Completes receipts whose delivery is decided, or passes them on to the stores. Under the lock. */
-    private void settle(List<ReceiptLine.Waiting> waiting, Verdict delivery) {
+    private void settle(List<PendingReceipts.Waiting> waiting, Verdict delivery) {
         if (delivery.problem().isPresent()) {
             String problem = delivery.problem().get();
             if (shortfall == null) {
@@ -450,7 +434,7 @@ final class LivePublisher<T> implements Publisher<T> {
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // the callback handles both outcomes
-    private void awaitCopies(ReceiptLine.Waiting waiting, Verdict delivery) {
+    private void awaitCopies(PendingReceipts.Waiting waiting, Verdict delivery) {
         if (stored == null) {
             stored = wiring.durable()
                     .orElseThrow()
@@ -471,7 +455,7 @@ final class LivePublisher<T> implements Publisher<T> {
         stored.await(waiting.from(), waiting.number(), waiting.deadlineNanos() - timeout.toNanos(), copies);
     }
 
-    private void succeed(ReceiptLine.Waiting waiting, int members, Verdict delivery) {
+    private void succeed(PendingReceipts.Waiting waiting, int members, Verdict delivery) {
         waiting.receipt()
                 .complete(new Receipt(
                         wiring.topic(),
@@ -485,16 +469,16 @@ final class LivePublisher<T> implements Publisher<T> {
 
     /** Runs an acknowledgement, which covers all earlier ones, as soon as somebody can have received the messages. Under the lock. */
     private void acknowledge(Runnable acknowledgement) {
-        RecipientResolver.Contact contact = wiring.addressees().contact();
+        RecipientResolver.Contact contact = wiring.resolver().contact();
         if (contact == RecipientResolver.Contact.ESTABLISHED || storedCopies > 0 || !audience.isEmpty()) {
             withheld = null;
             acknowledgement.run();
             releaseTimer();
-        } else if (contact == RecipientResolver.Contact.MISSED || (over.isPresent() && receipts.isIdle())) {
+        } else if (contact == RecipientResolver.Contact.MISSED || (stopReason.isPresent() && receipts.isIdle())) {
             fail(
                     receipts.takeAll(),
                     waiting -> new OverlayException(
-                            "message " + waiting.number() + " of publisher " + name() + " is lost: " + ALONE));
+                            "message " + waiting.number() + " of publisher " + name() + " is lost: " + NO_CONTACT));
         } else {
             if (withheld == null) {
                 wiring.runtime().timer().after(CONTACT_POLL, this::retryWithheld);
@@ -514,25 +498,25 @@ final class LivePublisher<T> implements Publisher<T> {
     }
 
     /** Once: whoever asks later still hears of what came first. */
-    private void over(String why) {
-        over = Optional.of(why);
+    private void stop(String why) {
+        stopReason = Optional.of(why);
         releaseTimer();
         audience.ended("the publisher has stopped: " + why);
         awaitingEnd.forEach(Runnable::run);
         awaitingEnd.clear();
-        wakeWhoAwaitsRoom();
+        wakeRoomWaiters();
     }
 
-    private void wakeWhoAwaitsRoom() {
+    private void wakeRoomWaiters() {
         awaitingRoom.forEach(Runnable::run);
         awaitingRoom.clear();
     }
 
-    private OverlayException refusal() {
-        return refusal(over.orElse("it is closed"));
+    private OverlayException stoppedError() {
+        return stoppedError(stopReason.orElse("it is closed"));
     }
 
-    private OverlayException refusal(String why) {
+    private OverlayException stoppedError(String why) {
         return new OverlayException("publisher " + name() + " has stopped: " + why + "; open a new one");
     }
 
@@ -545,12 +529,12 @@ final class LivePublisher<T> implements Publisher<T> {
         public void written(long offset) {
             synchronized (lock) {
                 outbox.written(offset, wiring.runtime().nanoClock().getAsLong());
-                gatherOrHandOver();
+                startGatheringOrHandOver();
                 if (ack == Ack.SENT) {
                     acknowledge(() -> settle(receipts.takeWritten(offset), Verdict.SENT));
                 }
                 if (outbox.isHalfEmpty()) {
-                    wakeWhoAwaitsRoom();
+                    wakeRoomWaiters();
                 }
             }
         }
@@ -559,7 +543,7 @@ final class LivePublisher<T> implements Publisher<T> {
         public void receipt(LiveEffect.ReceiptReady report) {
             synchronized (lock) {
                 reportedNumber = Math.max(reportedNumber, report.number());
-                if (over.isEmpty() && askedNumber == reportedNumber) {
+                if (stopReason.isEmpty() && requestedNumber == reportedNumber) {
                     askForReport();
                 }
                 settleAfter(
@@ -577,7 +561,7 @@ final class LivePublisher<T> implements Publisher<T> {
         @Override
         public void leaving(String reason) {
             synchronized (lock) {
-                if (over.isEmpty()) {
+                if (stopReason.isEmpty()) {
                     closed = end(reason);
                 }
             }
@@ -587,17 +571,17 @@ final class LivePublisher<T> implements Publisher<T> {
         public void failed(String reason) {
             synchronized (lock) {
                 outbox.clear();
-                if (over.isEmpty()) {
-                    over(reason);
+                if (stopReason.isEmpty()) {
+                    stop(reason);
                 }
 
                 if (stored != null) {
                     stored.fail(reason);
                 }
 
-                OverlayException refusal = refusal(withheld == null ? reason : reason + ", and " + ALONE);
+                OverlayException error = stoppedError(withheld == null ? reason : reason + ", and " + NO_CONTACT);
 
-                fail(receipts.takeAll(), waiting -> refusal);
+                fail(receipts.takeAll(), waiting -> error);
                 releaseTimer();
             }
         }

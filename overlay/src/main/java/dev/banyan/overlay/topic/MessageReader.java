@@ -24,7 +24,7 @@ final class MessageReader {
         LOST
     }
 
-    private enum Fate {
+    private enum BodyHandling {
         KEEP,
         SKIP,
         LOSE
@@ -36,9 +36,9 @@ final class MessageReader {
     private static final ByteBuffer EMPTY = ByteBuffer.wrap(NO_BYTES);
     private static final int FIRST_PIECE_BYTES = 4096;
 
-    private final PartialMessages unfinished;
-    private final byte[] cutHeader = new byte[MessageFormat.HEADER_BYTES];
-    private int cutHeaderBytes;
+    private final PartialMessages partials;
+    private final byte[] partialHeader = new byte[MessageFormat.HEADER_BYTES];
+    private int partialHeaderBytes;
 
     /** What was offered last, until all of it has been read. */
     private @Nullable ByteBuf offered;
@@ -50,10 +50,10 @@ final class MessageReader {
     private int position;
 
     private boolean inBody;
-    private Fate fate = Fate.KEEP;
+    private BodyHandling handling = BodyHandling.KEEP;
     private int lengthWord;
     private int bodyBytes;
-    private int passedBytes;
+    private int bodyBytesRead;
     private byte[] body = NO_BYTES;
 
     private long number;
@@ -61,8 +61,8 @@ final class MessageReader {
     private long micros;
     private ByteBuffer bodyView = EMPTY;
 
-    MessageReader(PartialMessages unfinished) {
-        this.unfinished = unfinished;
+    MessageReader(PartialMessages partials) {
+        this.partials = partials;
     }
 
     /**
@@ -72,15 +72,15 @@ final class MessageReader {
     void begin(long number, long wantedFrom) {
         this.number = number;
         this.wantedFrom = wantedFrom;
-        forgetUnfinished();
+        discardPartial();
         drop();
-        cutHeaderBytes = 0;
+        partialHeaderBytes = 0;
         inBody = false;
     }
 
     /** Frees the memory of what has come in part. */
-    void forgetUnfinished() {
-        unfinished.giveBack(body.length);
+    void discardPartial() {
+        partials.release(body.length);
         body = NO_BYTES;
     }
 
@@ -153,15 +153,15 @@ final class MessageReader {
             return Found.NOTHING;
         }
         while (inBody || readHeader()) {
-            boolean whole = fate == Fate.KEEP ? keep() : pass();
+            boolean whole = handling == BodyHandling.KEEP ? readBody() : skipBody();
             if (!whole) {
                 drop();
                 return Found.NOTHING;
             }
             inBody = false;
             number++;
-            if (fate != Fate.SKIP) {
-                return fate == Fate.KEEP ? Found.MESSAGE : Found.LOST;
+            if (handling != BodyHandling.SKIP) {
+                return handling == BodyHandling.KEEP ? Found.MESSAGE : Found.LOST;
             }
         }
         drop();
@@ -170,24 +170,24 @@ final class MessageReader {
 
     private boolean readHeader() throws BadMessageException {
         int left = end - position;
-        if (cutHeaderBytes == 0 && left >= MessageFormat.HEADER_BYTES) {
-            begin(piece, position);
+        if (partialHeaderBytes == 0 && left >= MessageFormat.HEADER_BYTES) {
+            beginBody(piece, position);
             position += MessageFormat.HEADER_BYTES;
             return true;
         }
-        int more = Math.min(left, MessageFormat.HEADER_BYTES - cutHeaderBytes);
-        System.arraycopy(piece, position, cutHeader, cutHeaderBytes, more);
+        int more = Math.min(left, MessageFormat.HEADER_BYTES - partialHeaderBytes);
+        System.arraycopy(piece, position, partialHeader, partialHeaderBytes, more);
         position += more;
-        cutHeaderBytes += more;
-        if (cutHeaderBytes < MessageFormat.HEADER_BYTES) {
+        partialHeaderBytes += more;
+        if (partialHeaderBytes < MessageFormat.HEADER_BYTES) {
             return false;
         }
-        cutHeaderBytes = 0;
-        begin(cutHeader, 0);
+        partialHeaderBytes = 0;
+        beginBody(partialHeader, 0);
         return true;
     }
 
-    private void begin(byte[] header, int at) throws BadMessageException {
+    private void beginBody(byte[] header, int at) throws BadMessageException {
         lengthWord = (int) INT.get(header, at);
         micros = (long) LONG.get(header, at + Integer.BYTES);
         bodyBytes = MessageFormat.bodyBytes(lengthWord);
@@ -196,14 +196,14 @@ final class MessageReader {
                     + MessageFormat.BODY_BYTES_MAX + " are allowed");
         }
         inBody = true;
-        passedBytes = 0;
-        fate = number + 1 < wantedFrom ? Fate.SKIP : Fate.KEEP;
+        bodyBytesRead = 0;
+        handling = number + 1 < wantedFrom ? BodyHandling.SKIP : BodyHandling.KEEP;
     }
 
     /** Returns whether the body is there. */
-    private boolean keep() {
+    private boolean readBody() {
         int left = end - position;
-        if (passedBytes == 0 && left >= bodyBytes) {
+        if (bodyBytesRead == 0 && left >= bodyBytes) {
             // Whoever decoded the last one may have left anything in the view.
             bodyView = pieceView
                     .clear()
@@ -213,20 +213,20 @@ final class MessageReader {
             position += bodyBytes;
             return true;
         }
-        int more = Math.min(left, bodyBytes - passedBytes);
-        if (!makeRoom(passedBytes + more)) {
-            forgetUnfinished();
-            fate = Fate.LOSE;
-            return pass();
+        int more = Math.min(left, bodyBytes - bodyBytesRead);
+        if (!makeRoom(bodyBytesRead + more)) {
+            discardPartial();
+            handling = BodyHandling.LOSE;
+            return skipBody();
         }
-        System.arraycopy(piece, position, body, passedBytes, more);
+        System.arraycopy(piece, position, body, bodyBytesRead, more);
         position += more;
-        passedBytes += more;
-        if (passedBytes < bodyBytes) {
+        bodyBytesRead += more;
+        if (bodyBytesRead < bodyBytes) {
             return false;
         }
         bodyView = ByteBuffer.wrap(body, 0, bodyBytes);
-        forgetUnfinished();
+        discardPartial();
         return true;
     }
 
@@ -235,7 +235,7 @@ final class MessageReader {
             return true;
         }
         int wanted = (int) Math.min(bodyBytes, Math.max(FIRST_PIECE_BYTES, Math.max(bytes, 2L * body.length)));
-        if (!unfinished.take(wanted - body.length)) {
+        if (!partials.tryReserve(wanted - body.length)) {
             return false;
         }
         body = Arrays.copyOf(body, wanted);
@@ -243,10 +243,10 @@ final class MessageReader {
     }
 
     /** Returns whether all of the body has gone by. */
-    private boolean pass() {
-        int more = Math.min(end - position, bodyBytes - passedBytes);
+    private boolean skipBody() {
+        int more = Math.min(end - position, bodyBytes - bodyBytesRead);
         position += more;
-        passedBytes += more;
-        return passedBytes == bodyBytes;
+        bodyBytesRead += more;
+        return bodyBytesRead == bodyBytes;
     }
 }

@@ -18,14 +18,14 @@ final class Outbox {
      */
     private static final long BUSY_NANOS = 100_000;
     /** So many batches are looked at, about. */
-    private static final int BATCHES_REMEMBERED = 8;
+    private static final int AVERAGED_BATCHES = 8;
 
     private final int limitBytes;
     private final int batchBytes;
     private @Nullable ByteBuf batch;
     private int batchMessages;
     /** More than one message left together last. */
-    private boolean dense;
+    private boolean lastBatchHadSeveral;
     /** What comes is gathered, also when nothing is on its way. */
     private boolean gathering;
 
@@ -34,7 +34,7 @@ final class Outbox {
     private long handedOver;
     private long written;
     /** How long the log took for the last batches, on average. */
-    private long tookNanos;
+    private long averageWriteNanos;
     /** Where the batch ends that is timed, and when it was handed over. */
     private long timedEnd;
 
@@ -109,18 +109,18 @@ final class Outbox {
     }
 
     /**
-     * Messages come so fast that they leave together, nothing is on its way, and processors are busy: gathers them until {@link #gathered}.
+     * Messages come so fast that they leave together, nothing is on its way, and processors are busy: gathers them until {@link #endGathering}.
      *
      * @return whether it begins to
      */
-    boolean beginsToGather() {
-        boolean begins = dense && isIdle() && !gathering && tookNanos > BUSY_NANOS;
+    boolean tryBeginGathering() {
+        boolean begins = lastBatchHadSeveral && isIdle() && !gathering && averageWriteNanos > BUSY_NANOS;
         gathering |= begins;
         return begins;
     }
 
     /** The time to gather is over. */
-    void gathered() {
+    void endGathering() {
         gathering = false;
     }
 
@@ -128,7 +128,7 @@ final class Outbox {
     Optional<ByteBuf> take() {
         ByteBuf taken = batch;
         if (taken != null) {
-            dense = batchMessages > 1;
+            lastBatchHadSeveral = batchMessages > 1;
         }
         batch = null;
         batchMessages = 0;
@@ -137,7 +137,7 @@ final class Outbox {
     }
 
     /** What was taken last is on its way to the log. */
-    void left(long nowNanos) {
+    void startTiming(long nowNanos) {
         if (timedEnd <= written) {
             timedEnd = handedOver;
             timedNanos = nowNanos;
@@ -147,7 +147,7 @@ final class Outbox {
     /** The log has all up to there. */
     void written(long offset, long nowNanos) {
         if (written < timedEnd && offset >= timedEnd) {
-            tookNanos += (nowNanos - timedNanos - tookNanos) / BATCHES_REMEMBERED;
+            averageWriteNanos += (nowNanos - timedNanos - averageWriteNanos) / AVERAGED_BATCHES;
         }
         written = Math.max(written, offset);
     }

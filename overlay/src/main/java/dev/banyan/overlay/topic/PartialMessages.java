@@ -14,7 +14,7 @@ final class PartialMessages {
     }
 
     /** Takes room; false: there is not that much. */
-    boolean take(long bytes) {
+    boolean tryReserve(long bytes) {
         if (heldBytes + bytes > limitBytes) {
             return false;
         }
@@ -22,7 +22,7 @@ final class PartialMessages {
         return true;
     }
 
-    void giveBack(long bytes) {
+    void release(long bytes) {
         heldBytes -= bytes;
     }
 

@@ -49,7 +49,7 @@ final class PublisherFlow<T> extends GraphStage<FlowShape<T, Receipt>> {
 
                 @Override
                 public void onDownstreamFinish(Throwable cause) {
-                    giveUp();
+                    closeAndComplete();
                 }
             });
         }
@@ -74,14 +74,14 @@ final class PublisherFlow<T> extends GraphStage<FlowShape<T, Receipt>> {
         /** A failed receipt is the reason why the publisher is closed, if it is. */
         @Override
         void work() {
-            if (passOn()) {
+            if (emitReceipt()) {
                 super.work();
                 completeIfDone();
             }
         }
 
         /** @return whether the stage goes on */
-        private boolean passOn() {
+        private boolean emitReceipt() {
             CompletableFuture<Receipt> first = receipts.peek();
             if (first != null && first.isDone()) {
                 if (first.isCompletedExceptionally()) {

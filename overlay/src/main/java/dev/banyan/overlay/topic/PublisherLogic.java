@@ -1,5 +1,6 @@
 package dev.banyan.overlay.topic;
 
+import dev.banyan.overlay.Headers;
 import dev.banyan.overlay.OverlayException;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.stream.AbruptStageTerminationException;
@@ -22,7 +23,7 @@ abstract class PublisherLogic<T> extends GraphStageLogic {
     private @Nullable OutgoingMessage held;
     private boolean inputEnded;
     /** Nothing is published any more. */
-    private boolean over;
+    private boolean finished;
 
     PublisherLogic(Shape shape, Inlet<T> in, LivePublisher<T> publisher) {
         super(shape);
@@ -32,7 +33,7 @@ abstract class PublisherLogic<T> extends GraphStageLogic {
             @Override
             public void onPush() {
                 try {
-                    held = publisher.encode(grab(in));
+                    held = publisher.encode(grab(in), Headers.NONE);
                 } catch (OverlayException e) {
                     stop(e);
                     return;
@@ -79,8 +80,8 @@ abstract class PublisherLogic<T> extends GraphStageLogic {
 
     @Override
     public final void postStop() {
-        if (!over) {
-            over = true;
+        if (!finished) {
+            finished = true;
             publisher.close();
             stopped(new AbruptStageTerminationException(this));
         }
@@ -88,7 +89,7 @@ abstract class PublisherLogic<T> extends GraphStageLogic {
 
     /** Does what can be done now. */
     void work() {
-        if (over) {
+        if (finished) {
             return;
         }
         try {
@@ -107,7 +108,7 @@ abstract class PublisherLogic<T> extends GraphStageLogic {
             return;
         }
         if (inputEnded) {
-            over = true;
+            finished = true;
             inputPublished();
         } else if (mayTakeMore() && !hasBeenPulled(in)) {
             pull(in);
@@ -121,15 +122,15 @@ abstract class PublisherLogic<T> extends GraphStageLogic {
 
     /** Publishes nothing more and fails. */
     final void stop(Throwable cause) {
-        over = true;
+        finished = true;
         publisher.close();
         stopped(cause);
         failStage(cause);
     }
 
     /** Publishes nothing more, because nobody wants it. */
-    final void giveUp() {
-        over = true;
+    final void closeAndComplete() {
+        finished = true;
         publisher.close();
         completeStage();
     }

@@ -20,37 +20,37 @@ final class PublisherRecipients {
 
     private record Resolved(List<String> names, List<String> failed, long atNanos) {}
 
-    private final List<String> receivers;
+    private final List<String> recipients;
     private final boolean hasSelector;
-    private final RecipientResolver addressees;
+    private final RecipientResolver resolver;
     private final LongSupplier nanoClock;
     private volatile Resolved resolved;
 
     /** @throws OverlayException if a name, a label or the selector matches no member */
-    PublisherRecipients(List<String> receivers, RecipientResolver addressees, LongSupplier nanoClock) {
-        this.receivers = receivers;
-        this.hasSelector = Selector.in(receivers).isPresent();
-        this.addressees = addressees;
+    PublisherRecipients(List<String> recipients, RecipientResolver resolver, LongSupplier nanoClock) {
+        this.recipients = recipients;
+        this.hasSelector = Selector.in(recipients).isPresent();
+        this.resolver = resolver;
         this.nanoClock = nanoClock;
-        this.resolved = new Resolved(addressees.named(receivers), failed(), nanoClock.getAsLong());
+        this.resolved = new Resolved(resolver.named(recipients), failed(), nanoClock.getAsLong());
     }
 
     /** The entries for a message that is published now; empty for all members. */
-    List<String> now() {
+    List<String> entries() {
         if (!hasSelector) {
-            return receivers;
+            return recipients;
         }
         List<String> members = members();
         return members.isEmpty() ? NOBODY : members;
     }
 
     boolean isEverybody() {
-        return receivers.isEmpty();
+        return recipients.isEmpty();
     }
 
     /** Whether labels decide who is a recipient. */
     boolean followsLabels() {
-        return names().size() < receivers.size();
+        return names().size() < recipients.size();
     }
 
     /** The recipients that count although they may no longer be members: the listed names, and the selected members that have failed. */
@@ -59,14 +59,14 @@ final class PublisherRecipients {
     }
 
     private List<String> failed() {
-        return followsLabels() ? addressees.failed(receivers) : List.of();
+        return followsLabels() ? resolver.failed(recipients) : List.of();
     }
 
     /** The recipients that are listed by name and need match no selector. */
     private List<String> names() {
         return hasSelector
                 ? List.of()
-                : receivers.stream().filter(entry -> !entry.contains("=")).toList();
+                : recipients.stream().filter(entry -> !entry.contains("=")).toList();
     }
 
     /** The current members among the recipients, unless {@link #isEverybody}. */
@@ -80,10 +80,10 @@ final class PublisherRecipients {
 
     /** Each listed name or label is resolved alone, so that one that has gone does not stop the messages for the others. */
     private List<String> resolve() {
-        List<String> listed = Selector.namesAndLabels(receivers);
-        Optional<Selector> selector = Selector.in(receivers);
+        List<String> listed = Selector.namesAndLabels(recipients);
+        Optional<Selector> selector = Selector.in(recipients);
         return listed.isEmpty()
-                ? matching(receivers)
+                ? matching(recipients)
                 : listed.stream()
                         .map(List::of)
                         .flatMap(entry ->
@@ -96,7 +96,7 @@ final class PublisherRecipients {
 
     private List<String> matching(List<String> some) {
         try {
-            return addressees.named(some);
+            return resolver.named(some);
         } catch (OverlayException noMatch) {
             return List.of();
         }

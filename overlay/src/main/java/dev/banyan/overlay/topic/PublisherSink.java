@@ -40,7 +40,7 @@ final class PublisherSink<T> extends AbstractGraphStageWithMaterializedValue<Sin
 
         @Override
         boolean offer(OutgoingMessage message) {
-            return publisher.offer(message);
+            return publisher.offer(message, null);
         }
 
         @Override

@@ -10,10 +10,12 @@ import dev.banyan.overlay.engine.live.core.GapReason;
 import dev.banyan.overlay.engine.live.core.LiveEffect;
 import dev.banyan.overlay.engine.live.core.StreamId;
 import dev.banyan.overlay.engine.live.core.StreamPosition;
+import dev.banyan.overlay.topic.store.StreamKey;
 import io.netty.buffer.ByteBuf;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -29,8 +31,6 @@ import org.jspecify.annotations.Nullable;
  * nothing more. Not thread-safe; no clock, no thread.
  */
 final class Reception<T> {
-    private static final long MICROS_PER_SECOND = 1_000_000;
-    private static final long NANOS_PER_MICRO = 1_000;
 
     private static final class Reading {
         final StreamId stream;
@@ -39,7 +39,7 @@ final class Reception<T> {
         boolean ended;
 
         /** Whether messages from before the start time are still being skipped. */
-        boolean early;
+        boolean skippingEarly;
 
         /** The last number of the messages that are missing since the last skipped one, and the first; 0 if there are none. */
         long missingTo;
@@ -48,21 +48,21 @@ final class Reception<T> {
 
         Reading(StreamId stream, MessageReader reader) {
             this.stream = stream;
-            this.publisher = Publishers.idOf(stream);
+            this.publisher = StreamKey.of(stream).publisher();
             this.reader = reader;
         }
     }
 
     private final TopicCodec<T> codec;
-    private final RecipientResolver addressees;
-    private final Predicate<OverlayException> goesOn;
-    private final PartialMessages unfinished;
+    private final RecipientResolver resolver;
+    private final Predicate<OverlayException> skipsUndecodable;
+    private final PartialMessages partials;
     private final int lostLimit;
     private final Map<StreamId, Reading> readings = new HashMap<>();
     /** Those that ended because their node was lost, and may come back; oldest first. */
     private final LinkedHashSet<StreamId> lost = new LinkedHashSet<>();
 
-    private final ArrayDeque<Delivery<T>> told = new ArrayDeque<>();
+    private final ArrayDeque<Delivery<T>> pending = new ArrayDeque<>();
     private @Nullable Reading current;
     private String topic = "";
     private Map<PublisherId, Long> processed = Map.of();
@@ -70,23 +70,23 @@ final class Reception<T> {
     private ObjLongConsumer<PublisherId> forOthers = (publisher, number) -> {};
     private ObjLongConsumer<PublisherId> addressed = (publisher, number) -> {};
     private @Nullable Consumer<DeadLetters.Original> originals;
-    private long workedOffBytes;
+    private long consumedBytes;
     private long lastMicros = -1;
     private Instant lastInstant = Instant.EPOCH;
     private volatile @Nullable String cursor;
     private boolean closed;
     private Optional<String> failure = Optional.empty();
 
-    /** @param goesOn whether the stream goes on behind a value that cannot be decoded, with a gap in its place */
+    /** @param skipsUndecodable whether the stream goes on behind a value that cannot be decoded, with a gap in its place */
     Reception(
             TopicCodec<T> codec,
             TopicSettings settings,
-            RecipientResolver addressees,
-            Predicate<OverlayException> goesOn) {
+            RecipientResolver resolver,
+            Predicate<OverlayException> skipsUndecodable) {
         this.codec = codec;
-        this.addressees = addressees;
-        this.goesOn = goesOn;
-        this.unfinished = new PartialMessages(settings.unfinishedLimitBytes());
+        this.resolver = resolver;
+        this.skipsUndecodable = skipsUndecodable;
+        this.partials = new PartialMessages(settings.unfinishedLimitBytes());
         this.lostLimit = settings.lostLimit();
     }
 
@@ -112,18 +112,18 @@ final class Reception<T> {
     }
 
     /** Bytes of all deliveries that were read; what is kept of a message that has come in part counts as read. */
-    long workedOffBytes() {
-        return workedOffBytes;
+    long consumedBytes() {
+        return consumedBytes;
     }
 
     /** Drops no message for want of room. The stream protocol bounds how many arrive in part at a time. */
     void neverDrop() {
-        unfinished.removeLimit();
+        partials.removeLimit();
     }
 
     /** Bytes that are kept of messages that have come in part. */
-    long unfinishedBytes() {
-        return unfinished.heldBytes();
+    long partialBytes() {
+        return partials.heldBytes();
     }
 
     /** The topic of the stream that was last told of, and so of all that {@link #next} returns until more is told. */
@@ -157,7 +157,7 @@ final class Reception<T> {
      */
     @Nullable
     Delivery<T> next() {
-        Delivery<T> next = told.poll();
+        Delivery<T> next = pending.poll();
         while (next == null && current != null) {
             next = read(current);
         }
@@ -170,37 +170,37 @@ final class Reception<T> {
         int before = reader.position();
         try {
             MessageReader.Found found = reader.next();
-            workedOffBytes += reader.position() - before;
+            consumedBytes += reader.position() - before;
             if (found == MessageReader.Found.MESSAGE) {
-                return reading.early ? first(reading, reader) : message(reading, reader);
+                return reading.skippingEarly ? messageIfSinceStart(reading, reader) : message(reading, reader);
             }
             if (found == MessageReader.Found.LOST) {
                 return missing(reading, reader.number(), Delivery.Gap.Reason.NO_ROOM);
             }
         } catch (BadMessageException e) {
-            throw bad(reading, reader.number() + 1, "is malformed", e);
+            throw error(reading, reader.number() + 1, "is malformed", e);
         }
         current = null;
         return null;
     }
 
     /** Whether messages that are missing were published before the start time shows only with the message that follows them. */
-    private @Nullable Delivery<T> first(Reading reading, MessageReader reader) {
+    private @Nullable Delivery<T> messageIfSinceStart(Reading reading, MessageReader reader) {
         if (instant(reader.micros()).isBefore(since.orElseThrow())) {
             reading.missingTo = 0;
             return null;
         }
         endSkipping(reading);
-        Optional.ofNullable(message(reading, reader)).ifPresent(told::add);
-        return told.poll();
+        Optional.ofNullable(message(reading, reader)).ifPresent(pending::add);
+        return pending.poll();
     }
 
     private void endSkipping(Reading reading) {
-        if (reading.early && reading.missingTo > 0) {
-            told.add(new Delivery.Gap<>(
+        if (reading.skippingEarly && reading.missingTo > 0) {
+            pending.add(new Delivery.Gap<>(
                     reading.publisher, reading.missingFrom, reading.missingTo, Delivery.Gap.Reason.RELEASED));
         }
-        reading.early = false;
+        reading.skippingEarly = false;
     }
 
     private @Nullable Delivery<T> message(Reading reading, MessageReader reader) {
@@ -208,7 +208,7 @@ final class Reception<T> {
         try {
             Headers headers = reader.hasHeaders() ? HeaderBlock.decode(body) : Headers.NONE;
             if (reader.hasHeaders() && RecipientHeader.isIn(headers)) {
-                headers = RecipientHeader.open(headers, addressees).orElse(null);
+                headers = RecipientHeader.open(headers, resolver).orElse(null);
                 if (headers == null) {
                     forOthers.accept(reading.publisher, reader.number());
                     return null;
@@ -227,8 +227,8 @@ final class Reception<T> {
             }
             return new Delivery.Message<>(value, reading.publisher, reader.number(), instant(reader.micros()), headers);
         } catch (IOException | BadMessageException | RuntimeException e) {
-            OverlayException undecodable = bad(reading, reader.number(), "cannot be decoded", e);
-            if (originals == null && !goesOn.test(undecodable)) {
+            OverlayException undecodable = error(reading, reader.number(), "cannot be decoded", e);
+            if (originals == null && !skipsUndecodable.test(undecodable)) {
                 throw undecodable;
             }
             return missing(reading, reader.number(), Delivery.Gap.Reason.UNDECODABLE);
@@ -239,7 +239,7 @@ final class Reception<T> {
         return new Delivery.Gap<>(reading.publisher, number, number, reason);
     }
 
-    private OverlayException bad(Reading reading, long number, String what, Exception cause) {
+    private OverlayException error(Reading reading, long number, String what, Exception cause) {
         return new OverlayException(
                 "message " + number + " of publisher " + reading.publisher + " on topic " + reading.stream.topic() + " "
                         + what + ": " + cause.getMessage() + "; check that all members use the same codec",
@@ -250,9 +250,7 @@ final class Reception<T> {
     private Instant instant(long micros) {
         if (micros != lastMicros) {
             lastMicros = micros;
-            lastInstant = Instant.ofEpochSecond(
-                    Math.floorDiv(micros, MICROS_PER_SECOND),
-                    Math.floorMod(micros, MICROS_PER_SECOND) * NANOS_PER_MICRO);
+            lastInstant = Instant.EPOCH.plus(micros, ChronoUnit.MICROS);
         }
         return lastInstant;
     }
@@ -260,17 +258,17 @@ final class Reception<T> {
     void started(StreamId stream, StreamPosition at, long fromNumber) {
         topic = stream.topic();
         Reading known = readings.get(stream);
-        Reading reading = known == null ? new Reading(stream, new MessageReader(unfinished)) : known;
+        Reading reading = known == null ? new Reading(stream, new MessageReader(partials)) : known;
         readings.put(stream, reading);
         reading.ended = false;
         lost.remove(stream);
         long wanted = fromNumber == LiveEffect.StreamStarted.GO_ON ? at.number() + 1 : fromNumber;
         if (known == null) {
             wanted = Math.max(wanted, processed.getOrDefault(reading.publisher, 0L) + 1);
-            reading.early = since.isPresent() && !processed.containsKey(reading.publisher);
+            reading.skippingEarly = since.isPresent() && !processed.containsKey(reading.publisher);
         }
         // Whatever begins again, nothing is delivered twice.
-        goOn(reading, at, known == null ? wanted : known.reader.settled() + 1, Delivery.Gap.Reason.RELEASED);
+        resumeAt(reading, at, known == null ? wanted : known.reader.settled() + 1, Delivery.Gap.Reason.RELEASED);
     }
 
     /** @param bytes in an array; belongs to this */
@@ -278,7 +276,7 @@ final class Reception<T> {
         topic = stream.topic();
         Reading reading = readings.get(stream);
         if (reading == null || reading.ended) {
-            workedOffBytes += bytes.readableBytes();
+            consumedBytes += bytes.readableBytes();
             bytes.release();
             return;
         }
@@ -290,7 +288,7 @@ final class Reception<T> {
         topic = stream.topic();
         Reading reading = readings.get(stream);
         if (reading != null) {
-            goOn(
+            resumeAt(
                     reading,
                     resume,
                     reading.reader.settled() + 1,
@@ -298,12 +296,12 @@ final class Reception<T> {
         }
     }
 
-    private void goOn(Reading reading, StreamPosition at, long wantedFrom, Delivery.Gap.Reason reason) {
-        if (at.number() >= wantedFrom && reading.early) {
+    private void resumeAt(Reading reading, StreamPosition at, long wantedFrom, Delivery.Gap.Reason reason) {
+        if (at.number() >= wantedFrom && reading.skippingEarly) {
             reading.missingFrom = reading.missingTo == 0 ? wantedFrom : reading.missingFrom;
             reading.missingTo = at.number();
         } else if (at.number() >= wantedFrom) {
-            told.add(new Delivery.Gap<>(reading.publisher, wantedFrom, at.number(), reason));
+            pending.add(new Delivery.Gap<>(reading.publisher, wantedFrom, at.number(), reason));
         }
         reading.reader.begin(at.number(), wantedFrom);
     }
@@ -316,9 +314,9 @@ final class Reception<T> {
         }
         reading.ended = true;
         endSkipping(reading);
-        reading.reader.forgetUnfinished();
+        reading.reader.discardPartial();
         boolean gone = cause == EndCause.LOST;
-        told.add(new Delivery.PublisherEnded<>(
+        pending.add(new Delivery.PublisherEnded<>(
                 reading.publisher, gone ? Delivery.PublisherEnded.Cause.LOST : Delivery.PublisherEnded.Cause.CLOSED));
         if (!gone) {
             readings.remove(stream);
@@ -336,12 +334,12 @@ final class Reception<T> {
     void interrupted(boolean sparesStored) {
         topic = "";
         long from = sparesStored ? 0 : 1;
-        told.add(new Delivery.Gap<>(PublisherId.NONE, from, from - 1, Delivery.Gap.Reason.RELEASED));
+        pending.add(new Delivery.Gap<>(PublisherId.NONE, from, from - 1, Delivery.Gap.Reason.RELEASED));
     }
 
     void replayEnded() {
         topic = "";
-        told.add(new Delivery.PublisherEnded<>(PublisherId.NONE, Delivery.PublisherEnded.Cause.CLOSED));
+        pending.add(new Delivery.PublisherEnded<>(PublisherId.NONE, Delivery.PublisherEnded.Cause.CLOSED));
     }
 
     /** Nothing more is read. */

@@ -23,12 +23,12 @@ final class RecipientHeader {
      *
      * @throws OverlayException if the headers have no room for them
      */
-    static Headers add(Headers headers, List<String> receivers) {
-        if (receivers.isEmpty()) {
+    static Headers add(Headers headers, List<String> recipients) {
+        if (recipients.isEmpty()) {
             return headers;
         }
         try {
-            return headers.with(HEADER, String.join(",", receivers));
+            return headers.with(HEADER, String.join(",", recipients));
         } catch (IllegalArgumentException e) {
             throw new OverlayException(
                     "the message was not published because its recipient list does not fit into the headers: "
@@ -42,8 +42,8 @@ final class RecipientHeader {
     }
 
     /** The headers of a message with recipients, as the publisher gave them; empty if the message is for other members. */
-    static Optional<Headers> open(Headers headers, RecipientResolver addressees) {
-        if (Stream.of(headers.text(HEADER).orElseThrow().split(",", -1)).noneMatch(addressees::isThisMember)) {
+    static Optional<Headers> open(Headers headers, RecipientResolver resolver) {
+        if (Stream.of(headers.text(HEADER).orElseThrow().split(",", -1)).noneMatch(resolver::isThisMember)) {
             return Optional.empty();
         }
         Map<String, byte[]> given = new LinkedHashMap<>();

@@ -12,14 +12,14 @@ import org.apache.pekko.Done;
 
 /** How many members subscribe, and who waits for more of them. Any thread. */
 final class SubscriberWaiters {
-    private record Waiting(int count, CompletableFuture<Done> enough, Runnable timer) {}
+    private record Waiting(int count, CompletableFuture<Done> reached, Runnable timer) {}
 
     private final String topic;
     private final TopicRuntime.Timer timer;
     private final Executor callbacks;
     private final List<Waiting> waiting = new ArrayList<>();
     private int members;
-    private String end = "";
+    private String endReason = "";
 
     SubscriberWaiters(String topic, TopicRuntime.Timer timer, Executor callbacks) {
         this.topic = topic;
@@ -28,25 +28,25 @@ final class SubscriberWaiters {
     }
 
     synchronized CompletableFuture<Done> await(int count, Duration atMost) {
-        CompletableFuture<Done> enough = new CompletableFuture<>();
+        CompletableFuture<Done> reached = new CompletableFuture<>();
         if (members >= count) {
-            enough.complete(Done.getInstance());
-        } else if (!end.isEmpty()) {
-            enough.completeExceptionally(refusal(count, end));
+            reached.complete(Done.getInstance());
+        } else if (!endReason.isEmpty()) {
+            reached.completeExceptionally(error(count, endReason));
         } else {
-            waiting.add(new Waiting(count, enough, timer.after(atMost, () -> late(enough, count, atMost))));
+            waiting.add(new Waiting(count, reached, timer.after(atMost, () -> timedOut(reached, count, atMost))));
         }
-        return enough;
+        return reached;
     }
 
-    private synchronized void late(CompletableFuture<Done> enough, int count, Duration atMost) {
-        if (waiting.removeIf(other -> other.enough() == enough)) {
-            OverlayException refusal = refusal(count, "after " + Durations.text(atMost));
-            callbacks.execute(() -> enough.completeExceptionally(refusal));
+    private synchronized void timedOut(CompletableFuture<Done> reached, int count, Duration atMost) {
+        if (waiting.removeIf(other -> other.reached() == reached)) {
+            OverlayException error = error(count, "after " + Durations.text(atMost));
+            callbacks.execute(() -> reached.completeExceptionally(error));
         }
     }
 
-    private OverlayException refusal(int count, String when) {
+    private OverlayException error(int count, String when) {
         return new OverlayException(
                 "topic " + topic + " has " + members + " of the " + count + " required subscribing members, " + when);
     }
@@ -59,7 +59,7 @@ final class SubscriberWaiters {
             if (next.count() <= count) {
                 all.remove();
                 next.timer().run();
-                callbacks.execute(() -> next.enough().complete(Done.getInstance()));
+                callbacks.execute(() -> next.reached().complete(Done.getInstance()));
             }
         }
     }
@@ -70,11 +70,11 @@ final class SubscriberWaiters {
      * @param why as in "and ..."
      */
     synchronized void ended(String why) {
-        end = "and " + why;
+        endReason = "and " + why;
         for (Waiting next : waiting) {
             next.timer().run();
-            OverlayException refusal = refusal(next.count(), end);
-            callbacks.execute(() -> next.enough().completeExceptionally(refusal));
+            OverlayException error = error(next.count(), endReason);
+            callbacks.execute(() -> next.reached().completeExceptionally(error));
         }
         waiting.clear();
     }

@@ -42,15 +42,16 @@ final class SubscriptionReader<T> {
     private long grantedNanos;
 
     /**
-     * @param goesOn whether the subscription goes on behind a value that cannot be decoded, with a gap in its place
+     * @param skipsUndecodable whether the subscription goes on behind a value that cannot be decoded, with a gap in its place
      * @param wake has {@link #next} called again; any thread
      */
-    SubscriptionReader(TopicWiring wiring, TopicCodec<T> codec, Predicate<OverlayException> goesOn, Runnable wake) {
+    SubscriptionReader(
+            TopicWiring wiring, TopicCodec<T> codec, Predicate<OverlayException> skipsUndecodable, Runnable wake) {
         this.wiring = wiring;
         this.wake = wake;
         this.bufferBytes = wiring.settings().subscriberBufferBytes();
         this.inbox = new Inbox(wiring.runtime().callbacks(), wake);
-        this.reception = new Reception<>(codec, wiring.settings(), wiring.addressees(), goesOn);
+        this.reception = new Reception<>(codec, wiring.settings(), wiring.resolver(), skipsUndecodable);
     }
 
     /** Subscribes. */
@@ -70,7 +71,7 @@ final class SubscriptionReader<T> {
             if (startsBeforeRetention(options)) {
                 inbox.interrupted();
             }
-            if (policy(options.basic().slowPolicy()) == SlowPolicy.BLOCK) {
+            if (request.policy() == SlowPolicy.BLOCK) {
                 reception.neverDrop();
             }
             incoming = wiring.streams().subscribe(wiring.key(), request.start(), request.policy(), inbox);
@@ -150,7 +151,7 @@ final class SubscriptionReader<T> {
             }
             Inbox.Event event = inbox.poll();
             if (event != null) {
-                event.tell(reception);
+                event.applyTo(reception);
 
             } else if (inbox.sleep()) {
                 return null;
@@ -237,11 +238,11 @@ final class SubscriptionReader<T> {
     }
 
     private void grant() {
-        long may = reception.workedOffBytes() + bufferBytes;
-        if (incoming != null && isGrantDue(may - grantedBytes)) {
-            grantedBytes = may;
+        long credit = reception.consumedBytes() + bufferBytes;
+        if (incoming != null && isGrantDue(credit - grantedBytes)) {
+            grantedBytes = credit;
             grantedNanos = wiring.runtime().nanoClock().getAsLong();
-            incoming.grant(may);
+            incoming.grant(credit);
         }
     }
 

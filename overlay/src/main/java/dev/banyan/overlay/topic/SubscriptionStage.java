@@ -60,7 +60,7 @@ final class SubscriptionStage<T, E> extends AbstractGraphStageWithMaterializedVa
     }
 
     /** As the stages of Pekko decide about what a user's function throws. */
-    private static boolean goesOn(Attributes attributes, OverlayException undecodable) {
+    private static boolean skipsUndecodable(Attributes attributes, OverlayException undecodable) {
         return attributes
                 .getAttribute(ActorAttributes.SupervisionStrategy.class)
                 .map(strategy -> strategy.decider().apply(undecodable) != Supervision.stop())
@@ -80,7 +80,7 @@ final class SubscriptionStage<T, E> extends AbstractGraphStageWithMaterializedVa
             this.reader = new SubscriptionReader<>(
                     wiring,
                     codec,
-                    undecodable -> goesOn(attributes, undecodable),
+                    undecodable -> skipsUndecodable(attributes, undecodable),
                     () -> work.invoke(NotUsed.getInstance()));
             setHandler(out, new AbstractOutHandler() {
                 @Override

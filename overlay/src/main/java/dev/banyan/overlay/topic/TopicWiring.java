@@ -20,12 +20,16 @@ record TopicWiring(
         LiveStreams streams,
         TopicSettings settings,
         TopicRuntime runtime,
-        RecipientResolver addressees,
+        RecipientResolver resolver,
         Set<ListenerSubscription<?>> listeners,
         SubscriberSurvey survey,
         String key,
         Optional<DurableTopics> durable) {
     CompletionStage<PurgeResult> purge() {
         return durable.orElseThrow().purge(key).whenCompleteAsync((result, failure) -> {}, runtime.callbacks());
+    }
+
+    TopicWiring forTopic(String otherTopic, String otherKey) {
+        return new TopicWiring(otherTopic, streams, settings, runtime, resolver, listeners, survey, otherKey, durable);
     }
 }

@@ -13,7 +13,6 @@ import dev.banyan.overlay.engine.state.QueryService;
 import dev.banyan.overlay.topic.store.DurableTopics;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -22,13 +21,8 @@ import java.util.function.LongSupplier;
 /** The topics of a group. Any thread. */
 public final class Topics {
     private final String group;
-    private final LiveStreams streams;
-    private final TopicSettings settings;
-    private final TopicRuntime runtime;
-    private final RecipientResolver addressees;
-    private final Optional<DurableTopics> durable;
-    private final Set<ListenerSubscription<?>> listeners = ConcurrentHashMap.newKeySet();
-    private final SubscriberSurvey survey = new SubscriberSurvey();
+    /** Shared by all topics; its name and key are empty. */
+    private final TopicWiring wiring;
 
     /**
      * @param group its name
@@ -40,41 +34,36 @@ public final class Topics {
             LiveStreams streams,
             TopicSettings settings,
             LongSupplier nanoClock,
-            RecipientResolver addressees,
+            RecipientResolver resolver,
             DurableTopics durable,
             QueryService queries) {
-        this(group, streams, settings, TopicRuntime.of(nanoClock), addressees, Optional.of(durable));
-        survey.start(queries);
+        this(group, streams, settings, TopicRuntime.of(nanoClock), resolver, Optional.of(durable));
+        wiring.survey().start(queries);
     }
 
-    /** Topics on live streams alone. */
     Topics(
             String group,
             LiveStreams streams,
             TopicSettings settings,
             TopicRuntime runtime,
-            RecipientResolver addressees) {
-        this(group, streams, settings, runtime, addressees, Optional.empty());
-    }
-
-    private Topics(
-            String group,
-            LiveStreams streams,
-            TopicSettings settings,
-            TopicRuntime runtime,
-            RecipientResolver addressees,
+            RecipientResolver resolver,
             Optional<DurableTopics> durable) {
-        this.durable = durable;
         this.group = group;
-        this.streams = streams;
-        this.settings = settings;
-        this.runtime = runtime;
-        this.addressees = addressees;
+        this.wiring = new TopicWiring(
+                "",
+                streams,
+                settings,
+                runtime,
+                resolver,
+                ConcurrentHashMap.newKeySet(),
+                new SubscriberSurvey(),
+                "",
+                durable);
     }
 
     /** Call before the node leaves. The result completes when it has left and the listeners have handled all that it had received. */
     public CompletableFuture<?> finishListeners() {
-        return CompletableFuture.allOf(listeners.stream()
+        return CompletableFuture.allOf(wiring.listeners().stream()
                         .flatMap(listener -> listener.stopping().stream())
                         .toArray(CompletableFuture<?>[]::new))
                 .handle((done, failure) -> failure == null);
@@ -82,7 +71,8 @@ public final class Topics {
 
     /** What the topics of the group take at this node. */
     public CompletionStage<TopicStats> stats() {
-        return streams.use()
+        return wiring.streams()
+                .use()
                 .thenApply(use -> new TopicStats(
                         use.topics(),
                         use.streams(),
@@ -100,7 +90,8 @@ public final class Topics {
 
     /** Those that this node knows, by name. */
     public CompletionStage<List<TopicUse>> known() {
-        return streams.topics()
+        return wiring.streams()
+                .topics()
                 .thenApply(all -> all.stream()
                         .filter(use -> !TopicFilter.isInternal(use.topic()))
                         .toList());
@@ -120,8 +111,7 @@ public final class Topics {
             throw new OverlayException(
                     "invalid topic name '" + name + "' in group " + group + ": " + e.getMessage(), e);
         }
-        return new LiveTopic<>(
-                new TopicWiring(name, streams, settings, runtime, addressees, listeners, survey, name, durable), codec);
+        return new LiveTopic<>(wiring.forTopic(name, name), codec);
     }
 
     /**
@@ -137,9 +127,6 @@ public final class Topics {
             throw new OverlayException(
                     "invalid topic pattern '" + pattern + "' in group " + group + ": " + e.getMessage(), e);
         }
-        return new LivePattern<>(
-                new TopicWiring(
-                        pattern, streams, settings, runtime, addressees, listeners, survey, filter.key(), durable),
-                codec);
+        return new LivePattern<>(wiring.forTopic(pattern, filter.key()), codec);
     }
 }

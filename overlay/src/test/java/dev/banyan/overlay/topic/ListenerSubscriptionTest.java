@@ -12,9 +12,11 @@ import dev.banyan.overlay.TopicCodec;
 import dev.banyan.overlay.engine.live.SubscriberListener;
 import dev.banyan.overlay.engine.live.core.StreamId;
 import dev.banyan.overlay.engine.live.core.StreamPosition;
+import dev.banyan.overlay.topic.store.StreamKey;
 import io.netty.buffer.Unpooled;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -37,7 +39,13 @@ class ListenerSubscriptionTest {
     }
 
     private <T> Topic<T> topic(TopicCodec<T> codec, String... settings) {
-        return new Topics("g", streams, ManualRuntime.settings(settings), runtime.runtime(), OnlyMember.A)
+        return new Topics(
+                        "g",
+                        streams,
+                        ManualRuntime.settings(settings),
+                        runtime.runtime(),
+                        OnlyMember.A,
+                        Optional.empty())
                 .topic("news", codec);
     }
 
@@ -147,7 +155,9 @@ class ListenerSubscriptionTest {
         await().until(() -> told.size() == 3);
         assertThat(told)
                 .containsExactly(
-                        1, new Delivery.Gap<>(Publishers.idOf(stream), 2, 2, Delivery.Gap.Reason.UNDECODABLE), 3);
+                        1,
+                        new Delivery.Gap<>(StreamKey.of(stream).publisher(), 2, 2, Delivery.Gap.Reason.UNDECODABLE),
+                        3);
     }
 
     @Test

@@ -51,7 +51,8 @@ class LivePublisherTest {
                         streams,
                         Records.with(ManualRuntime.settings(settings), "batchBytes", batchBytes),
                         runtime.runtime(),
-                        OnlyMember.A)
+                        OnlyMember.A,
+                        Optional.empty())
                 .topic("news", codec);
     }
 
@@ -516,7 +517,8 @@ class LivePublisherTest {
 
     @Test
     void aNameThatIsNoneIsRefused() {
-        Topics topics = new Topics("g", streams, ManualRuntime.settings(), runtime.runtime(), OnlyMember.A);
+        Topics topics =
+                new Topics("g", streams, ManualRuntime.settings(), runtime.runtime(), OnlyMember.A, Optional.empty());
         assertThatThrownBy(() -> topics.topic(" ", TopicCodec.text()))
                 .isInstanceOf(OverlayException.class)
                 .hasMessageContainingAll("' '", "group g", "200");

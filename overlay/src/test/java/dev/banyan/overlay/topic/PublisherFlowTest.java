@@ -13,6 +13,7 @@ import dev.banyan.overlay.Receipt;
 import dev.banyan.overlay.TopicCodec;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -49,7 +50,13 @@ class PublisherFlowTest {
     }
 
     private Publisher<byte[]> publisher(PublisherOptions options, String... settings) {
-        return new Topics("g", streams, ManualRuntime.settings(settings), runtime.runtime(), OnlyMember.A)
+        return new Topics(
+                        "g",
+                        streams,
+                        ManualRuntime.settings(settings),
+                        runtime.runtime(),
+                        OnlyMember.A,
+                        Optional.empty())
                 .topic("news", TopicCodec.bytes())
                 .publisher(options);
     }

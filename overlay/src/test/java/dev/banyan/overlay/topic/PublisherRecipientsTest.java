@@ -34,11 +34,11 @@ class PublisherRecipientsTest implements RecipientResolver {
     @Test
     void aSelectorTravelsAsNamesThatFollowTheLabels() {
         PublisherRecipients recipients = publisher("stage=test", "role=web", "role=db");
-        assertThat(recipients.now()).containsExactly("b", "c");
+        assertThat(recipients.entries()).containsExactly("b", "c");
         labels.put("c", Map.of("stage", "live"));
         labels.put("d", Map.of("stage", "test", "role", "web"));
         nowNanos += TimeUnit.SECONDS.toNanos(1);
-        assertThat(recipients.now()).containsExactly("b", "d");
+        assertThat(recipients.entries()).containsExactly("b", "d");
     }
 
     @Test
@@ -46,7 +46,7 @@ class PublisherRecipientsTest implements RecipientResolver {
         PublisherRecipients recipients = publisher("role=web");
         labels.clear();
         nowNanos += TimeUnit.SECONDS.toNanos(1);
-        assertThat(RecipientHeader.open(RecipientHeader.add(Headers.NONE, recipients.now()), OnlyMember.A))
+        assertThat(RecipientHeader.open(RecipientHeader.add(Headers.NONE, recipients.entries()), OnlyMember.A))
                 .isEmpty();
     }
 }

@@ -106,7 +106,7 @@ class ReceptionTest {
         reception.gap(STREAM, new StreamPosition(5, 900), GapReason.SLOW);
         assertThat(read()).containsExactly("2..5 SLOW");
         assertThat(delivered(Frames.message("six"))).containsExactly("6=six");
-        assertThat(reception.unfinishedBytes()).isZero();
+        assertThat(reception.partialBytes()).isZero();
     }
 
     @Test
@@ -154,7 +154,7 @@ class ReceptionTest {
             messageFor("six", "b")
         };
         assertThat(delivered(messages)).containsExactly("2=two", "5=five");
-        assertThat(reception.workedOffBytes()).isEqualTo(Frames.together(messages).length);
+        assertThat(reception.consumedBytes()).isEqualTo(Frames.together(messages).length);
     }
 
     @Test
@@ -256,7 +256,7 @@ class ReceptionTest {
         assertThat(last)
                 .isInstanceOfSatisfying(
                         Delivery.Gap.class, gap -> assertThat(gap.reason()).isEqualTo(Delivery.Gap.Reason.NO_ROOM));
-        assertThat(small.workedOffBytes()).isEqualTo(message.length);
+        assertThat(small.consumedBytes()).isEqualTo(message.length);
     }
 
     @Test
@@ -267,7 +267,7 @@ class ReceptionTest {
         ByteBuf ofAnother = Unpooled.wrappedBuffer(new byte[17]);
         reception.delivered(new StreamId("news", STREAM.publisher(), 9), ofAnother);
         read();
-        assertThat(reception.workedOffBytes()).isEqualTo(bytes.length + 17);
+        assertThat(reception.consumedBytes()).isEqualTo(bytes.length + 17);
         assertThat(ofAnother.refCnt()).isZero();
     }
 }

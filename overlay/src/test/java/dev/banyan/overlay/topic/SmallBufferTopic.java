@@ -6,6 +6,7 @@ import dev.banyan.overlay.Topic;
 import dev.banyan.overlay.TopicCodec;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
@@ -21,7 +22,8 @@ abstract class SmallBufferTopic {
                     ManualRuntime.settings(
                             "banyan.topic.publish-buffer = 4 KiB", "banyan.topic.subscriber-buffer = 4 KiB"),
                     runtime.runtime(),
-                    OnlyMember.A)
+                    OnlyMember.A,
+                    Optional.empty())
             .topic("news", TopicCodec.text());
     final List<String> values =
             IntStream.range(0, 1000).mapToObj(i -> "message " + i).toList();

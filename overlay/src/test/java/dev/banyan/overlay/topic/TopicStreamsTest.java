@@ -25,6 +25,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -78,7 +79,13 @@ class TopicStreamsTest {
     }
 
     private <T> Topic<T> topic(TopicCodec<T> codec, String... settings) {
-        return new Topics("g", streams, ManualRuntime.settings(settings), runtime.runtime(), OnlyMember.A)
+        return new Topics(
+                        "g",
+                        streams,
+                        ManualRuntime.settings(settings),
+                        runtime.runtime(),
+                        OnlyMember.A,
+                        Optional.empty())
                 .topic("news", codec);
     }
 

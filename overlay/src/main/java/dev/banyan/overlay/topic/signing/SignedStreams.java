@@ -11,10 +11,8 @@ import dev.banyan.overlay.engine.live.SubscriberListener;
 import dev.banyan.overlay.engine.live.core.LiveUse;
 import dev.banyan.overlay.engine.live.core.SlowPolicy;
 import dev.banyan.overlay.engine.live.core.StartAt;
-import dev.banyan.overlay.engine.live.core.StreamId;
 import dev.banyan.overlay.engine.live.core.TopicUse;
 import dev.banyan.overlay.net.security.MessageSignatures;
-import dev.banyan.overlay.net.security.Proof;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -49,7 +47,6 @@ public final class SignedStreams implements LiveStreams {
     private final LiveStreams streams;
     private final Wiring wiring;
     private final BatchVerifier verifier;
-    private final SigningStream.Signing signing = new Signing();
     private @Nullable CompletionStage<?> announced;
 
     public SignedStreams(LiveStreams streams, Wiring wiring) {
@@ -69,7 +66,7 @@ public final class SignedStreams implements LiveStreams {
         if (!wiring.signatures().canSign()) {
             return streams.publish(topic, listener);
         }
-        SigningStream stream = new SigningStream(streams, topic, listener, signing);
+        SigningStream stream = new SigningStream(streams, topic, listener, wiring);
         if (!verifier.permits(stream.stream())) {
             stream.fail(BatchVerifier.unlisted(stream.stream()) + "; publish from a node that it lists");
         }
@@ -118,32 +115,5 @@ public final class SignedStreams implements LiveStreams {
     @Override
     public CompletionStage<List<TopicUse>> topics() {
         return streams.topics();
-    }
-
-    private final class Signing implements SigningStream.Signing {
-        @Override
-        public CompletableFuture<?> settled() {
-            return wiring.directory().settled();
-        }
-
-        @Override
-        public boolean isRequired(String topic) {
-            return wiring.directory().requiresSignature(topic);
-        }
-
-        @Override
-        public Proof sign(StreamId stream, byte[] content) {
-            String node = stream.publisher().name();
-            Proof proof = wiring.signatures().sign(MessageSignatures.Kind.TOPIC, wiring.group(), node, content);
-            SigningDirectory directory = wiring.directory();
-            if (directory.isRestrictedSomewhere(stream.topic()) && !directory.hasRecorded(node, proof.signer())) {
-                var unused = wiring.isStored().apply(stream.topic()).thenAccept(stored -> {
-                    if (stored) {
-                        directory.record(proof.signer());
-                    }
-                });
-            }
-            return proof;
-        }
     }
 }

@@ -7,6 +7,7 @@ import dev.banyan.overlay.engine.live.OutgoingStream;
 import dev.banyan.overlay.engine.live.PublisherListener;
 import dev.banyan.overlay.engine.live.core.LiveEffect;
 import dev.banyan.overlay.engine.live.core.StreamId;
+import dev.banyan.overlay.net.security.MessageSignatures;
 import dev.banyan.overlay.net.security.Proof;
 import io.netty.buffer.ByteBuf;
 import java.nio.ByteBuffer;
@@ -15,7 +16,6 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 
 /**
  * Signs the messages of one local publisher if its topic requires that, and otherwise passes them on at once. The publisher sees the offsets of its unsigned
@@ -25,21 +25,11 @@ final class SigningStream implements OutgoingStream {
     /** The time between a batch of several messages and the next one, unless that is half full. Isolated messages are not delayed. */
     private static final Duration PAUSE = Duration.ofMillis(1);
 
-    /** What a stream uses of its group. */
-    interface Signing {
-        /** Completes when {@link #isRequired} may be asked. */
-        CompletableFuture<?> settled();
-
-        boolean isRequired(String topic);
-
-        /** Returns a signature of {@link BatchSignature#content}. Blocks briefly. */
-        Proof sign(StreamId stream, byte[] content);
-    }
-
     /** The signed bytes between two offsets of the log, after which the log is {@code added} bytes ahead of the publisher. */
     private record Span(long from, long to, long added) {}
 
-    private final Signing signing;
+    private final SignedStreams.Wiring wiring;
+    private final SigningDirectory directory;
     private final PublisherListener listener;
     private final OutgoingStream stream;
 
@@ -68,8 +58,9 @@ final class SigningStream implements OutgoingStream {
     private long added;
     private long addedWritten;
 
-    SigningStream(LiveStreams streams, String topic, PublisherListener listener, Signing signing) {
-        this.signing = signing;
+    SigningStream(LiveStreams streams, String topic, PublisherListener listener, SignedStreams.Wiring wiring) {
+        this.wiring = wiring;
+        this.directory = wiring.directory();
         this.listener = listener;
         synchronized (this) {
             this.stream = streams.publish(topic, new Events());
@@ -86,15 +77,15 @@ final class SigningStream implements OutgoingStream {
         if (failed) {
             messages.release();
         } else if (!busy
-                && signing.settled().isDone()
-                && !signing.isRequired(stream().topic())) {
+                && directory.settled().isDone()
+                && !directory.requiresSignature(stream().topic())) {
             pass(messages);
         } else {
             queued.add(messages);
             queuedBytes += messages.readableBytes();
             if (!busy) {
                 busy = true;
-                var unused = signing.settled().thenRunAsync(this::drain, ListenerThreads.POOL);
+                var unused = directory.settled().thenRunAsync(this::drain, ListenerThreads.POOL);
             } else if (queuedBytes >= BatchSignature.BYTES_MAX / 2) {
                 resume();
             }
@@ -175,7 +166,7 @@ final class SigningStream implements OutgoingStream {
             asked = 0;
         }
         int count = 0;
-        if (!taken.isEmpty() && signing.isRequired(stream().topic())) {
+        if (!taken.isEmpty() && directory.requiresSignature(stream().topic())) {
             count = sign(taken);
         } else {
             synchronized (this) {
@@ -195,7 +186,7 @@ final class SigningStream implements OutgoingStream {
         List<ByteBuf> batches = new ArrayList<>();
         try {
             taken.forEach(bytes -> messages.addAll(BatchWriter.split(bytes)));
-            new BatchWriter(stream(), content -> signing.sign(stream(), content)).write(number, messages, batches::add);
+            new BatchWriter(stream(), this::signBatch).write(number, messages, batches::add);
             long bytes = batches.stream().mapToLong(ByteBuf::readableBytes).sum();
             synchronized (this) {
                 added +=
@@ -212,6 +203,20 @@ final class SigningStream implements OutgoingStream {
             taken.forEach(ByteBuf::release);
         }
         return messages.size();
+    }
+
+    /** Signs a {@link BatchSignature#content}, and records the certificate if the topic is stored. Blocks briefly. */
+    private Proof signBatch(byte[] content) {
+        String node = stream().publisher().name();
+        Proof proof = wiring.signatures().sign(MessageSignatures.Kind.TOPIC, wiring.group(), node, content);
+        if (directory.isRestrictedSomewhere(stream().topic()) && !directory.hasRecorded(node, proof.signer())) {
+            var unused = wiring.isStored().apply(stream().topic()).thenAccept(stored -> {
+                if (stored) {
+                    directory.record(proof.signer());
+                }
+            });
+        }
+        return proof;
     }
 
     /** Ends the stream, and tells the publisher on the event loop. */

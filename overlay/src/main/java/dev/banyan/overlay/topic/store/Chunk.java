@@ -31,6 +31,11 @@ record Chunk(long first, long last, long micros, long storedMillis, byte[] bytes
         return first >= 1 && last >= first && count == last - first + 1;
     }
 
+    /** The bytes that count against the size limit of a store. */
+    long accountedBytes() {
+        return (long) bytes.length + MessageDatabase.ROW_BYTES;
+    }
+
     /** Returns the messages within a range, which must overlap this chunk. */
     Chunk slice(long from, long to) {
         if (from <= first && to >= last) {

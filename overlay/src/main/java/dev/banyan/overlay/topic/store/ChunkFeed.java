@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -42,8 +43,6 @@ final class ChunkFeed implements SubscriberListener {
             interrupted();
         }
 
-        void closed(String reason, boolean failure);
-
         /** The bytes that the receiver has not finished with, which reduce the credit. */
         default long heldBytes() {
             return 0;
@@ -55,6 +54,7 @@ final class ChunkFeed implements SubscriberListener {
 
     private final StoreHost host;
     private final Receiver receiver;
+    private final BiConsumer<String, Boolean> onClosed;
     private final long windowBytes;
     private final Map<StreamId, ChunkCutter> cutters = new HashMap<>();
     private final IncomingStreams incoming;
@@ -63,11 +63,14 @@ final class ChunkFeed implements SubscriberListener {
     private long grantedBytes;
     private boolean cancelled;
 
+    /** @param onClosed takes the reason, and whether it is a failure */
     ChunkFeed(
             StoreHost host,
             Function<SubscriberListener, IncomingStreams> subscribe,
             long windowBytes,
-            Receiver receiver) {
+            Receiver receiver,
+            BiConsumer<String, Boolean> onClosed) {
+        this.onClosed = onClosed;
         this.host = host;
         this.receiver = receiver;
         this.windowBytes = windowBytes;
@@ -150,14 +153,14 @@ final class ChunkFeed implements SubscriberListener {
             partialBytes += cutter.heldBytes() - before;
             if (partialBytes > PARTIAL_BYTES_MAX) {
                 cancel();
-                receiver.closed(
+                onClosed.accept(
                         "the incomplete messages of its publishers exceed " + PARTIAL_BYTES_MAX + " bytes", true);
                 return null;
             }
             return chunk;
         } catch (IllegalArgumentException e) {
             cancel();
-            receiver.closed("stream " + stream + " is malformed: " + e.getMessage(), true);
+            onClosed.accept("stream " + stream + " is malformed: " + e.getMessage(), true);
             return null;
         } finally {
             bytes.release();
@@ -204,7 +207,7 @@ final class ChunkFeed implements SubscriberListener {
     public void closed(String reason, boolean failure) {
         later(() -> {
             cutters.clear();
-            receiver.closed(reason, failure);
+            onClosed.accept(reason, failure);
         });
     }
 }

@@ -27,7 +27,7 @@ final class ClockHandshake {
 
     private long heldSinceNanos;
     private boolean introduced;
-    private boolean over;
+    private boolean completed;
 
     ClockHandshake(StoreContext context, StoreClock clock) {
         this.context = context;
@@ -45,7 +45,7 @@ final class ClockHandshake {
      * messages as if they preceded that store's purges, which delete them when it returns.
      */
     void introducedByParent(List<KnownStore> known) {
-        if (!over) {
+        if (!completed) {
             Set<String> awaited = pending().stream().map(KnownStore::node).collect(Collectors.toSet());
             known.stream()
                     .filter(store -> !store.online() && awaited.contains(store.node()))
@@ -56,7 +56,7 @@ final class ClockHandshake {
 
     /** Runs a write now, or in order once the clock is in step. A node that has met nobody need not wait for its own publishers' sake. */
     void submit(StreamKey stream, Runnable write) {
-        if (over
+        if (completed
                 || (held.isEmpty()
                         && stream.publisher().node().equals(context.host.node())
                         && pending().isEmpty())) {
@@ -76,13 +76,13 @@ final class ClockHandshake {
     }
 
     void tick() {
-        if (over) {
+        if (completed) {
             return;
         }
         List<KnownStore> pending = pending();
-        over = (introduced && pending.isEmpty())
+        completed = (introduced && pending.isEmpty())
                 || (!held.isEmpty() && context.host.hasElapsed(WAIT_MAX, heldSinceNanos));
-        while (over && !held.isEmpty()) {
+        while (completed && !held.isEmpty()) {
             held.remove().run();
         }
         pending.stream()

@@ -94,16 +94,16 @@ final class DurableNames {
         return host.directory().orElseThrow().resolve(DIRECTORY).resolve(name + ".attempts");
     }
 
-    private void checkUnused(String name) {
-        if (isInUse(name)) {
-            throw new OverlayException(
-                    "the durable name " + name + " is in use on this node; end that subscription first");
-        }
+    private static OverlayException inUseError(String name) {
+        return new OverlayException(
+                "the durable name " + name + " is in use on this node; end that subscription first");
     }
 
     /** Takes a name until {@link #release}, and returns its position unless it is new. */
     Optional<ReadPosition> claim(String name, String key) {
-        checkUnused(name);
+        if (isInUse(name)) {
+            throw inUseError(name);
+        }
         ReadPosition known = positions.get(name);
         String remedy = "; choose another name, or delete one with 'banyan subscriber remove NAME'";
         if (unreadable.containsKey(name)) {
@@ -163,7 +163,10 @@ final class DurableNames {
     }
 
     void delete(String name, CompletableFuture<Boolean> existed) {
-        checkUnused(name);
+        if (isInUse(name)) {
+            existed.completeExceptionally(inUseError(name));
+            return;
+        }
         if (positions.remove(name) == null && unreadable.remove(name) == null) {
             existed.complete(false);
             return;

@@ -34,6 +34,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -125,6 +126,14 @@ public final class DurableTopics implements PacketListener {
         return service.ifStarted().isEmpty();
     }
 
+    /** Runs a task on the loop, and returns the result that the task is to complete. */
+    private <T> CompletionStage<T> onLoop(BiConsumer<StoreService, CompletableFuture<T>> task) {
+        StoreService started = service.get();
+        CompletableFuture<T> result = new CompletableFuture<>();
+        started.host.loop().execute(() -> task.accept(started, result));
+        return result;
+    }
+
     private CompletableFuture<byte[]> exchange(byte[] childStores) {
         return childStores.length == 0 && isUnused()
                 ? CompletableFuture.completedFuture(new byte[0])
@@ -172,7 +181,7 @@ public final class DurableTopics implements PacketListener {
     }
 
     private byte[] export(int bytesMax) {
-        return isUnused() ? new byte[0] : service.get().export(bytesMax);
+        return isUnused() ? new byte[0] : service.get().catalog.export(bytesMax);
     }
 
     private CompletableFuture<Void> learn(String parent, StateMessage.Answer answer) {
@@ -184,14 +193,24 @@ public final class DurableTopics implements PacketListener {
 
     /** Subscribes, unless live streams alone serve the request. */
     public Optional<StoredSubscription> subscribe(ReplayRequest request) {
-        return isUnused() && !request.needsStore()
-                ? Optional.empty()
-                : service.get().subscribe(request);
+        if (isUnused() && !request.needsStore()) {
+            return Optional.empty();
+        }
+        StoreContext context = service.get().context;
+        List<KnownStore> stores = context.catalog.of(request.key());
+        boolean hasCursors = stores.stream().allMatch(KnownStore::keepsOrder)
+                && !context.responsiveStores(request.key()).isEmpty();
+        boolean usesStores = request.needsStore()
+                || (request.needsInitialCursor() && hasCursors)
+                || (!request.start().isLatest() && !stores.isEmpty());
+        return usesStores
+                ? Optional.of(new StoredSubscription(context, service.get().names, request))
+                : Optional.empty();
     }
 
     /** Returns the stored acknowledgements of a publisher, which {@code callbacks} completes. */
     public StoredAcks acknowledgements(StreamId stream, int copies, Duration timeout, Executor callbacks) {
-        return service.get().acknowledgements(stream, copies, timeout, callbacks);
+        return new StoredAcks(service.get().context, StreamKey.of(stream), copies, timeout, callbacks);
     }
 
     /** As {@link #acknowledgements}, for the messages of any publisher from {@code first} to the number {@code last}.  */
@@ -214,8 +233,11 @@ public final class DurableTopics implements PacketListener {
      */
     public CompletionStage<List<Receipt>> claim(
             String topic, String key, int count, Duration timeout, Future<?> ended) {
-        return service.get()
-                .claim(new StoreMessage.ClaimKey(topic, key, count, wiring.node(), false), timeout, ended)
+        StoreContext context = service.get().context;
+        StoreMessage.ClaimKey request = new StoreMessage.ClaimKey(topic, key, count, wiring.node(), false);
+        KeyClaimant claimant = new KeyClaimant(context, request, timeout, ended);
+        context.start(claimant);
+        return claimant.result()
                 .thenApply(found -> found.stream()
                         .flatMap(earlier -> IntStream.range(0, Math.min(count, earlier.count()))
                                 .mapToObj(index -> new Receipt(
@@ -243,7 +265,7 @@ public final class DurableTopics implements PacketListener {
 
     /** Returns a test for whether a known node stores the topic, which is cheap enough for every batch. For one thread at a time. */
     public BooleanSupplier presence(String topic) {
-        Lazy<BooleanSupplier> known = new Lazy<>(() -> service.get().presence(topic));
+        Lazy<BooleanSupplier> known = new Lazy<>(() -> service.get().catalog.presence(topic));
         return () -> !isUnused() && known.get().getAsBoolean();
     }
 
@@ -251,56 +273,67 @@ public final class DurableTopics implements PacketListener {
     public CompletionStage<Boolean> isStored(String topic) {
         return isUnused()
                 ? CompletableFuture.completedStage(false)
-                : service.get().isStored(topic);
+                : CompletableFuture.supplyAsync(
+                        () -> !service.get().catalog.of(topic).isEmpty(),
+                        service.get().host.loop());
     }
 
     /** Asks the members what they store, and for their durable subscribers. */
     public CompletionStage<DurableReport> report(Collection<String> members) {
-        return service.get().report(members);
+        return service.get().survey.ask(members);
     }
 
     /** Deletes the stored messages of a topic, or of the key of a pattern, on all stores. The result completes on the loop. */
     public CompletionStage<PurgeResult> purge(String key) {
-        return service.get().purge(key);
+        StoreContext context = service.get().context;
+        CompletableFuture<PurgeResult> result = new CompletableFuture<>();
+        context.start(new PurgeCoordinator(context, key, result));
+        return result;
     }
 
     /** Returns the latest purges, newest first. */
     public CompletionStage<List<PurgeResult>> purges() {
-        return service.get().purges();
+        return onLoop((started, results) -> {
+            PurgeHistory.collect(started.context, results);
+            started.startTicks();
+        });
     }
 
     /** Saves the position of a durable name, with all acknowledgements so far. */
     public CompletionStage<Void> save(String name) {
-        return service.get().save(name);
+        return onLoop((started, saved) -> started.names.flush(name, saved));
     }
 
     /** Returns the state of this node's store and names. Does not block. */
     public DurableStatus status() {
-        return isUnused() ? DurableStatus.UNUSED : service.get().status();
+        return service.ifStarted()
+                .map(started ->
+                        new DurableStatus(started.store == null ? null : started.store.status(), started.lags.latest()))
+                .orElse(DurableStatus.UNUSED);
     }
 
     /** Starts to measure the lags for a later {@link #status}, unless they are recent. */
     public void measureLags() {
-        if (!isUnused()) {
-            service.get().measureLags();
-        }
+        service.ifStarted().ifPresent(started -> started.host.loop().execute(started.lags::measure));
     }
 
     /** Copies this node's stored messages to a new file at an absolute path. Fails if the node has no store. */
     public CompletionStage<DurableBackup> backUp(Path target) {
-        return service.get().backUp(target);
+        TopicStore store = service.get().store;
+        return store == null
+                ? CompletableFuture.failedFuture(new OverlayException("node " + wiring.node()
+                        + " stores no topics (banyan.topic.durable); 'banyan topic list' lists the nodes that do"))
+                : store.backUp(target);
     }
 
     /** Deletes a durable name of this node, and returns whether it existed. Fails while it is in use. */
     public CompletionStage<Boolean> delete(String name) {
-        return service.get().delete(name);
+        return onLoop((started, existed) -> started.names.delete(name, existed));
     }
 
     /** Ends all work, because the node has left the group. Idempotent. */
     public CompletableFuture<Void> stop() {
         service.whenStarted(started -> started.stop());
-        return isUnused()
-                ? CompletableFuture.completedFuture(null)
-                : service.get().stopped();
+        return isUnused() ? CompletableFuture.completedFuture(null) : service.get().closed;
     }
 }

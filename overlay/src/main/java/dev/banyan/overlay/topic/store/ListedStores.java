@@ -3,10 +3,7 @@ package dev.banyan.overlay.topic.store;
 import dev.banyan.overlay.engine.live.core.TopicFilter;
 import dev.banyan.overlay.topic.signing.TopicRules;
 import dev.banyan.overlay.topic.signing.TopicRules.Rule;
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 
@@ -92,45 +89,29 @@ record ListedStores(TopicRules rules) {
             return response;
         }
         List<StreamKey> asked = streamsOf(request);
-        IntPredicate counts = i -> rules.permits(asked.get(i).topic(), node);
+        IntPredicate isPermitted = i -> rules.permits(asked.get(i).topic(), node);
         if (response instanceof StoreMessage.Page page) {
             return page.with(page.streams().stream()
                     .filter(summary -> rules.permits(summary.stream().topic(), node))
                     .toList());
         } else if (response instanceof StoreMessage.LogPage page) {
-            return confine(node, page);
+            return page.filter(summary -> rules.permits(summary.stream().topic(), node));
         } else if (response instanceof StoreMessage.Contents found) {
-            return new StoreMessage.Contents(masked(found.contents(), counts, NOTHING));
+            return new StoreMessage.Contents(masked(found.contents(), isPermitted, NOTHING));
         } else if (response instanceof StoreMessage.Found found) {
-            return new StoreMessage.Found(masked(found.values(), counts, 0L));
-        } else if (response instanceof StoreMessage.Content && !counts.test(0)) {
+            return new StoreMessage.Found(masked(found.values(), isPermitted, 0L));
+        } else if (response instanceof StoreMessage.Content && !isPermitted.test(0)) {
             return NOTHING;
-        } else if (response instanceof StoreMessage.Confirmed && !counts.test(0)) {
+        } else if (response instanceof StoreMessage.Confirmed && !isPermitted.test(0)) {
             return new StoreMessage.Failed("it is not listed in " + SETTING);
         }
         return response;
     }
 
-    private static <T> List<T> masked(List<T> items, IntPredicate counts, T nothing) {
+    private static <T> List<T> masked(List<T> items, IntPredicate isPermitted, T nothing) {
         return IntStream.range(0, items.size())
-                .mapToObj(i -> counts.test(i) ? items.get(i) : nothing)
+                .mapToObj(i -> isPermitted.test(i) ? items.get(i) : nothing)
                 .toList();
-    }
-
-    private StoreMessage.LogPage confine(String node, StoreMessage.LogPage page) {
-        List<StreamSummary> streams = new ArrayList<>();
-        Map<Integer, Integer> indexes = new HashMap<>();
-        for (int i = 0; i < page.streams().size(); i++) {
-            if (rules.permits(page.streams().get(i).stream().topic(), node)) {
-                indexes.put(i, streams.size());
-                streams.add(page.streams().get(i));
-            }
-        }
-        List<StoreMessage.Mark> marks = page.marks().stream()
-                .map(mark -> new StoreMessage.Mark(indexes.getOrDefault(mark.stream(), -1), mark.last(), mark.stamp()))
-                .filter(mark -> mark.stream() >= 0)
-                .toList();
-        return new StoreMessage.LogPage(streams, marks, page.upTo(), page.more());
     }
 
     /** Changes with the topics for which a node is listed; 0 without rules. */

@@ -46,8 +46,8 @@ final class LogReader {
     private final Owner owner;
 
     // Each stream has a bookmark, which bounds these collections.
-    private final Set<MergedStream> unlocated = new LinkedHashSet<>();
-    private final Set<MergedStream> unsought = new LinkedHashSet<>();
+    private final Set<MergedStream> awaitingFindNumbers = new LinkedHashSet<>();
+    private final Set<MergedStream> awaitingFindStamps = new LinkedHashSet<>();
     private final List<Placement> singles = new ArrayList<>();
     private final List<Placement> round = new ArrayList<>();
 
@@ -87,21 +87,21 @@ final class LogReader {
 
     /** Notes a stream whose next message may precede the part of the log that remains. */
     void seek(MergedStream stream) {
-        unsought.add(stream);
+        awaitingFindStamps.add(stream);
     }
 
     /** Notes a stream whose messages up to {@link ReadPosition#floorStamp} are still to be skipped. */
     void locate(MergedStream stream) {
-        unlocated.add(stream);
+        awaitingFindNumbers.add(stream);
     }
 
     boolean isLocating(MergedStream stream) {
-        return unlocated.contains(stream);
+        return awaitingFindNumbers.contains(stream);
     }
 
     /** Notes that a stream has begun after the subscription. */
     void forgoLocating(MergedStream stream) {
-        unlocated.remove(stream);
+        awaitingFindNumbers.remove(stream);
     }
 
     void retry() {
@@ -121,9 +121,9 @@ final class LogReader {
             after = Math.max(position.listedStamp, scanned);
             complete = after <= Math.max(position.listedStamp, completeUpTo);
         }
-        if (!unlocated.isEmpty()) {
+        if (!awaitingFindNumbers.isEmpty()) {
             findNumbers();
-        } else if (!unsought.isEmpty() && round.isEmpty()) {
+        } else if (!awaitingFindStamps.isEmpty() && round.isEmpty()) {
             findStamps();
         } else if (!singles.isEmpty() || !round.isEmpty() || exhausted) {
             place();
@@ -170,13 +170,13 @@ final class LogReader {
     }
 
     private void findNumbers() {
-        List<MergedStream> batch = batchOf(unlocated);
+        List<MergedStream> batch = batchOf(awaitingFindNumbers);
         List<StreamKey> keys =
                 batch.stream().map(stream -> stream.bookmark.stream).toList();
         ask(new StoreMessage.FindNumbers(keys, position.floorStamp), responses -> {
             for (int i = 0; i < batch.size(); i++) {
                 MergedStream stream = batch.get(i);
-                unlocated.remove(stream);
+                awaitingFindNumbers.remove(stream);
                 stream.skipTo(
                         responses.isEmpty()
                                 ? stream.optionalUpTo
@@ -188,7 +188,7 @@ final class LogReader {
 
     /** A stream that lacks only one message needs no scan of the log, which matters for old last values. */
     private void findStamps() {
-        List<MergedStream> batch = batchOf(unsought);
+        List<MergedStream> batch = batchOf(awaitingFindStamps);
         List<StoreMessage.Read> reads = batch.stream()
                 .map(stream -> stream.read(stream.firstUnqueued(), stream.bookmark.known))
                 .toList();
@@ -196,7 +196,7 @@ final class LogReader {
             for (int i = 0; i < batch.size(); i++) {
                 MergedStream stream = batch.get(i);
                 StoreMessage.Read read = reads.get(i);
-                unsought.remove(stream);
+                awaitingFindStamps.remove(stream);
                 long stamp = found(responses, i).min().orElse(Long.MAX_VALUE);
                 if (stamp > after) {
                     continue;

@@ -48,7 +48,7 @@ final class LossNotices {
 
     /** Reports an interruption of live delivery, or defers that. Returns {@link #isDeferred}. */
     boolean liveInterrupted() {
-        if (output.acknowledges || !isFullyStored()) {
+        if (output.acknowledges || !context.catalog.isFullyStored(position.key)) {
             send();
         } else {
             deferred = true;
@@ -66,11 +66,12 @@ final class LossNotices {
             reportLostStores(replaying, complete);
         }
         if (deferred) {
+            boolean fullyStored = context.catalog.isFullyStored(position.key);
             boolean unrecoverable = unlisted.isEmpty()
                     ? !isCovered()
                     : !replaying && !unlisted.stream().allMatch(context::isAwaited);
-            if (!isFullyStored() || unrecoverable) {
-                send(isFullyStored() && unlisted.isEmpty());
+            if (!fullyStored || unrecoverable) {
+                send(fullyStored && unlisted.isEmpty());
             } else if (unlisted.isEmpty()) {
                 deferred = false;
             }
@@ -80,17 +81,12 @@ final class LossNotices {
         }
     }
 
-    private boolean isFullyStored() {
-        return context.catalog.of(position.key).stream()
-                .anyMatch(store -> context.catalog.storesAllOf(store, position.key));
-    }
-
     /** Whether some store has recorded all the topics, without an interruption, since the last complete pass. */
     private boolean isCovered() {
         return context.catalog.of(position.key).stream()
                 .anyMatch(store -> store.online()
                         && position.isContinuous(store.id())
-                        && context.catalog.storesAllOf(store, position.key));
+                        && context.host.listed().storesAllOf(store, position.key));
     }
 
     /** A store that is gone is a loss, unless another one has stored the same topics all along. */
@@ -109,6 +105,6 @@ final class LossNotices {
         return stores.stream().anyMatch(store -> position.outagesOf(store.id()).orElse(0) > 0)
                 && stores.stream()
                         .noneMatch(store -> position.outagesOf(store.id()).orElse(1) == 0
-                                && context.catalog.storesAllOf(store, position.key));
+                                && context.host.listed().storesAllOf(store, position.key));
     }
 }

@@ -33,6 +33,7 @@ final class MessageDatabase implements AutoCloseable {
     private final DurableSettings settings;
     private final StoreCounters counters;
     private final StoreExpiry expiry;
+    private final SurplusMessages surplus;
     private final StoreLog log;
     private final StorePurges purges;
     private final ForgottenStreams forgotten;
@@ -50,6 +51,7 @@ final class MessageDatabase implements AutoCloseable {
         this.settings = settings;
         this.counters = new StoreCounters(sql);
         this.expiry = new StoreExpiry(sql, settings);
+        this.surplus = new SurplusMessages(sql, settings);
         this.forgotten = new ForgottenStreams(sql);
         this.writer = new StoreWriter(sql, settings, clock, expiry, purges);
         try {
@@ -171,7 +173,7 @@ final class MessageDatabase implements AutoCloseable {
             revision = summary.revision();
             if (wanted.test(summary)) {
                 boolean inline = request.withContent() && row.bytes() <= INLINE_BYTES_MAX;
-                listed.add(summary.without(removed(row))
+                listed.add(summary.withRemoved(removed(row))
                         .with(
                                 log.stampOf(row.id(), summary.last()),
                                 inline ? chunks(row, 1, summary.last(), RESPONSE_BYTES) : List.of()));
@@ -209,14 +211,14 @@ final class MessageDatabase implements AutoCloseable {
             if (!indexes.containsKey(row.stream())) {
                 StreamRow stream = sql.query("SELECT * FROM streams WHERE id = ?", StreamRow::read, row.stream())
                         .get(0);
-                Optional<StreamSummary> summary =
-                        Optional.of(stream.summary().without(removed(stream))).filter(wanted);
+                Optional<StreamSummary> summary = Optional.of(stream.summary().withRemoved(removed(stream)))
+                        .filter(wanted);
                 indexes.put(row.stream(), summary.isPresent() ? streams.size() : -1);
                 summary.ifPresent(streams::add);
             }
             int index = indexes.getOrDefault(row.stream(), -1);
             if (index >= 0) {
-                streams.set(index, streams.get(index).reaching(row.last()));
+                streams.set(index, streams.get(index).withLastAtLeast(row.last()));
                 marks.add(new StoreMessage.Mark(index, row.last(), row.stamp()));
             }
         }
@@ -251,9 +253,7 @@ final class MessageDatabase implements AutoCloseable {
         for (Iterator<StoreMessage.Read> reads = limited(request.reads()).iterator(); room > 0 && reads.hasNext(); ) {
             StoreMessage.Content content = read(reads.next(), room);
             contents.add(content);
-            room -= content.chunks().stream()
-                    .mapToLong(chunk -> chunk.bytes().length + ROW_BYTES)
-                    .sum();
+            room -= content.chunks().stream().mapToLong(Chunk::accountedBytes).sum();
         }
         return new StoreMessage.Contents(contents);
     }
@@ -277,7 +277,7 @@ final class MessageDatabase implements AutoCloseable {
 
     /** Includes the surplus that is still stored. */
     private Removed removed(StreamRow row) throws SQLException {
-        long hidden = expiry.hiddenUpTo(row.summary().stream().topic(), row.id());
+        long hidden = surplus.hiddenUpTo(row.summary().stream().topic(), row.id());
         return new Removed(row.removed().purged(), Math.max(row.removed().surplus(), hidden));
     }
 
@@ -318,7 +318,7 @@ final class MessageDatabase implements AutoCloseable {
             Chunk chunk = found.get(0).chunk().slice(next, to);
             chunks.add(chunk);
             next = chunk.last() + 1;
-            bytes += chunk.bytes().length + ROW_BYTES;
+            bytes += chunk.accountedBytes();
         }
         return chunks;
     }
@@ -326,7 +326,7 @@ final class MessageDatabase implements AutoCloseable {
     /** Deletes a corrupt chunk, and has the repair compare everything with the other stores again. */
     private void discard(StreamKey key, StoredChunk corrupt) throws SQLException {
         Chunk chunk = corrupt.chunk();
-        long bytes = (long) chunk.bytes().length + ROW_BYTES;
+        long bytes = chunk.accountedBytes();
         StreamRow stream = StreamRow.find(sql, key).orElseThrow();
         sql.transaction(() -> {
             sql.update("DELETE FROM chunks WHERE id = ?", corrupt.id());

@@ -97,17 +97,14 @@ final class MessageKeys {
     }
 
     Optional<Publication> find(String topic, String key) throws SQLException {
-        return sql
-                .query(
-                        "SELECT node, life, number, first, count FROM message_keys WHERE key = ? AND topic = ?",
-                        row -> new Publication(
-                                new PublisherId(row.getString(1), row.getLong(2), row.getInt(3)),
-                                row.getLong(4),
-                                row.getInt(5)),
-                        key,
-                        topic)
-                .stream()
-                .findAny();
+        return sql.first(
+                "SELECT node, life, number, first, count FROM message_keys WHERE key = ? AND topic = ?",
+                row -> new Publication(
+                        new PublisherId(row.getString(1), row.getLong(2), row.getInt(3)),
+                        row.getLong(4),
+                        row.getInt(5)),
+                key,
+                topic);
     }
 
     /** Forgets some of the oldest keys if they are too old or too many. Returns whether more may be due. */

@@ -13,11 +13,6 @@ record Purge(String key, long stamp, String author, long millis, String proof) {
     private static final int AUTHOR_CHARS_MAX = 255;
     private static final int PROOF_CHARS_MAX = 12 << 10;
 
-    /** An unsigned purge. */
-    Purge(String key, long stamp, String author, long millis) {
-        this(key, stamp, author, millis, "");
-    }
-
     /** Whether a record from a peer is usable. */
     boolean isValid() {
         return StoreMessage.isKey(key)

@@ -34,7 +34,7 @@ final class PurgeGate {
 
     /** Creates a purge of this node. It is signed whenever possible, because the node does not know the stores' settings. */
     static Purge create(StoreHost host, String key, long stamp) {
-        Purge purge = new Purge(key, stamp, host.node(), host.millis());
+        Purge purge = new Purge(key, stamp, host.node(), host.millis(), "");
         if (!host.signatures().canSign()) {
             return purge;
         }
@@ -59,7 +59,7 @@ final class PurgeGate {
         Map<String, String> refused = new TreeMap<>();
         for (Purge purge : purges) {
             if (stored.isNew(purge)) {
-                Optional<String> refusal = refusal(purge).or(() -> passStamp(purge));
+                Optional<String> refusal = refusal(purge).or(() -> raiseClockAbove(purge));
                 if (refusal.isEmpty()) {
                     stored.apply(List.of(purge));
                 } else {
@@ -124,7 +124,7 @@ final class PurgeGate {
     }
 
     /** Raises the clock above the stamp, without which the purge would cover future messages. Returns a refusal if that is too far. */
-    private Optional<String> passStamp(Purge purge) {
+    private Optional<String> raiseClockAbove(Purge purge) {
         boolean isOwn = KnownStore.covers(host.settings().patterns(), purge.key(), false);
         clock.observe(purge.stamp(), isOwn ? host.permissions().clockSkew() : Duration.ZERO);
         return purge.stamp() < clock.next() ? Optional.empty() : Optional.of(AHEAD);

@@ -31,7 +31,7 @@ final class PurgeHistory {
                     .boxed()
                     .flatMap(i -> pages.get(i) instanceof StoreMessage.Purges page
                             ? page.purges().stream()
-                                    .filter(purge -> counts(context.host.listed(), stores.get(i), purge))
+                                    .filter(purge -> isTrusted(context.host.listed(), stores.get(i), purge))
                             : Stream.empty()));
             List<KnownStore> responsive = IntStream.range(0, stores.size())
                     .filter(i -> pages.get(i) instanceof StoreMessage.Purges)
@@ -49,7 +49,7 @@ final class PurgeHistory {
         });
     }
 
-    private static boolean counts(ListedStores listed, KnownStore store, Purge purge) {
+    private static boolean isTrusted(ListedStores listed, KnownStore store, Purge purge) {
         return !listed.rules().restricts(purge.key()) || listed.lists(purge.key(), store.node());
     }
 

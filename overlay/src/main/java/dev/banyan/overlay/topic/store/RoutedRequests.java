@@ -40,15 +40,15 @@ final class RoutedRequests {
         final StoreMessage message;
         final int bytes;
         Destination.Path from;
-        long heardNanos;
+        long receivedNanos;
         boolean large;
 
-        Request(long call, StoreMessage message, int bytes, Destination.Path from, long heardNanos) {
+        Request(long call, StoreMessage message, int bytes, Destination.Path from, long receivedNanos) {
             this.call = call;
             this.message = message;
             this.bytes = bytes;
             this.from = from;
-            this.heardNanos = heardNanos;
+            this.receivedNanos = receivedNanos;
         }
     }
 
@@ -79,7 +79,7 @@ final class RoutedRequests {
         Request answered = sending.get(call);
         if (known != null) {
             known.from = from;
-            known.heardNanos = host.nanos();
+            known.receivedNanos = host.nanos();
             if (waiting.containsKey(call) && (readingCount == 0 || !host.hasElapsed(STALLED, readNanos))) {
                 sender.signal(from, Segment.PENDING, call);
             }
@@ -174,7 +174,7 @@ final class RoutedRequests {
 
     void tick() {
         waiting.values().stream()
-                .filter(request -> host.hasElapsed(ABANDONED, request.heardNanos))
+                .filter(request -> host.hasElapsed(ABANDONED, request.receivedNanos))
                 .toList()
                 .forEach(this::dequeue);
     }

@@ -32,11 +32,6 @@ record Segment(int kind, long call, int offset, ByteBuffer data) {
     /** Added to the kind of a part after which the sender waits for {@link #NEXT}. */
     static final int ENDS_BURST = 0x20;
 
-    /** Encodes a segment without data. */
-    static byte[] signal(int kind, long call) {
-        return new Segment(kind, call, 0, ByteBuffer.allocate(0)).encode();
-    }
-
     /** Returns null if the payload is too short. */
     static @Nullable Segment decode(byte[] payload) {
         ByteBuffer in = ByteBuffer.wrap(payload);

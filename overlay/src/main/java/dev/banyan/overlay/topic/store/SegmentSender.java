@@ -90,7 +90,7 @@ final class SegmentSender {
     }
 
     void signal(Destination to, int kind, long call) {
-        packets.send(to, Segment.signal(kind, call), false);
+        packets.send(to, new Segment(kind, call, 0, ByteBuffer.allocate(0)).encode(), false);
     }
 
     boolean isSending(long call) {

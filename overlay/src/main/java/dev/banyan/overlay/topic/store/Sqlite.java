@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Properties;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
@@ -159,6 +160,10 @@ final class Sqlite implements AutoCloseable {
         }
         prepared.put(sql, statement);
         return result;
+    }
+
+    <T> Optional<T> first(String sql, RowReader<T> reader, Object... arguments) throws SQLException {
+        return query(sql, reader, arguments).stream().findFirst();
     }
 
     /** Returns the first value of the result; 0 if there is none. */

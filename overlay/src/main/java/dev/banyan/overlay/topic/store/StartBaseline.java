@@ -92,7 +92,7 @@ final class StartBaseline implements StoreListing.Owner {
     @Override
     public void passEnded(boolean complete) {
         List<KnownStore> unlisted = listing.unlisted();
-        boolean mayAppear = keepsNewest && context.mayHaveUnheardStores(position.key, openedNanos);
+        boolean mayAppear = keepsNewest && context.mayHaveUndiscoveredStores(position.key, openedNanos);
         if (!complete
                 && (mayAppear
                         || unlisted.stream().anyMatch(context::isResponsive)

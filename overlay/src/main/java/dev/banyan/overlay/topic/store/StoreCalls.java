@@ -76,10 +76,10 @@ final class StoreCalls implements StoreClient {
         StoreMessage.@Nullable Challenge challenge;
 
         /** What the caller is told if no acceptable response arrives. */
-        String silence = "it does not respond";
+        String timeoutCause = "it does not respond";
 
         boolean repeated;
-        long heardNanos;
+        long activeNanos;
         long repeatNanos;
 
         Call(long id, KnownStore store, StoreMessage request, Consumer<StoreMessage> response) {
@@ -176,7 +176,7 @@ final class StoreCalls implements StoreClient {
             return;
         }
         sent.put(call.id, call);
-        heard(call);
+        resetTimers(call);
         if (isRead(call.request)) {
             reads.merge(call.to(), 1, Integer::sum);
         }
@@ -195,9 +195,9 @@ final class StoreCalls implements StoreClient {
         sender.send(new Destination.Member(call.store.node()), Segment.REQUEST, call.id, request, () -> {});
     }
 
-    private void heard(Call call) {
-        call.heardNanos = host.nanos();
-        call.repeatNanos = call.heardNanos + REPEAT.toNanos();
+    private void resetTimers(Call call) {
+        call.activeNanos = host.nanos();
+        call.repeatNanos = call.activeNanos + REPEAT.toNanos();
     }
 
     private boolean withdraw(Call call) {
@@ -233,7 +233,7 @@ final class StoreCalls implements StoreClient {
                 && !segment.is(Segment.CANCEL)
                 && !(segment.is(Segment.NEXT) && call.repeated)
                 && !(call.challenge != null && segment.has(Segment.LAST))) {
-            heard(call);
+            resetTimers(call);
         }
         if (segment.is(Segment.REQUEST)) {
             requested(from, requestParts.add(from, segment));
@@ -297,7 +297,7 @@ final class StoreCalls implements StoreClient {
         if (call.challenge != null) {
             Optional<String> rejection = signatures.rejection(call.store, call.challenge, received);
             if (rejection.isPresent()) {
-                call.silence = "its response was rejected, because " + rejection.get();
+                call.timeoutCause = "its response was rejected, because " + rejection.get();
                 return;
             }
             response = signatures.open(call.store, (StoreMessage.SignedResponse) received);
@@ -327,8 +327,8 @@ final class StoreCalls implements StoreClient {
     }
 
     private void check(Call call) {
-        if (host.hasElapsed(TIMEOUT, call.heardNanos) || !catalog.isOnline(call.to())) {
-            complete(call, new StoreMessage.Failed(call.silence));
+        if (host.hasElapsed(TIMEOUT, call.activeNanos) || !catalog.isOnline(call.to())) {
+            complete(call, new StoreMessage.Failed(call.timeoutCause));
         } else if (host.nanos() - call.repeatNanos >= 0 && !sender.isSending(call.id)) {
             call.repeated = true;
             route(call);

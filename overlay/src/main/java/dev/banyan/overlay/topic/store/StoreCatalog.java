@@ -100,9 +100,9 @@ final class StoreCatalog {
                                 other.id() == store.id() && !other.equals(store) && listed.lists(key, other.node()));
     }
 
-    /** Whether a store has every topic of a key, and may be used for each. */
-    boolean storesAllOf(KnownStore store, String key) {
-        return listed.storesAllOf(store, key);
+    /** Whether a single store has every topic of a key, and may be used for each. */
+    boolean isFullyStored(String key) {
+        return of(key).stream().anyMatch(store -> listed.storesAllOf(store, key));
     }
 
     /** Returns the stores that have a topic in common with one of the patterns. */

@@ -36,7 +36,7 @@ final class StoreContext {
     private final BooleanSupplier awaitsContact;
     private final Runnable startTicks;
     private final Set<Activity> activities = new LinkedHashSet<>();
-    private long aloneNanos;
+    private long lastIsolatedNanos;
     private boolean stopped;
 
     StoreContext(
@@ -52,23 +52,23 @@ final class StoreContext {
         this.fence = new ClockFence(host, client);
         this.awaitsContact = awaitsContact;
         this.startTicks = startTicks;
-        this.aloneNanos = host.nanos();
+        this.lastIsolatedNanos = host.nanos();
     }
 
     /** Whether a store that is still unknown does not exist, for somebody who has waited since then. */
     boolean hasDiscovered(long sinceNanos) {
         if (awaitsContact.getAsBoolean()) {
-            aloneNanos = host.nanos();
+            lastIsolatedNanos = host.nanos();
         }
-        return host.hasElapsed(DISCOVERY, sinceNanos) && host.hasElapsed(DISCOVERY, aloneNanos);
+        return host.hasElapsed(DISCOVERY, sinceNanos) && host.hasElapsed(DISCOVERY, lastIsolatedNanos);
     }
 
     /**
      * Whether a store that seems offline may merely not have been heard of since this node met its group, for somebody who has waited since then.
      */
-    boolean mayHaveUnheardStores(String key, long sinceNanos) {
+    boolean mayHaveUndiscoveredStores(String key, long sinceNanos) {
         return !host.hasElapsed(ORDER_WAIT, sinceNanos)
-                && !(hasDiscovered(aloneNanos) && host.hasElapsed(ORDER_WAIT, aloneNanos))
+                && !(hasDiscovered(lastIsolatedNanos) && host.hasElapsed(ORDER_WAIT, lastIsolatedNanos))
                 && !awaitedStores(key).stream().allMatch(KnownStore::online);
     }
 
@@ -132,6 +132,14 @@ final class StoreContext {
         } else if (activities.add(activity)) {
             startTicks.run();
         }
+    }
+
+    /** Adds an activity on the loop, and gives it its first tick. Any thread. */
+    void start(Activity activity) {
+        host.loop().execute(() -> {
+            add(activity);
+            activity.tick();
+        });
     }
 
     void remove(Activity activity) {

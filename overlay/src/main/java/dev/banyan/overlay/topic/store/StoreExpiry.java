@@ -69,11 +69,6 @@ final class StoreExpiry {
         }
     }
 
-    /** See {@link SurplusMessages#hiddenUpTo}. */
-    long hiddenUpTo(String topic, long stream) throws SQLException {
-        return surplus.hiddenUpTo(topic, stream);
-    }
-
     /** Evicts for a write before it, in its transaction. The write then reuses the freed pages, which saves overwriting them with zeros. */
     void makeRoom(long bytes) throws SQLException {
         repeat(() -> deleteExcess(bytes), 2 * bytes);

@@ -263,8 +263,7 @@ final class StoreFile {
                 }
                 into.database().restoreMarks(salvage.takeMarks());
                 into.database().write(batch, host.millis());
-                messages += batch.stream()
-                        .flatMap(update -> update.chunks().stream())
+                messages += StoreUpdate.chunksOf(batch)
                         .mapToLong(chunk -> chunk.last() - chunk.first() + 1)
                         .sum();
             }

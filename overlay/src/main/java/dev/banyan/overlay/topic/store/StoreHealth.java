@@ -8,42 +8,42 @@ final class StoreHealth {
     private static final Logger LOG = LoggerFactory.getLogger(StoreHealth.class);
 
     /** Only a write of messages shows that writes work again. */
-    private String ofWrite = "";
+    private String writeFailure = "";
 
-    private String other = "";
+    private String otherFailure = "";
     private String logged = "";
     private long count;
 
     synchronized void add(String cause, boolean isWrite) {
         count++;
-        if (!cause.equals(logged) && !cause.equals(ofWrite) && !cause.equals(other)) {
+        if (!cause.equals(logged) && !cause.equals(writeFailure) && !cause.equals(otherFailure)) {
             LOG.warn("the store of durable topics is failing: {}", cause);
             logged = cause;
         }
         if (isWrite) {
-            ofWrite = cause;
+            writeFailure = cause;
         } else {
-            other = cause;
+            otherFailure = cause;
         }
     }
 
     /** Messages have been written, or the database has been opened again. */
     synchronized void written() {
-        if (!ofWrite.isEmpty()) {
+        if (!writeFailure.isEmpty()) {
             LOG.info("the store of durable topics works again");
             logged = "";
         }
-        ofWrite = "";
+        writeFailure = "";
     }
 
     /** The periodic expiry has succeeded. */
     synchronized void maintained() {
-        other = "";
+        otherFailure = "";
     }
 
     /** The cause; empty if the store works. */
     synchronized String current() {
-        return ofWrite.isEmpty() ? other : ofWrite;
+        return writeFailure.isEmpty() ? otherFailure : writeFailure;
     }
 
     synchronized long count() {

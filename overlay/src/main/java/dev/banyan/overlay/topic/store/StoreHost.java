@@ -32,29 +32,6 @@ record StoreHost(
         String group,
         TopicPermissions permissions,
         MessageSignatures signatures) {
-    /** A node without certificates. */
-    StoreHost(
-            String node,
-            Optional<Path> directory,
-            DurableSettings settings,
-            LiveStreams streams,
-            Executor loop,
-            Executor threads,
-            LongSupplier nanoClock,
-            LongSupplier millisClock) {
-        this(
-                node,
-                directory,
-                settings,
-                streams,
-                loop,
-                threads,
-                nanoClock,
-                millisClock,
-                "",
-                TopicPermissions.NONE,
-                MessageSignatures.none());
-    }
 
     ListedStores listed() {
         return new ListedStores(permissions.stores());

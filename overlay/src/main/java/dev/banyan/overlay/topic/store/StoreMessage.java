@@ -5,6 +5,7 @@ import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import dev.banyan.overlay.PublisherId;
 import dev.banyan.overlay.engine.live.core.StreamId;
 import dev.banyan.overlay.engine.live.core.TopicFilter;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -236,6 +237,23 @@ sealed interface StoreMessage {
      * @param upTo where the next page starts; the store's clock if there are no more
      */
     record LogPage(List<StreamSummary> streams, List<Mark> marks, long upTo, boolean more) implements StoreMessage {
+        /** Returns the page with only the streams that pass a test, and their marks. */
+        LogPage filter(Predicate<StreamSummary> test) {
+            List<StreamSummary> kept = new ArrayList<>();
+            int[] indexes = new int[streams.size()];
+            for (int i = 0; i < indexes.length; i++) {
+                indexes[i] = test.test(streams.get(i)) ? kept.size() : -1;
+                if (indexes[i] >= 0) {
+                    kept.add(streams.get(i));
+                }
+            }
+            List<Mark> keptMarks = marks.stream()
+                    .filter(mark -> indexes[mark.stream()] >= 0)
+                    .map(mark -> new Mark(indexes[mark.stream()], mark.last(), mark.stamp()))
+                    .toList();
+            return new LogPage(kept, keptMarks, upTo, more);
+        }
+
         @Override
         public boolean answers(StoreMessage request) {
             return request instanceof ReadLog read

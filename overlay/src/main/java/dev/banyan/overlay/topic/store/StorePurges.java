@@ -92,7 +92,7 @@ final class StorePurges {
                         .toList();
         for (String topic : topics) {
             for (long stream : sql.query("SELECT id FROM streams WHERE topic = ?", row -> row.getLong(1), topic)) {
-                cut(stream, log.lastAt(stream, purge.stamp()));
+                purgeUpTo(stream, log.lastAt(stream, purge.stamp()));
             }
         }
     }
@@ -123,12 +123,12 @@ final class StorePurges {
                 || sql.query("SELECT * FROM purges WHERE pattern = 1 AND stamp >= ?", StorePurges::read, stamp).stream()
                         .anyMatch(purge -> TopicFilter.selects(purge.key(), topic));
         if (covered) {
-            cut(stream, last);
+            purgeUpTo(stream, last);
         }
     }
 
     /** The new revision tells subscriptions, which could otherwise still get the messages from the memory of other nodes. */
-    private void cut(long stream, long last) throws SQLException {
+    private void purgeUpTo(long stream, long last) throws SQLException {
         if (last > sql.number("SELECT purged FROM streams WHERE id = ?", stream)) {
             long revision = clock.next();
             counters.raise("revision", revision);

@@ -44,7 +44,8 @@ final class StoreRecorder implements ChunkFeed.Receiver {
                     host,
                     listener -> host.streams().subscribe(pattern.key(), new StartAt(1), SlowPolicy.BLOCK, listener),
                     WINDOW_BYTES,
-                    this);
+                    this,
+                    this::closed);
         }
     }
 
@@ -97,8 +98,7 @@ final class StoreRecorder implements ChunkFeed.Receiver {
                 host.millis() - age.plus(host.permissions().clockSkew()).toMillis()));
     }
 
-    @Override
-    public void closed(String reason, boolean failure) {
+    void closed(String reason, boolean failure) {
         if (failure) {
             store.interrupted();
         }

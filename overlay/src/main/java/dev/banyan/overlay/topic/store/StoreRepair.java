@@ -21,7 +21,7 @@ final class StoreRepair {
     private final KnownStore peer;
 
     /** The peer as the database records its progress, which starts again if the topics for which it is listed change. */
-    private final KnownStore recorded;
+    private final KnownStore progressKey;
 
     private @Nullable Runnable next = this::resume;
     private long pausedNanos;
@@ -35,7 +35,7 @@ final class StoreRepair {
         this.store = store;
         this.client = client;
         this.peer = peer;
-        this.recorded = peer.withId(peer.id() + host.listed().digestFor(peer.node()));
+        this.progressKey = peer.withId(peer.id() + host.listed().digestFor(peer.node()));
         this.pausedNanos = host.nanos() - INTERVAL.toNanos();
     }
 
@@ -53,7 +53,7 @@ final class StoreRepair {
     }
 
     /** What one round has learned about the database does not hold for its replacement. */
-    private <T> void access(TopicStore.Access<T> access, Consumer<T> result, Consumer<String> failed) {
+    private <T> void access(TopicStore.Access<T> access, Consumer<T> result) {
         long id = storeId;
         store.<Runnable>access(
                 database -> {
@@ -64,12 +64,12 @@ final class StoreRepair {
                     return () -> result.accept(value);
                 },
                 Runnable::run,
-                failed);
+                cause -> pause(this::resume));
     }
 
     private void resume() {
         storeId = store.id();
-        access(database -> database.marksCopiedFrom(recorded), this::readLog, cause -> pause(this::resume));
+        access(database -> database.marksCopiedFrom(progressKey), this::readLog);
     }
 
     /** The request and the response also keep the two clocks in step. */
@@ -82,31 +82,26 @@ final class StoreRepair {
                 store.clock().observe(page.upTo());
                 logCopied(Math.min(clock, page.upTo()));
             } else {
+                Runnable then =
+                        page.more() ? () -> readLog(page.upTo()) : () -> logCopied(Math.min(clock, page.upTo()));
                 access(
                         database -> {
-                            database.copyMarks(recorded, page);
-                            return page.more()
-                                    ? (Runnable) () -> readLog(page.upTo())
-                                    : () -> logCopied(Math.min(clock, page.upTo()));
+                            database.copyMarks(progressKey, page);
+                            return then;
                         },
-                        Runnable::run,
-                        cause -> pause(this::resume));
+                        Runnable::run);
             }
         });
     }
 
     private void logCopied(long clock) {
         marksCopiedUpTo = clock;
-        resumeListing();
+        access(database -> database.copiedFrom(progressKey), this::list);
     }
 
     /** Returns a stamp up to which this store has all marks that the peer has made. */
     long marksCopiedUpTo() {
         return marksCopiedUpTo;
-    }
-
-    private void resumeListing() {
-        access(database -> database.copiedFrom(recorded), this::list, cause -> pause(this::resume));
     }
 
     private StoreMessage.ListStreams listing(long revision) {
@@ -132,10 +127,7 @@ final class StoreRepair {
                 page.streams().stream()
                         .map(source -> StoreUpdate.copied(source, source.content()))
                         .toList(),
-                () -> access(
-                        database -> holes(database, page),
-                        holes -> fill(holes, page.revision()),
-                        cause -> pause(this::resume)));
+                () -> access(database -> holes(database, page), holes -> fill(holes, page.revision())));
     }
 
     private void write(List<StoreUpdate> updates, Runnable then) {
@@ -163,10 +155,7 @@ final class StoreRepair {
     private void fill(Deque<Hole> holes, long revision) {
         Hole hole = holes.poll();
         if (hole == null) {
-            access(
-                    database -> database.copied(recorded, listedAfter, revision),
-                    copied -> resume(),
-                    cause -> pause(this::resume));
+            access(database -> database.copied(progressKey, listedAfter, revision), copied -> resume());
             return;
         }
         client.ask(

@@ -1,8 +1,6 @@
 package dev.banyan.overlay.topic.store;
 
-import dev.banyan.overlay.PublisherId;
 import java.nio.file.Path;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -53,7 +51,7 @@ final class StoreSalvage implements AutoCloseable {
                                     batch.add(update);
                                     readMarks(stored, update.stream());
                                 });
-                        bytes += batch.isEmpty() ? 0 : stored.chunk().bytes().length + MessageDatabase.ROW_BYTES;
+                        bytes += batch.isEmpty() ? 0 : stored.chunk().accountedBytes();
                     }
                 }
                 failures = 0;
@@ -115,13 +113,10 @@ final class StoreSalvage implements AutoCloseable {
 
     private Optional<StoreUpdate> update(long stream, Chunk chunk) {
         try {
-            return sql
-                    .query(
+            return sql.first(
                             "SELECT topic, node, life, number, last, closed FROM streams WHERE id = ?",
-                            row -> StoreUpdate.reached(key(row), row.getLong(5), row.getBoolean(6)),
+                            row -> StoreUpdate.reached(StreamRow.readKey(row), row.getLong(5), row.getBoolean(6)),
                             stream)
-                    .stream()
-                    .findFirst()
                     .map(end -> update(end, chunk));
         } catch (SQLException | RuntimeException unreadable) {
             return Optional.ofNullable(index().get(stream)).map(key -> StoreUpdate.received(key, chunk));
@@ -146,17 +141,13 @@ final class StoreSalvage implements AutoCloseable {
             try {
                 sql.query(
                         "SELECT topic, node, life, number, id FROM streams ORDER BY 1, 2, 3, 4 LIMIT ?",
-                        row -> keys.put(row.getLong(5), key(row)) == null,
+                        row -> keys.put(row.getLong(5), StreamRow.readKey(row)) == null,
                         STREAMS_MAX);
             } catch (SQLException | RuntimeException unreadable) {
                 return keys;
             }
         }
         return indexed;
-    }
-
-    private static StreamKey key(ResultSet row) throws SQLException {
-        return new StreamKey(row.getString(1), new PublisherId(row.getString(2), row.getLong(3), row.getInt(4)));
     }
 
     @Override

@@ -68,7 +68,7 @@ final class StoreScrubber {
             return true;
         }
         if (deletions != truncatedDeletions && Math.abs(nowMillis - truncatedMillis) >= TRUNCATE_INTERVAL_MILLIS) {
-            sql.script("PRAGMA wal_checkpoint(TRUNCATE)");
+            sql.truncateLog();
             truncatedDeletions = deletions;
             truncatedMillis = nowMillis;
         }
@@ -80,7 +80,7 @@ final class StoreScrubber {
         if (page == 0 && passPurges > 0) {
             // The checkpoint of this write also syncs the cleared pages.
             counters.add("scrubs", 1);
-            sql.script("PRAGMA wal_checkpoint(TRUNCATE)");
+            sql.truncateLog();
             if (counters.get(UNSCRUBBED) == passPurges) {
                 counters.set(UNSCRUBBED, 0);
             }

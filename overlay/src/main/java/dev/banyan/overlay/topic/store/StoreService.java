@@ -2,30 +2,21 @@ package dev.banyan.overlay.topic.store;
 
 import dev.banyan.overlay.MemberValue;
 import dev.banyan.overlay.OverlayException;
-import dev.banyan.overlay.PurgeResult;
 import dev.banyan.overlay.StateTable;
 import dev.banyan.overlay.TopicCodec;
-import dev.banyan.overlay.base.storage.DurableBackup;
 import dev.banyan.overlay.base.threads.ListenerThreads;
 import dev.banyan.overlay.base.threads.SerialExecutor;
-import dev.banyan.overlay.engine.live.core.StreamId;
 import dev.banyan.overlay.engine.live.core.TopicFilter;
-import dev.banyan.overlay.group.status.DurableReport;
-import dev.banyan.overlay.group.status.DurableStatus;
 import dev.banyan.overlay.net.route.Destination;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Future;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -41,24 +32,25 @@ final class StoreService {
 
     private static final Duration TICK = Duration.ofMillis(200);
 
-    private final StoreHost host;
+    final StoreHost host;
+    final StoreCatalog catalog;
+    final DurableNames names;
+    final @Nullable TopicStore store;
+    final StoreContext context;
+    final DurableSurvey survey;
+    final MeasuredLags lags;
+    /** Completes when {@link #stop} has closed the files. */
+    final CompletableFuture<Void> closed = new CompletableFuture<>();
 
     private final StateTable<KnownStore> table;
-    private final StoreCatalog catalog;
-    private final DurableNames names;
-    private final @Nullable TopicStore store;
 
     private final StoreCalls calls;
     private final StoreClient client;
-    private final StoreContext context;
-    private final DurableSurvey survey;
     private final @Nullable ClockHandshake handshake;
     private final @Nullable PurgeSync purgeSync;
-    private final MeasuredLags lags;
     private final List<StoreRecorder> recorders = new ArrayList<>();
     private final Map<KnownStore, StoreRepair> repairs = new HashMap<>();
-    private final CompletableFuture<Void> closed = new CompletableFuture<>();
-    private final boolean blank;
+    private final boolean knewNoStores;
     private final long joinedNanos;
     private Optional<KnownStore> self;
     private boolean ticking;
@@ -119,7 +111,7 @@ final class StoreService {
         this.handshake = store == null ? null : new ClockHandshake(context, store.clock());
         this.purgeSync = store == null ? null : new PurgeSync(context, store);
         this.lags = new MeasuredLags(host, names, survey::lag);
-        this.blank = catalog.all().isEmpty();
+        this.knewNoStores = catalog.all().isEmpty();
         this.joinedNanos = joinedNanos;
         catalog.online(self.stream().toList());
     }
@@ -139,7 +131,7 @@ final class StoreService {
         BooleanSupplier isOnlyCopy = () -> host.settings().patterns().stream()
                 .anyMatch(pattern -> catalog.all().stream()
                         .noneMatch(other -> !other.node().equals(host.node())
-                                && catalog.storesAllOf(other, new TopicFilter(pattern).key())));
+                                && host.listed().storesAllOf(other, new TopicFilter(pattern).key())));
         try {
             return TopicStore.open(host, volume, isOnlyCopy);
         } catch (LinkageError e) {
@@ -190,17 +182,12 @@ final class StoreService {
         }));
     }
 
-    /** Encodes as many of the known stores as fit. */
-    byte[] export(int bytesMax) {
-        return catalog.export(bytesMax);
-    }
-
     /** Returns the known stores for a child, which has sent its own. */
     CompletableFuture<byte[]> exchange(byte[] childStores, int bytesMax) {
         return CompletableFuture.supplyAsync(
                 () -> {
                     // A child's list can be stale, so only a node that has just started without one takes it.
-                    if (blank
+                    if (knewNoStores
                             && childStores.length > 0
                             && !host.hasElapsed(host.settings().storeWait(), joinedNanos)) {
                         learn("a child", childStores);
@@ -248,7 +235,7 @@ final class StoreService {
         }
     }
 
-    private void startTicks() {
+    void startTicks() {
         if (!ticking) {
             ticking = true;
             CompletableFuture.delayedExecutor(TICK.toMillis(), TimeUnit.MILLISECONDS, host.loop())
@@ -286,8 +273,8 @@ final class StoreService {
                 .filter(peer -> peer.online() && !peer.node().equals(host.node()))
                 .toList();
         repairs.keySet().retainAll(peers);
-        peers.forEach(
-                peer -> repairs.computeIfAbsent(peer, any -> meet(own, peer)).tick());
+        peers.forEach(peer ->
+                repairs.computeIfAbsent(peer, any -> startRepair(own, peer)).tick());
         own.copiedMarks(peerProgress());
     }
 
@@ -300,7 +287,7 @@ final class StoreService {
         }
     }
 
-    private StoreRepair meet(TopicStore own, KnownStore peer) {
+    private StoreRepair startRepair(TopicStore own, KnownStore peer) {
         if (peer.disagreesWith(host.settings())) {
             LOG.warn(
                     "node {} stores the same topics with other rules in banyan.topic.durable-retention, so some messages will have fewer copies; give all stores the same rules",
@@ -324,94 +311,6 @@ final class StoreService {
         return new PeerProgress(online, all);
     }
 
-    CompletionStage<PurgeResult> purge(String key) {
-        CompletableFuture<PurgeResult> result = new CompletableFuture<>();
-        host.loop().execute(() -> {
-            PurgeCoordinator request = new PurgeCoordinator(context, key, result);
-            context.add(request);
-            request.tick();
-        });
-        return result;
-    }
-
-    CompletionStage<Optional<MessageKeys.Publication>> claim(
-            StoreMessage.ClaimKey request, Duration timeout, Future<?> ended) {
-        KeyClaimant claimant = new KeyClaimant(context, request, timeout, ended);
-        host.loop().execute(() -> {
-            context.add(claimant);
-            claimant.tick();
-        });
-        return claimant.result();
-    }
-
-    CompletionStage<List<PurgeResult>> purges() {
-        CompletableFuture<List<PurgeResult>> results = new CompletableFuture<>();
-        host.loop().execute(() -> {
-            PurgeHistory.collect(context, results);
-            startTicks();
-        });
-        return results;
-    }
-
-    Optional<StoredSubscription> subscribe(ReplayRequest request) {
-        List<KnownStore> stores = catalog.of(request.key());
-        boolean hasCursors = stores.stream().allMatch(KnownStore::keepsOrder)
-                && !context.responsiveStores(request.key()).isEmpty();
-        boolean usesStores = request.needsStore()
-                || (request.needsInitialCursor() && hasCursors)
-                || (!request.start().isLatest() && !stores.isEmpty());
-        return usesStores ? Optional.of(new StoredSubscription(context, names, request)) : Optional.empty();
-    }
-
-    StoredAcks acknowledgements(StreamId stream, int copies, Duration timeout, Executor callbacks) {
-        return new StoredAcks(context, StreamKey.of(stream), copies, timeout, callbacks);
-    }
-
-    CompletionStage<DurableReport> report(Collection<String> members) {
-        return survey.ask(members);
-    }
-
-    CompletionStage<Boolean> isStored(String topic) {
-        return CompletableFuture.supplyAsync(() -> !catalog.of(topic).isEmpty(), host.loop());
-    }
-
-    BooleanSupplier presence(String topic) {
-        return catalog.presence(topic);
-    }
-
-    CompletionStage<Void> save(String name) {
-        CompletableFuture<Void> saved = new CompletableFuture<>();
-        host.loop().execute(() -> names.flush(name, saved));
-        return saved;
-    }
-
-    DurableStatus status() {
-        return new DurableStatus(store == null ? null : store.status(), lags.latest());
-    }
-
-    void measureLags() {
-        host.loop().execute(lags::measure);
-    }
-
-    CompletionStage<DurableBackup> backUp(Path target) {
-        return store == null
-                ? CompletableFuture.failedFuture(new OverlayException("node " + host.node()
-                        + " stores no topics (banyan.topic.durable); 'banyan topic list' lists the nodes that do"))
-                : store.backUp(target);
-    }
-
-    CompletionStage<Boolean> delete(String name) {
-        CompletableFuture<Boolean> existed = new CompletableFuture<>();
-        host.loop().execute(() -> {
-            try {
-                names.delete(name, existed);
-            } catch (OverlayException e) {
-                existed.completeExceptionally(e);
-            }
-        });
-        return existed;
-    }
-
     @SuppressWarnings("FutureReturnValueIgnored") // closing the store does not fail
     void stop() {
         host.loop().execute(() -> {
@@ -423,10 +322,5 @@ final class StoreService {
                 names.saveAll(() -> storeClosed.thenRun(() -> closed.complete(null)));
             }
         });
-    }
-
-    /** Completes when {@link #stop} has closed the files. */
-    CompletableFuture<Void> stopped() {
-        return closed;
     }
 }

@@ -55,10 +55,7 @@ final class StoreSpace {
     void admit(Sqlite sql, List<StoreUpdate> updates) throws SQLException {
         // Pages can be half empty.
         long bytes = 2
-                * updates.stream()
-                        .flatMap(update -> update.chunks().stream())
-                        .mapToLong(chunk -> (long) chunk.bytes().length + MessageDatabase.ROW_BYTES)
-                        .sum();
+                * StoreUpdate.chunksOf(updates).mapToLong(Chunk::accountedBytes).sum();
         if (bytes == 0 || mayGrow(sql, bytes)) {
             return;
         }

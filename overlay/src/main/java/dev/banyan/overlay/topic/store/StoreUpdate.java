@@ -1,6 +1,7 @@
 package dev.banyan.overlay.topic.store;
 
 import java.util.List;
+import java.util.stream.Stream;
 
 /** An addition to a store's copy of a stream. Updates are idempotent and commute. The components are those of {@link StreamSummary}. */
 record StoreUpdate(StreamKey stream, List<Chunk> chunks, long last, boolean closed, long micros) {
@@ -14,5 +15,9 @@ record StoreUpdate(StreamKey stream, List<Chunk> chunks, long last, boolean clos
 
     static StoreUpdate copied(StreamSummary source, List<Chunk> chunks) {
         return new StoreUpdate(source.stream(), chunks, source.last(), source.closed(), source.micros());
+    }
+
+    static Stream<Chunk> chunksOf(List<StoreUpdate> updates) {
+        return updates.stream().flatMap(update -> update.chunks().stream());
     }
 }

@@ -1,7 +1,5 @@
 package dev.banyan.overlay.topic.store;
 
-import static dev.banyan.overlay.topic.store.MessageDatabase.ROW_BYTES;
-
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -48,9 +46,8 @@ final class StoreWriter {
                         findOrCreate(arrival.stream()).id(), arrival.stream().topic(), arrival.last(), arrival.stamp());
             }
             counters.raise("revision", clock.next());
-            expiry.enforceSizeLimits(updates.stream()
-                    .flatMap(update -> update.chunks().stream())
-                    .mapToLong(chunk -> chunk.bytes().length + ROW_BYTES)
+            expiry.enforceSizeLimits(StoreUpdate.chunksOf(updates)
+                    .mapToLong(Chunk::accountedBytes)
                     .sum());
         });
     }
@@ -100,7 +97,7 @@ final class StoreWriter {
                     keys.add(batch.stream(), part, storedMillis);
                     synced = synced.plus(part.first(), part.last());
                     messages += part.last() - part.first() + 1;
-                    bytes += part.bytes().length + ROW_BYTES;
+                    bytes += part.accountedBytes();
                 }
             }
             // A later message disproves an end, which relays can forge.
@@ -136,7 +133,7 @@ final class StoreWriter {
         long highest = synced.highest();
         for (StoreUpdate update : updates) {
             for (Chunk chunk : update.chunks()) {
-                bytes += chunk.first() > highest ? chunk.bytes().length + ROW_BYTES : 0;
+                bytes += chunk.first() > highest ? chunk.accountedBytes() : 0;
                 highest = Math.max(highest, chunk.last());
             }
         }

@@ -61,7 +61,7 @@ public final class StoredAcks implements StoreContext.Activity {
     private final Executor callbacks;
 
     /** The publisher bounds it by {@link #pending}. */
-    private final Queue<Waiting> line = new ConcurrentLinkedQueue<>();
+    private final Queue<Waiting> queue = new ConcurrentLinkedQueue<>();
 
     private final AtomicInteger pending = new AtomicInteger();
     private final AtomicBoolean woken = new AtomicBoolean();
@@ -75,7 +75,7 @@ public final class StoredAcks implements StoreContext.Activity {
     private List<KnownStore> fenced = List.of();
 
     private boolean active;
-    private @Nullable String stopped;
+    private @Nullable String stopReason;
 
     StoredAcks(StoreContext context, StreamKey stream, int required, Duration timeout, Executor callbacks) {
         this.context = context;
@@ -93,7 +93,7 @@ public final class StoredAcks implements StoreContext.Activity {
     /** As {@link #await(long, long, CompletableFuture)}, with a timeout that began earlier. */
     public void await(long from, long to, long sinceNanos, CompletableFuture<Integer> copies) {
         pending.incrementAndGet();
-        line.add(new Waiting(from, to, sinceNanos, copies));
+        queue.add(new Waiting(from, to, sinceNanos, copies));
         if (woken.compareAndSet(false, true)) {
             context.host.loop().execute(this::wake);
         }
@@ -102,7 +102,7 @@ public final class StoredAcks implements StoreContext.Activity {
     /** Fails what is not confirmed, because the publisher has failed. Any thread. */
     public void fail(String reason) {
         context.host.loop().execute(() -> {
-            stopped = reason;
+            stopReason = reason;
             advance();
         });
     }
@@ -143,7 +143,7 @@ public final class StoredAcks implements StoreContext.Activity {
     @Override
     public void tick() {
         advance();
-        if (line.isEmpty() && decided.isEmpty()) {
+        if (queue.isEmpty() && decided.isEmpty()) {
             active = false;
             context.remove(this);
         }
@@ -153,7 +153,7 @@ public final class StoredAcks implements StoreContext.Activity {
 
     @Override
     public void stop() {
-        stopped = "this node has left the group";
+        stopReason = "this node has left the group";
         advance();
     }
 
@@ -161,9 +161,9 @@ public final class StoredAcks implements StoreContext.Activity {
         List<Runnable> results = new ArrayList<>();
         long from = Long.MAX_VALUE;
         long to = 0;
-        while (!line.isEmpty() && decide(line.element(), results)) {
-            from = Math.min(from, line.element().from());
-            to = line.remove().to();
+        while (!queue.isEmpty() && decide(queue.element(), results)) {
+            from = Math.min(from, queue.element().from());
+            to = queue.remove().to();
         }
         if (!results.isEmpty()) {
             long stamp = replicas.values().stream()
@@ -172,7 +172,7 @@ public final class StoredAcks implements StoreContext.Activity {
                     .orElse(0);
             decided.add(new Decided(from, to, stamp, results));
         }
-        while (!decided.isEmpty() && (stopped != null || hasPassedFence(decided.element()))) {
+        while (!decided.isEmpty() && (stopReason != null || hasPassedFence(decided.element()))) {
             List<Runnable> released = decided.remove().results();
             pending.addAndGet(-released.size());
             callbacks.execute(() -> released.forEach(Runnable::run));
@@ -206,10 +206,10 @@ public final class StoredAcks implements StoreContext.Activity {
             results.add(() -> waiting.copies().complete(copies));
             return true;
         }
-        boolean hopeless = replicas.size() < required
+        boolean cannotSucceed = replicas.size() < required
                 ? context.hasDiscovered(waiting.sinceNanos())
                 : replicas.size() - refusing < required;
-        if (stopped == null && !hopeless && !context.host.hasElapsed(timeout, waiting.sinceNanos())) {
+        if (stopReason == null && !cannotSucceed && !context.host.hasElapsed(timeout, waiting.sinceNanos())) {
             return false;
         }
         String text = "message " + waiting.to() + " of publisher " + stream.publisher() + " on topic " + stream.topic()
@@ -220,8 +220,8 @@ public final class StoredAcks implements StoreContext.Activity {
     }
 
     private String cause(Waiting waiting) {
-        if (stopped != null) {
-            return stopped;
+        if (stopReason != null) {
+            return stopReason;
         }
         if (replicas.size() < required) {
             return (replicas.isEmpty()
@@ -250,7 +250,7 @@ public final class StoredAcks implements StoreContext.Activity {
         if (replica.asked || replica.failure != null || !store.online()) {
             return;
         }
-        line.stream()
+        queue.stream()
                 .filter(waiting -> !replica.has(waiting) && !replica.refuses(waiting))
                 .findFirst()
                 .ifPresent(waiting -> {

@@ -5,18 +5,15 @@ import dev.banyan.overlay.DeliveryLimit;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.PublisherId;
 import dev.banyan.overlay.engine.live.IncomingStreams;
-import dev.banyan.overlay.engine.live.core.EndCause;
-import dev.banyan.overlay.engine.live.core.GapReason;
 import dev.banyan.overlay.engine.live.core.StartAt;
 import dev.banyan.overlay.engine.live.core.StreamId;
 import dev.banyan.overlay.engine.live.core.TopicFilter;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -42,17 +39,14 @@ public final class StoredSubscription implements IncomingStreams {
     private long grantedBytes;
     private boolean draining;
     private boolean liveDrained;
-    private boolean over;
+    private boolean closed;
 
     StoredSubscription(StoreContext context, DurableNames names, ReplayRequest request) {
         this.context = context;
         this.names = names;
         this.request = request;
         this.openedNanos = context.host.nanos();
-        later(() -> {
-            context.add(events);
-            events.tick();
-        });
+        context.start(events);
     }
 
     private void later(Runnable task) {
@@ -93,8 +87,7 @@ public final class StoredSubscription implements IncomingStreams {
             run(opened, new StartAt(1));
         } else if (cursor.isPresent()) {
             // The stores have all that nodes retain, and need no lookup for each retained stream.
-            boolean covered = context.catalog.of(request.key()).stream()
-                    .anyMatch(store -> context.catalog.storesAllOf(store, request.key()));
+            boolean covered = context.catalog.isFullyStored(request.key());
             ReplayCursor.now(
                     context,
                     request.key(),
@@ -177,7 +170,7 @@ public final class StoredSubscription implements IncomingStreams {
     }
 
     private void run(ReadPosition from, StartAt start) {
-        if (over) {
+        if (closed) {
             return;
         }
         StreamMerger running = new StreamMerger(context, from, request, start, this::advanced);
@@ -186,8 +179,18 @@ public final class StoredSubscription implements IncomingStreams {
                 context.host,
                 listener -> context.host.streams().subscribe(request.key(), start, request.policy(), listener),
                 request.bufferBytes(),
-                new Live(running));
+                running,
+                this::liveClosed);
         running.grant(grantedBytes);
+    }
+
+    private void liveClosed(String reason, boolean failure) {
+        if (draining && !failure) {
+            liveDrained = true;
+            Objects.requireNonNull(merger).drain();
+        } else {
+            close(reason, failure);
+        }
     }
 
     private void advanced() {
@@ -206,10 +209,10 @@ public final class StoredSubscription implements IncomingStreams {
     }
 
     private void close(String reason, boolean failure) {
-        if (over) {
+        if (closed) {
             return;
         }
-        over = true;
+        closed = true;
         context.remove(events);
         Optional.ofNullable(baseline).ifPresent(StartBaseline::cancel);
         Optional.ofNullable(feed).ifPresent(ChunkFeed::cancel);
@@ -298,7 +301,7 @@ public final class StoredSubscription implements IncomingStreams {
     private final class Events implements StoreContext.Activity {
         @Override
         public void tick() {
-            if (position == null && !over) {
+            if (position == null && !closed) {
                 tryToOpen();
             }
             Optional.ofNullable(baseline).ifPresent(StartBaseline::advance);
@@ -315,78 +318,6 @@ public final class StoredSubscription implements IncomingStreams {
         @Override
         public void stop() {
             close("this node has left the group", false);
-        }
-    }
-
-    private final class Live implements ChunkFeed.Receiver {
-        private final StreamMerger target;
-        private final long oldestMicros = TimeUnit.MILLISECONDS.toMicros(
-                context.host.millis() - context.host.permissions().clockSkew().toMillis());
-
-        Live(StreamMerger target) {
-            this.target = target;
-        }
-
-        @Override
-        public void ready() {
-            request.listener().ready();
-            target.liveReady();
-        }
-
-        @Override
-        public void started(StreamKey stream, long fromNumber) {
-            target.started(stream, fromNumber);
-        }
-
-        @Override
-        public void jumped(StreamKey stream, long number, GapReason reason) {
-            target.jumped(stream, number, reason);
-        }
-
-        @Override
-        public void received(StreamKey stream, Chunk chunk) {
-            target.received(stream, chunk);
-        }
-
-        @Override
-        public void ended(StreamKey stream, long last, EndCause cause) {
-            target.ended(stream, cause);
-        }
-
-        @Override
-        public void interrupted() {
-            target.interrupted();
-        }
-
-        /** Only the stores can tell whether an older message is a replay. */
-        @Override
-        public OptionalLong oldestMicros(String topic) {
-            return context.catalog.of(topic).isEmpty() ? OptionalLong.empty() : OptionalLong.of(oldestMicros);
-        }
-
-        @Override
-        public void dropped() {
-            target.dropped();
-        }
-
-        @Override
-        public void mayHaveMissed(StreamKey stream, long last) {
-            target.mayHaveMissed(stream, last);
-        }
-
-        @Override
-        public long heldBytes() {
-            return target.pinnedBytes();
-        }
-
-        @Override
-        public void closed(String reason, boolean failure) {
-            if (draining && !failure) {
-                liveDrained = true;
-                target.drain();
-            } else {
-                close(reason, failure);
-            }
         }
     }
 }

@@ -12,7 +12,9 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -20,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * Decides the order in which one subscription gets its streams. While it has a backlog, the {@link LogReader} decides, and live chunks wait in their buffers.
  * Once it has caught up, they are delivered as they arrive.
  */
-final class StreamMerger implements StoreListing.Owner, LogReader.Owner {
+final class StreamMerger implements StoreListing.Owner, LogReader.Owner, ChunkFeed.Receiver {
 
     private static final Duration RETRY = Duration.ofSeconds(1);
 
@@ -54,16 +56,17 @@ final class StreamMerger implements StoreListing.Owner, LogReader.Owner {
     private final Set<MergedStream> waiting = new LinkedHashSet<>();
 
     /** The streams that have not reached what was listed. */
-    private final Set<MergedStream> owing = new LinkedHashSet<>();
+    private final Set<MergedStream> behindListing = new LinkedHashSet<>();
 
     /** Those that no store has listed yet; at most {@link #BACKLOG_MAX}. */
     private final Map<StreamKey, ClaimedEnd> claimedEnds = new LinkedHashMap<>();
 
     private final StartAt start;
     private final long openedNanos;
+    private final long oldestMicros;
     private long grantedBytes;
     private long retriedNanos;
-    private boolean lists;
+    private boolean listingEnabled;
     private boolean liveReady;
     private boolean firstPass = true;
     private boolean replaying = true;
@@ -87,13 +90,15 @@ final class StreamMerger implements StoreListing.Owner, LogReader.Owner {
         this.notices = new LossNotices(context, output);
         this.cursors = new CursorIssuer(context, position, request);
         this.openedNanos = context.host.nanos();
+        this.oldestMicros = TimeUnit.MILLISECONDS.toMicros(
+                context.host.millis() - context.host.permissions().clockSkew().toMillis());
         this.retriedNanos = openedNanos;
         if (position.owesNotice) {
             notices.send();
         }
         position.bookmarks().stream()
                 .filter(bookmark -> bookmark.done < bookmark.known)
-                .forEach(bookmark -> owe(stream(bookmark, false), bookmark.known));
+                .forEach(bookmark -> expectListed(stream(bookmark, false), bookmark.known));
     }
 
     private MergedStream stream(Bookmark bookmark, boolean isNew) {
@@ -118,10 +123,10 @@ final class StreamMerger implements StoreListing.Owner, LogReader.Owner {
         stream.storeOnline = stores.stream().anyMatch(KnownStore::online);
     }
 
-    private void owe(MergedStream stream, long last) {
+    private void expectListed(MergedStream stream, long last) {
         stream.listed = Math.max(stream.listed, last);
         if (stream.listed > stream.sent) {
-            owing.add(stream);
+            behindListing.add(stream);
         }
         if (stream.listed >= stream.firstUnqueued()) {
             waiting.add(stream);
@@ -152,11 +157,13 @@ final class StreamMerger implements StoreListing.Owner, LogReader.Owner {
     }
 
     /** Live delivery covers all new messages from now on, so a listing finds the rest. */
-    void liveReady() {
+    @Override
+    public void ready() {
+        output.listener.ready();
         liveReady = true;
         listing.relist();
         listing.hurry();
-        lists = true;
+        listingEnabled = true;
         advance();
     }
 
@@ -172,7 +179,8 @@ final class StreamMerger implements StoreListing.Owner, LogReader.Owner {
         return excludes(key) ? null : streams.get(key.publisher());
     }
 
-    void started(StreamKey key, long fromNumber) {
+    @Override
+    public void started(StreamKey key, long fromNumber) {
         if (excludes(key)) {
             return;
         }
@@ -194,7 +202,8 @@ final class StreamMerger implements StoreListing.Owner, LogReader.Owner {
         }
     }
 
-    void jumped(StreamKey key, long number, GapReason reason) {
+    @Override
+    public void jumped(StreamKey key, long number, GapReason reason) {
         update(key, stream -> {
             stream.bookmark.known = Math.max(stream.bookmark.known, number);
             stream.gapReason = reason;
@@ -202,7 +211,8 @@ final class StreamMerger implements StoreListing.Owner, LogReader.Owner {
         });
     }
 
-    void received(StreamKey key, Chunk chunk) {
+    @Override
+    public void received(StreamKey key, Chunk chunk) {
         update(key, stream -> {
             stream.bookmark.closed &= chunk.last() <= stream.bookmark.known;
             stream.add(
@@ -251,7 +261,8 @@ final class StreamMerger implements StoreListing.Owner, LogReader.Owner {
         }
     }
 
-    void ended(StreamKey key, EndCause cause) {
+    @Override
+    public void ended(StreamKey key, long last, EndCause cause) {
         update(key, stream -> {
             stream.live = false;
             stream.lost = cause == EndCause.LOST;
@@ -280,7 +291,8 @@ final class StreamMerger implements StoreListing.Owner, LogReader.Owner {
         }
     }
 
-    void interrupted() {
+    @Override
+    public void interrupted() {
         listing.hurry();
         catchUp();
         if (notices.liveInterrupted()) {
@@ -290,12 +302,14 @@ final class StreamMerger implements StoreListing.Owner, LogReader.Owner {
     }
 
     /** The stores may have the messages that live delivery has dropped. */
-    void dropped() {
+    @Override
+    public void dropped() {
         listing.hurry();
     }
 
     /** This is an interruption only if the stores do not list the messages either. A durable name defers all interruptions that way. */
-    void mayHaveMissed(StreamKey key, long last) {
+    @Override
+    public void mayHaveMissed(StreamKey key, long last) {
         boolean isStored = !context.catalog.of(key.topic()).isEmpty();
         if (isStored && output.acknowledges && !draining && claimedEnds.size() < BACKLOG_MAX) {
             claimedEnds.merge(
@@ -323,8 +337,15 @@ final class StreamMerger implements StoreListing.Owner, LogReader.Owner {
         }
     }
 
-    long pinnedBytes() {
+    @Override
+    public long heldBytes() {
         return output.pinnedBytes;
+    }
+
+    /** Only the stores can tell whether an older message is a replay. Any thread. */
+    @Override
+    public OptionalLong oldestMicros(String topic) {
+        return context.catalog.of(topic).isEmpty() ? OptionalLong.empty() : OptionalLong.of(oldestMicros);
     }
 
     @Override
@@ -336,7 +357,7 @@ final class StreamMerger implements StoreListing.Owner, LogReader.Owner {
             MergedStream stream = streamOf(summary);
             if (stream != null) {
                 summary.content().forEach(chunk -> stream.add(chunk, false));
-                owe(stream, summary.last());
+                expectListed(stream, summary.last());
             }
         }
     }
@@ -380,7 +401,7 @@ final class StreamMerger implements StoreListing.Owner, LogReader.Owner {
             waiting.remove(stream);
         }
         if (stream.sent >= stream.listed || !stream.stored) {
-            owing.remove(stream);
+            behindListing.remove(stream);
         }
         if (!stream.isBehind()) {
             stream.endIfOver();
@@ -466,7 +487,7 @@ final class StreamMerger implements StoreListing.Owner, LogReader.Owner {
         if (context.host.hasElapsed(RETRY, retriedNanos)) {
             retriedNanos = context.host.nanos();
             // A node that is cut off can still read its own store.
-            lists |= !liveReady && !context.catalog.of(position.key).isEmpty();
+            listingEnabled |= !liveReady && !context.catalog.of(position.key).isEmpty();
             checkClaimedEnds();
             turns.retry();
             log.retry();
@@ -485,7 +506,7 @@ final class StreamMerger implements StoreListing.Owner, LogReader.Owner {
             return;
         }
         turns.serve(grantedBytes);
-        if (lists && mayList()) {
+        if (listingEnabled && mayList()) {
             listing.next();
         }
         while (mayReadLog() && log.next()) {
@@ -494,7 +515,7 @@ final class StreamMerger implements StoreListing.Owner, LogReader.Owner {
         if (draining && waiting.isEmpty()) {
             log.cancel();
         }
-        if (lists && !firstPass && owing.isEmpty()) {
+        if (listingEnabled && !firstPass && behindListing.isEmpty()) {
             deliveredUpTo(position.listedStamp);
             if (replaying && allListed) {
                 endReplay();
@@ -507,16 +528,16 @@ final class StreamMerger implements StoreListing.Owner, LogReader.Owner {
     private boolean mayList() {
         Set<MergedStream> stalled = turns.stalled();
         return stalled.size() < BACKLOG_MAX
-                && (stalled.containsAll(owing)
+                && (stalled.containsAll(behindListing)
                         || ((firstPass || listing.isInPass())
-                                && owing.size() < BACKLOG_MAX
+                                && behindListing.size() < BACKLOG_MAX
                                 && !context.responsiveStores(position.key).isEmpty()));
     }
 
     private boolean mayReadLog() {
         return !log.isCaughtUp()
-                && (!firstPass || (lists && !listing.isAsking()))
-                && !context.mayHaveUnheardStores(position.key, openedNanos);
+                && (!firstPass || (listingEnabled && !listing.isAsking()))
+                && !context.mayHaveUndiscoveredStores(position.key, openedNanos);
     }
 
     private void endReplay() {
@@ -529,7 +550,7 @@ final class StreamMerger implements StoreListing.Owner, LogReader.Owner {
 
     /** Stops looking for further streams. */
     void drain() {
-        lists = false;
+        listingEnabled = false;
         draining = true;
         checkClaimedEnds();
         listing.cancel();

@@ -10,13 +10,11 @@ import java.util.Optional;
 /** A row of the table {@code streams}. */
 record StreamRow(long id, StreamSummary summary, long bytes, long expired, long expiredMicros, Removed removed) {
     static StreamRow read(ResultSet row) throws SQLException {
-        StreamKey key = new StreamKey(
-                row.getString("topic"),
-                new PublisherId(row.getString("node"), row.getLong("life"), row.getInt("number")));
+
         NumberRanges synced = NumberRanges.decode(Objects.requireNonNullElse(row.getBytes("synced"), new byte[0]));
         Removed removed = new Removed(row.getLong("purged"), row.getLong("trimmed"));
         StreamSummary summary = new StreamSummary(
-                key,
+                readKey(row),
                 row.getLong("revision"),
                 // Removed messages count as synced, so that they are neither recorded nor copied again.
                 removed.upTo() == 0 ? synced : synced.plus(1, removed.upTo()),
@@ -35,16 +33,19 @@ record StreamRow(long id, StreamSummary summary, long bytes, long expired, long 
                 removed);
     }
 
+    static StreamKey readKey(ResultSet row) throws SQLException {
+        return new StreamKey(
+                row.getString("topic"),
+                new PublisherId(row.getString("node"), row.getLong("life"), row.getInt("number")));
+    }
+
     static Optional<StreamRow> find(Sqlite sql, StreamKey key) throws SQLException {
-        return sql
-                .query(
-                        "SELECT * FROM streams WHERE topic = ? AND node = ? AND life = ? AND number = ?",
-                        StreamRow::read,
-                        key.topic(),
-                        key.publisher().node(),
-                        key.publisher().life(),
-                        key.publisher().number())
-                .stream()
-                .findFirst();
+        return sql.first(
+                "SELECT * FROM streams WHERE topic = ? AND node = ? AND life = ? AND number = ?",
+                StreamRow::read,
+                key.topic(),
+                key.publisher().node(),
+                key.publisher().life(),
+                key.publisher().number());
     }
 }

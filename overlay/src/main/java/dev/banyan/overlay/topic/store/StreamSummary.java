@@ -35,7 +35,7 @@ record StreamSummary(
                 && StoreMessage.hasOnly(content, Chunk::isWellFormed);
     }
 
-    StreamSummary reaching(long number) {
+    StreamSummary withLastAtLeast(long number) {
         return number <= last
                 ? this
                 : new StreamSummary(stream, revision, synced, number, closed, micros, stamp, content, removed);
@@ -45,7 +45,7 @@ record StreamSummary(
         return new StreamSummary(stream, revision, synced, last, closed, micros, lastStamp, chunks, removed);
     }
 
-    StreamSummary without(Removed messages) {
+    StreamSummary withRemoved(Removed messages) {
         return new StreamSummary(stream, revision, synced, last, closed, micros, stamp, content, messages.ifAny());
     }
 }

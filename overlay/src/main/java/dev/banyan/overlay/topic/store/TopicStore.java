@@ -65,7 +65,7 @@ final class TopicStore {
     private long maintainedNanos;
 
     // On the disk thread.
-    private long run = ThreadLocalRandom.current().nextLong();
+    private long epochRun = ThreadLocalRandom.current().nextLong();
     private final KeyClaims claims;
     private boolean interruptionUnsaved;
     private UnwrittenUpdates unwritten = new UnwrittenUpdates();
@@ -108,7 +108,7 @@ final class TopicStore {
     /** Records that messages may have passed the store unnoticed, so that subscriptions do not rely on it for that time. Any thread. */
     void interrupted() {
         disk.execute(() -> {
-            run++;
+            epochRun++;
             interruptionUnsaved = true;
             heartbeat();
         });
@@ -152,10 +152,10 @@ final class TopicStore {
         });
     }
 
-    private String report(Exception e, boolean ofWrite) {
+    private String report(Exception e, boolean isWrite) {
         String cause = file.failed(e);
         if (!closed) {
-            health.add(cause, ofWrite);
+            health.add(cause, isWrite);
         }
         return cause;
     }
@@ -198,7 +198,7 @@ final class TopicStore {
             return true;
         } catch (SQLException | RuntimeException e) {
             String cause = report(e, true);
-            run++;
+            epochRun++;
             for (StoreUpdate update : updates) {
                 // Another kind of failure may be caused by the update, and would recur with every write.
                 unwritten.add(
@@ -279,7 +279,7 @@ final class TopicStore {
                                     : new StoreMessage.Failed(unavailable)));
         } else if (request instanceof StoreMessage.ListStreams list) {
             access(
-                    stored -> stored.list(list, run, host.millis()).withUnwritten(!unwritten.isEmpty()),
+                    stored -> stored.list(list, epochRun, host.millis()).withUnwritten(!unwritten.isEmpty()),
                     response,
                     failed);
         } else if (request instanceof StoreMessage.Read read) {
@@ -356,7 +356,7 @@ final class TopicStore {
             recovering = true;
             disk.executeAlone(() -> {
                 if (!closed && file.recover()) {
-                    run++;
+                    epochRun++;
                     health.written();
                     host.loop().execute(() -> recovered.run());
                 }

@@ -275,7 +275,7 @@ final class TurnQueue {
         }
         if (finding.outlook() == StoreSearch.Outlook.FAILING && !turn.retry) {
             paused = true;
-        } else if (mayTurnUp(stream, finding.outlook())) {
+        } else if (mayStillArrive(stream, finding.outlook())) {
             stall(turn);
         } else {
             stream.giveUpTo(Math.min(finding.missingTo(), stream.holeEnd()));
@@ -284,7 +284,7 @@ final class TurnQueue {
         }
     }
 
-    private boolean mayTurnUp(MergedStream stream, StoreSearch.Outlook outlook) {
+    private boolean mayStillArrive(MergedStream stream, StoreSearch.Outlook outlook) {
         if (outlook != StoreSearch.Outlook.IN_FLIGHT) {
             stream.inFlightSinceNanos = OptionalLong.empty();
             return outlook != StoreSearch.Outlook.GONE;

@@ -35,15 +35,12 @@ final class VerifyingClient implements StoreClient {
     public void ask(KnownStore store, StoreMessage request, Consumer<StoreMessage> response) {
         if (host.permissions().publishers().isEmpty()) {
             client.ask(store, request, response);
-        } else if (request instanceof StoreMessage.Read read && isRestricted(read.stream())) {
+        } else if (request instanceof StoreMessage.Read read
+                && verifier.restricts(read.stream().topic())) {
             new Verification(store, read).ask(read, response);
         } else {
             client.ask(store, request, unverified -> response.accept(verified(store, request, unverified)));
         }
-    }
-
-    private boolean isRestricted(StreamKey stream) {
-        return verifier.restricts(stream.topic());
     }
 
     private boolean isPermitted(StreamSummary summary) {
@@ -59,7 +56,11 @@ final class VerifyingClient implements StoreClient {
                     .toList());
         }
         if (response instanceof StoreMessage.LogPage page) {
-            return withoutUnlisted(page);
+            StoreMessage.LogPage permitted = page.filter(this::isPermitted);
+            List<StreamSummary> withoutContent = permitted.streams().stream()
+                    .map(summary -> summary.with(summary.stamp(), List.of()))
+                    .toList();
+            return new StoreMessage.LogPage(withoutContent, permitted.marks(), page.upTo(), page.more());
         }
         if (response instanceof StoreMessage.Contents found && request instanceof StoreMessage.ReadMany many) {
             return new StoreMessage.Contents(IntStream.range(0, found.contents().size())
@@ -87,32 +88,12 @@ final class VerifyingClient implements StoreClient {
 
     /** Messages whose signature is not in the response are left to a later {@link StoreMessage.Read}. */
     private StoreMessage.Content verified(KnownStore store, StoreMessage.Read read, StoreMessage.Content content) {
-        if (!isRestricted(read.stream())) {
+        if (!verifier.restricts(read.stream().topic())) {
             return content;
         }
         Verification verification = new Verification(store, read);
         verification.add(content);
         return verification.result();
-    }
-
-    private StoreMessage.LogPage withoutUnlisted(StoreMessage.LogPage page) {
-        List<StreamSummary> streams = new ArrayList<>();
-        int[] indexes = new int[page.streams().size()];
-        for (int i = 0; i < indexes.length; i++) {
-            StreamSummary summary = page.streams().get(i);
-            indexes[i] = isPermitted(summary) ? streams.size() : -1;
-            if (indexes[i] >= 0) {
-                streams.add(summary.with(summary.stamp(), List.of()));
-            }
-        }
-        return new StoreMessage.LogPage(
-                streams,
-                page.marks().stream()
-                        .filter(mark -> indexes[mark.stream()] >= 0)
-                        .map(mark -> new StoreMessage.Mark(indexes[mark.stream()], mark.last(), mark.stamp()))
-                        .toList(),
-                page.upTo(),
-                page.more());
     }
 
     /** The verification of one read. */

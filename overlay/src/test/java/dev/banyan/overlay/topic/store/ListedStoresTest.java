@@ -70,7 +70,7 @@ class ListedStoresTest {
                 .containsExactly("a");
         assertThat(catalog.of("news")).hasSize(2);
         assertThat(catalog.of(ALL)).hasSize(2);
-        assertThat(catalog.storesAllOf(store("other", 2), ALL)).isFalse();
+        assertThat(host.listed().storesAllOf(store("other", 2), ALL)).isFalse();
     }
 
     @Test

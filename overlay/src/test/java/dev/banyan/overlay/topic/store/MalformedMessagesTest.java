@@ -33,8 +33,8 @@ class MalformedMessagesTest {
                 new StoreMessage.ListStreams(List.of(pattern.replace("a.*", "")), 0, 0, Set.of(), false),
                 new StoreMessage.ListStreams(Collections.nCopies(1000, pattern), 0, 0, Set.of(), false),
                 new StoreMessage.ApplyPurges(Collections.singletonList(null)),
-                new StoreMessage.ApplyPurges(Collections.nCopies(1000, new Purge("a", 1, "p", 0))),
-                new StoreMessage.ApplyPurges(List.of(new Purge("a", 1, "p".repeat(100_000), 0))));
+                new StoreMessage.ApplyPurges(Collections.nCopies(1000, new Purge("a", 1, "p", 0, ""))),
+                new StoreMessage.ApplyPurges(List.of(new Purge("a", 1, "p".repeat(100_000), 0, ""))));
         try (LoneStore node = new LoneStore(directory)) {
             node.start();
             node.write(1, 1);

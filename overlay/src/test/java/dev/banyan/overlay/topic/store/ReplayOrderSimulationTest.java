@@ -78,7 +78,7 @@ class ReplayOrderSimulationTest {
             cursor = options.cursor().orElse(null);
             merger = new StreamMerger(clients.get(0).context, position, request, request.start(), () -> {});
             tap = world.new Tap(merger::received);
-            merger.liveReady();
+            merger.ready();
             readers.add(this);
             work();
         }

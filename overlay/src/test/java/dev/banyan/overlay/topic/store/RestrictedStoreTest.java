@@ -95,7 +95,7 @@ class RestrictedStoreTest {
 
     @Test
     void aCopiedPurgeNeedsAListedAuthorToo() throws Exception {
-        List<Purge> copied = List.of(purge("peer", new TopicFilter(">").key()), new Purge(TOPIC, 5, "admin", 0));
+        List<Purge> copied = List.of(purge("peer", new TopicFilter(">").key()), new Purge(TOPIC, 5, "admin", 0, ""));
         KnownStore peer = RoutedTree.known("peer", "peer");
         StoreCatalog catalog = new StoreCatalog(node.host, unsaved -> {}, 0);
         catalog.online(List.of(peer));
@@ -133,7 +133,7 @@ class RestrictedStoreTest {
         for (int i = 0; i < 3; i++) {
             node.ask(new StoreMessage.RaiseClock(future));
             node.ask(new StoreMessage.ListPurges(0, false, future));
-            refused(new Purge("news", future, "other", 0));
+            refused(new Purge("news", future, "other", 0, ""));
         }
 
         assertThat(leadMicros()).isBetween(1_000_000L, 1_001_000L);

@@ -5,6 +5,8 @@ import dev.banyan.overlay.net.route.Destination;
 import dev.banyan.overlay.net.route.PacketListener;
 import dev.banyan.overlay.net.route.PacketSender;
 import dev.banyan.overlay.net.route.Router;
+import dev.banyan.overlay.net.security.MessageSignatures;
+import dev.banyan.overlay.topic.signing.TopicPermissions;
 import dev.banyan.tree.protocol.NodeId;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -37,7 +39,17 @@ final class RoutedTree {
             id = NodeId.outbound(name, 1);
             router = new Router(id, 64 << 10, this, this);
             StoreHost host = new StoreHost(
-                    name, Optional.empty(), null, null, tasks::add, tasks::add, () -> millis * 1_000_000, () -> millis);
+                    name,
+                    Optional.empty(),
+                    null,
+                    null,
+                    tasks::add,
+                    tasks::add,
+                    () -> millis * 1_000_000,
+                    () -> millis,
+                    "",
+                    TopicPermissions.NONE,
+                    MessageSignatures.none());
             catalog = new StoreCatalog(host, unsaved -> {}, host.nanos());
             calls = new StoreCalls(
                     host,

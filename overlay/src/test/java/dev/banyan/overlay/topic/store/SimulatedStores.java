@@ -3,6 +3,8 @@ package dev.banyan.overlay.topic.store;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.banyan.overlay.engine.live.core.TopicFilter;
+import dev.banyan.overlay.net.security.MessageSignatures;
+import dev.banyan.overlay.topic.signing.TopicPermissions;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -90,7 +92,10 @@ final class SimulatedStores implements AutoCloseable {
                     task -> unlessDown(0, task),
                     task -> unlessDown(random.nextLong(8 * MILLIS), task),
                     () -> nanos,
-                    () -> nanos / MILLIS + skewMillis);
+                    () -> nanos / MILLIS + skewMillis,
+                    "",
+                    TopicPermissions.NONE,
+                    MessageSignatures.none());
             context = new StoreContext(
                     host, new StoreCatalog(host, unsaved -> {}, nanos), this::ask, () -> false, () -> {});
             tick();

@@ -270,7 +270,7 @@ class StolenNodeStoresTest {
         inject(
                 template,
                 new StoreMessage.ApplyPurges(
-                        List.of(forge.apply(new Purge(topic, stamp, "pub", System.currentTimeMillis())))));
+                        List.of(forge.apply(new Purge(topic, stamp, "pub", System.currentTimeMillis(), "")))));
 
         StoreMessage.Content content =
                 (StoreMessage.Content) inject(template, new StoreMessage.Read(stream, 1, 1, StoreMessage.ANY_TIME));

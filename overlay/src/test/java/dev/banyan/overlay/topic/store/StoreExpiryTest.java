@@ -96,7 +96,7 @@ class StoreExpiryTest {
 
     private Purge purge(String node, String key) throws Exception {
         MessageDatabase database = rig.databases.get(node);
-        Purge purge = new Purge(key, database.clock().next(), "p", 0);
+        Purge purge = new Purge(key, database.clock().next(), "p", 0, "");
         database.purges().apply(List.of(purge));
         return purge;
     }
@@ -335,7 +335,7 @@ class StoreExpiryTest {
 
     @Test
     void aPurgeThatNoClockCanPassIsIgnored() throws Exception {
-        rig.databases.get("b").purges().apply(List.of(new Purge("orders.eu", Long.MAX_VALUE, "p", 0)));
+        rig.databases.get("b").purges().apply(List.of(new Purge("orders.eu", Long.MAX_VALUE, "p", 0, "")));
 
         store("a", key("eu", 1), chunk(1, 1));
         rig.repair("b", "a");

@@ -98,7 +98,7 @@ class StoreFileTest {
         assertThat(node.numbers()).isEmpty();
         node.pass(SECOND);
         node.ask(new StoreMessage.ApplyPurges(
-                List.of(new Purge("orders.other", node.store.clock().next(), "self", 0))));
+                List.of(new Purge("orders.other", node.store.clock().next(), "self", 0, ""))));
         node.pass(SECOND);
 
         node.foreignBytes = 0;
@@ -110,7 +110,7 @@ class StoreFileTest {
     @Test
     void messagesStampsAndPurgesAreSalvagedBecauseAnotherStoreMayLackThem() throws Exception {
         node.isOnlyCopy = false;
-        Purge purge = new Purge("orders.secret", node.store.clock().next(), "self", 0);
+        Purge purge = new Purge("orders.secret", node.store.clock().next(), "self", 0, "");
         node.ask(new StoreMessage.ApplyPurges(List.of(purge)));
         StoreMessage stamps = new StoreMessage.FindStamps(List.of(
                 new StoreMessage.Read(stream(1), 1, 1, StoreMessage.ANY_TIME),
@@ -178,7 +178,7 @@ class StoreFileTest {
         assertThat(damagedCopy).exists();
 
         node.ask(new StoreMessage.ApplyPurges(
-                List.of(new Purge("orders.eu", node.store.clock().next(), "self", 0))));
+                List.of(new Purge("orders.eu", node.store.clock().next(), "self", 0, ""))));
         node.pass(SECOND);
         assertThat(damagedCopy).doesNotExist();
     }

@@ -109,7 +109,10 @@ final class StoreRig implements AutoCloseable {
                         host.loop(),
                         host.threads(),
                         host.nanoClock(),
-                        host.millisClock()),
+                        host.millisClock(),
+                        "",
+                        TopicPermissions.NONE,
+                        MessageSignatures.none()),
                 stores.get(node),
                 (stream, write) -> write.run(),
                 new TopicFilter("orders.>"));

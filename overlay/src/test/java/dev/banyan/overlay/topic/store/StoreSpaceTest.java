@@ -55,7 +55,7 @@ class StoreSpaceTest {
                 .contains("disk is full", "banyan topic purge", "banyan.topic.durable-max-bytes");
 
         node.ask(new StoreMessage.ApplyPurges(
-                List.of(new Purge("orders.eu", node.store.clock().next(), "self", 0))));
+                List.of(new Purge("orders.eu", node.store.clock().next(), "self", 0, ""))));
         node.pass(Duration.ofSeconds(1));
         assertThat(node.write(201, 210)).isTrue();
     }
@@ -106,7 +106,7 @@ class StoreSpaceTest {
         node.foreignBytes = node.freeBytes();
         assertThat(node.write(3, 6)).isFalse();
         node.ask(new StoreMessage.ApplyPurges(
-                List.of(new Purge("orders.eu", node.store.clock().next(), "self", 0))));
+                List.of(new Purge("orders.eu", node.store.clock().next(), "self", 0, ""))));
         node.write(7, 7);
 
         node.foreignBytes = 0;

@@ -177,7 +177,7 @@ class StoredOrderTest {
             world.run(Duration.ofSeconds(1));
         });
         merger.grant(Long.MAX_VALUE);
-        merger.liveReady();
+        merger.ready();
         wait.accept(220);
         long settled = client.requests;
 
@@ -204,7 +204,7 @@ class StoredOrderTest {
         StreamMerger merger =
                 new StreamMerger(client.context, request.newPosition(), request, request.start(), () -> {});
         merger.grant(Long.MAX_VALUE);
-        merger.liveReady();
+        merger.ready();
 
         for (int second = 0; second < 400; second += 2) {
             if (second == 60) {

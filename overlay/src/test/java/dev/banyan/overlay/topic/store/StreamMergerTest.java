@@ -64,7 +64,7 @@ class StreamMergerTest {
         position = position == null ? request.newPosition() : ReadPosition.restore(position.save());
         merger = new StreamMerger(rig.context, position, request, start, () -> {});
         merger.grant(credit);
-        merger.liveReady();
+        merger.ready();
         rig.run();
     }
 
@@ -127,7 +127,7 @@ class StreamMergerTest {
     void aFinishedStreamOfAnotherTopicHidesNoRestrictedOne(@TempDir Path directory) throws Exception {
         StreamKey forged = subscribeToRestricted(directory);
         merger.received(forged, chunk(1, 1));
-        merger.ended(forged, EndCause.CLOSED);
+        merger.ended(forged, 0, EndCause.CLOSED);
         pass(A_PASS);
         position.compact(0, bookmark -> false);
         subscribe(ALL);
@@ -285,7 +285,7 @@ class StreamMergerTest {
         assertThat(heard).containsExactly("1:1");
 
         rig.store("b", 2, chunk(1, 1));
-        merger.liveReady();
+        merger.ready();
         rig.run();
 
         assertThat(heard).containsExactly("1:1", "2:1", "replayed");
@@ -357,7 +357,7 @@ class StreamMergerTest {
         rig.write("a", List.of(StoreUpdate.reached(stream(1), 1, true)));
         subscribe(ALL.withDurableName("n"));
         merger.started(stream(1), 1);
-        merger.ended(stream(1), EndCause.CLOSED);
+        merger.ended(stream(1), 0, EndCause.CLOSED);
 
         subscribe(ALL.withDurableName("n"));
 
@@ -435,11 +435,11 @@ class StreamMergerTest {
         subscribe(ALL, new StartAt(1), 0);
         merger.started(plain, 1);
         merger.received(plain, chunk(3, 100));
-        assertThat(merger.pinnedBytes()).isEqualTo(chunk(3, 100).bytes().length);
+        assertThat(merger.heldBytes()).isEqualTo(chunk(3, 100).bytes().length);
 
         merger.grant(Long.MAX_VALUE);
         assertThat(heard).startsWith("replayed", "1:gap to 2", "1:3").hasSize(100);
-        assertThat(merger.pinnedBytes()).isZero();
+        assertThat(merger.heldBytes()).isZero();
     }
 
     @Test

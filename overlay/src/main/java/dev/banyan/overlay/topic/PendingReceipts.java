@@ -8,7 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 
 /** Receipts that are waited for, in the order of the messages. Not thread-safe. */
-final class ReceiptLine {
+final class PendingReceipts {
     /**
      * Somebody waits.
      *
@@ -18,17 +18,17 @@ final class ReceiptLine {
      */
     record Waiting(long from, long number, long end, long deadlineNanos, CompletableFuture<Receipt> receipt) {}
 
-    private final ArrayDeque<Waiting> line = new ArrayDeque<>();
+    private final ArrayDeque<Waiting> queue = new ArrayDeque<>();
     /** Those that have waited long enough, and whose receipts have not come yet. */
     private final ArrayDeque<Waiting> overdue = new ArrayDeque<>();
 
     /** Receipts that have not come. */
     int size() {
-        return line.size() + overdue.size();
+        return queue.size() + overdue.size();
     }
 
     void add(Waiting waiting) {
-        line.add(waiting);
+        queue.add(waiting);
     }
 
     /** Takes those for messages up to that number. */
@@ -46,8 +46,8 @@ final class ReceiptLine {
             overdue.remove();
         }
         List<Waiting> taken = new ArrayList<>();
-        while (!line.isEmpty() && isDone.test(line.element())) {
-            taken.add(line.remove());
+        while (!queue.isEmpty() && isDone.test(queue.element())) {
+            taken.add(queue.remove());
         }
         return taken;
     }
@@ -60,8 +60,8 @@ final class ReceiptLine {
     /** Takes those that have waited long enough. */
     List<Waiting> takeOverdue(long nowNanos) {
         List<Waiting> taken = new ArrayList<>();
-        while (!line.isEmpty() && line.element().deadlineNanos() - nowNanos <= 0) {
-            taken.add(line.remove());
+        while (!queue.isEmpty() && queue.element().deadlineNanos() - nowNanos <= 0) {
+            taken.add(queue.remove());
         }
         overdue.addAll(taken);
         return taken;
@@ -69,11 +69,11 @@ final class ReceiptLine {
 
     /** Whether nobody waits any more. */
     boolean isIdle() {
-        return line.isEmpty();
+        return queue.isEmpty();
     }
 
     /** When the first has waited long enough; there must be one. */
     long nextDeadlineNanos() {
-        return line.element().deadlineNanos();
+        return queue.element().deadlineNanos();
     }
 }
