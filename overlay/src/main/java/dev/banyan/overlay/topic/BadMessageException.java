@@ -1,6 +1,6 @@
 package dev.banyan.overlay.topic;
 
-/** Bytes that no publisher writes; the message says what is wrong with them. */
+/** Thrown for stream bytes that are not a well-formed message. */
 final class BadMessageException extends Exception {
     private static final long serialVersionUID = 1;
 

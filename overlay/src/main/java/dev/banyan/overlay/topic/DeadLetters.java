@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Publishes the messages that a durable name has given up. Any thread. */
+/** Publishes the messages that have exceeded the delivery limit of a durable name. Any thread. */
 final class DeadLetters {
     /** A message as it was published. */
     @SuppressWarnings("ArrayRecordComponent") // never compared or changed
@@ -35,7 +35,7 @@ final class DeadLetters {
         this.topic = new LiveTopic<>(source.forTopic(name, name), TopicCodec.bytes());
     }
 
-    /** Completes when a store has synced the dead letter. Each has its own publisher, so that an idle name holds none. */
+    /** Completes when a store has synced the letter. Each letter has its own publisher, so an idle name holds none. */
     CompletionStage<Receipt> publish(Original original, int attempts) {
         try {
             Headers headers = headers(original, attempts);
@@ -48,7 +48,7 @@ final class DeadLetters {
         }
     }
 
-    /** Adds the origin if it fits. A publisher could otherwise block a name with a message that is at a limit. */
+    /** Adds the origin headers if they fit. Otherwise a message of the maximum size would block the durable name. */
     private Headers headers(Original original, int attempts) {
         Headers origin = Headers.of(DeliveryLimit.TOPIC, original.topic())
                 .with(DeliveryLimit.PUBLISHER, original.publisher().toString())

@@ -24,7 +24,7 @@ final class DeliveryCheck {
     private static final int NAMES_MAX = 10;
 
     /**
-     * What a publisher demands.
+     * The publisher's requirements for an acknowledgement.
      *
      * @param everyMember whether no subscribing or selected member may lack a message
      */
@@ -39,7 +39,7 @@ final class DeliveryCheck {
         static final Verdict SENT = new Verdict(0, List.of(), false, Optional.empty());
     }
 
-    /** The responses of the selected members, which hold for the messages up to {@code number}. */
+    /** The responses of the selected members, valid for the messages up to {@code number}. */
     private record Survey(long number, List<String> members, CompletionStage<GatheredAnswers<String>> answers) {}
 
     private final TopicWiring wiring;
@@ -56,9 +56,9 @@ final class DeliveryCheck {
     }
 
     /**
-     * Judges what the tree has reported. The stage never fails, and is complete at once unless recipients are selected.
+     * Evaluates a receipt from the tree. The stage never fails, and is complete at once unless recipients are selected.
      *
-     * @param newest the number of the last message with such a report, so that all that wait share one survey
+     * @param newest the highest message number with a receipt, so that all waiting checks share one survey
      */
     CompletionStage<Verdict> judge(LiveEffect.ReceiptReady report, long newest) {
         if (recipients.isEverybody()) {
@@ -82,7 +82,7 @@ final class DeliveryCheck {
                             .filter(member -> departed.stream()
                                     .noneMatch(gone -> gone.member().name().equals(member)))
                             .collect(Collectors.toSet());
-                    // Members that are only assumed to subscribe can exceed the tree's count.
+                    // Nodes of 0.3.0 are assumed to subscribe, so the confirmed members can exceed the tree's count.
                     boolean isExact = confirmed.size() <= report.members();
                     return verdict(
                             report,

@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
 final class DeliveryLimiter<T> {
     private static final Logger LOG = LoggerFactory.getLogger(DeliveryLimiter.class);
 
-    /** The pause before a listener's next attempt starts with this, and doubles. */
+    /** The first pause of the exponential backoff between a listener's attempts. */
     private static final long PAUSE_MILLIS_MIN = 100;
 
     private static final long PAUSE_MILLIS_MAX = 30_000;
@@ -29,7 +29,7 @@ final class DeliveryLimiter<T> {
     private enum State {
         /** No message is held. */
         IDLE,
-        /** The held message waits for its pause, its count or its dead letter. */
+        /** The held message waits for the backoff, for its attempt to be recorded, or for its dead letter. */
         WAITING,
         /** The attempt is recorded, and the message may be delivered. */
         COUNTED,
@@ -37,11 +37,7 @@ final class DeliveryLimiter<T> {
         DELIVERED
     }
 
-    /**
-     * The collaborators.
-     *
-     * @param wake has {@link #next} called again
-     */
+    /** @param wake asks the reader to call {@link #next} again */
     record Wiring(StoredSubscription subscription, DeadLetters deadLetters, Executor callbacks, Runnable wake) {}
 
     private final DeliveryLimit limit;
@@ -74,7 +70,7 @@ final class DeliveryLimiter<T> {
             throw failure;
         }
         if (stopped) {
-            // They stay unacknowledged, so the next subscription gets them.
+            // Discarded messages stay unacknowledged, so the next subscription gets them.
             Delivery<T> discarded;
             do {
                 discarded = source.get();
@@ -176,7 +172,7 @@ final class DeliveryLimiter<T> {
         }
     }
 
-    /** Delivers the message again after a pause, or gives it up. */
+    /** Delivers the message again after a pause, or moves it to the dead-letter topic. */
     synchronized void retry() {
         state = State.WAITING;
         long pauseMillis = attempt >= limit.attempts()

@@ -110,7 +110,7 @@ final class FlowSubscriber<T> implements PublishingSubscriber<T> {
     }
 
     private void advance() {
-        // Read before the held message, so that an end is never seen without the item that preceded it.
+        // Read before the held message, so that the end of the input is never seen without the last item.
         boolean ended = inputEnded;
         Throwable failed = failure;
         OutgoingMessage message = held;

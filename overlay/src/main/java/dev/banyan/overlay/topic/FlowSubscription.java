@@ -90,7 +90,7 @@ final class FlowSubscription<T> implements Flow.Subscription {
         }
     }
 
-    /** The deliveries for which there is demand. */
+    /** Releases deliveries only while there is demand. */
     private final class Demanded implements Feed<Delivery<T>> {
         private final SubscriptionReader<T> reader;
 

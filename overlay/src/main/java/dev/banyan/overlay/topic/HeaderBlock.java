@@ -10,15 +10,15 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Headers as they lie at the begin of a message's body: u16 how many; each: u16 length of the name, the name in UTF-8, u32 length of the
- * value, the value. All numbers are big-endian.
+ * Encodes the headers at the start of a message body: a u16 count, and for each header a u16 name length, the name in
+ * UTF-8, a u32 value length and the value. All numbers are big-endian.
  */
 final class HeaderBlock {
     private static final byte[] NONE = {};
 
     private HeaderBlock() {}
 
-    /** Nothing at all if there are none. */
+    /** Returns an empty array if there are no headers. */
     static byte[] encode(Headers headers) {
         if (headers.isEmpty()) {
             return NONE;
@@ -26,7 +26,7 @@ final class HeaderBlock {
         List<byte[]> fields = new ArrayList<>();
         int size = Short.BYTES;
         for (String name : headers.names()) {
-            // An earlier release shows it to applications, which may pass it on.
+            // An earlier release exposes the signature header to applications, which may publish it again.
             if (name.equals(SignatureHeader.NAME)) {
                 continue;
             }
@@ -46,7 +46,7 @@ final class HeaderBlock {
         return block.array();
     }
 
-    /** Takes the headers off the begin of a body. */
+    /** Consumes the headers at the start of a body. */
     static Headers decode(ByteBuffer body) throws BadMessageException {
         int count = Short.toUnsignedInt(
                 take(body, Short.BYTES, "the number of headers").getShort());

@@ -15,17 +15,16 @@ import org.apache.pekko.Done;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes what the event loop tells a subscription to the thread that reads it, without a lock. Its bytes are bounded by what the
- * subscription has granted. The reader is woken only when it sleeps, so at most once for all that comes meanwhile.
+ * A lock-free queue of a subscription's events, from the event loop to the reader's thread. The subscription's credit
+ * bounds its bytes. The reader is woken only if it sleeps, so a burst of events costs one wake-up.
  */
 final class Inbox implements SubscriberListener {
-    /** Something that a subscription is told. */
     @FunctionalInterface
     interface Event {
-        /** The reader takes it up, and what it holds. */
+        /** Applies the event, and passes on the ownership of its buffer. */
         void applyTo(Reception<?> reception);
 
-        /** Nobody reads any more. */
+        /** Releases the buffer of an event that will not be applied. */
         default void drop() {}
     }
 
@@ -49,7 +48,7 @@ final class Inbox implements SubscriberListener {
     private volatile boolean closed;
 
     /**
-     * @param callbacks completes what the application waits for
+     * @param callbacks completes {@link #whenReady}
      * @param wake wakes the reader; any thread
      */
     Inbox(Executor callbacks, Runnable wake) {
@@ -57,24 +56,23 @@ final class Inbox implements SubscriberListener {
         this.wake = wake;
     }
 
-    /** What was told next; null: nothing. On the reader's thread. */
+    /** Returns the next event, or null. On the reader's thread. */
     @Nullable
     Event poll() {
         return events.poll();
     }
 
-    /** The reader goes to sleep; false: there is something to read after all. */
+    /** Requests a wake-up at the next event. Returns false if an event has arrived meanwhile. */
     boolean sleep() {
         asleep.set(true);
         return events.isEmpty() || !asleep.compareAndSet(true, false);
     }
 
-    /** Completes when the subscription is ready. */
     CompletableFuture<Done> whenReady() {
         return ready;
     }
 
-    /** Nothing is read any more, on the reader's thread. */
+    /** Discards all present and future events. On the reader's thread. */
     void close() {
         closed = true;
         dropAll();
@@ -144,7 +142,7 @@ final class Inbox implements SubscriberListener {
 
     @Override
     public void demoted(StreamId stream, Duration stalled) {
-        // What it misses is told as gaps.
+        // Missed messages are reported as gaps.
     }
 
     @Override

@@ -118,7 +118,7 @@ final class ListenerSubscription<T> implements Subscription {
         return ended;
     }
 
-    /** The node is stopping. Returns the end of the listener, unless it is the one that stops the node. */
+    /** Prepares for the node's shutdown. Returns {@link #ended}, unless this listener itself is stopping the node. */
     Optional<CompletableFuture<Done>> stopping() {
         if (reader.isDurable()) {
             // Its backlog stays in the stores.
@@ -153,7 +153,7 @@ final class ListenerSubscription<T> implements Subscription {
         reader.acknowledge(delivery);
     }
 
-    /** Tells all there is. The reader has this called again when there is more, never before this has returned. */
+    /** Delivers all that is available. The reader calls {@link #wake} when there is more, so calls never overlap. */
     private void work() {
         CALLING.set(this);
         try {

@@ -28,7 +28,7 @@ final class LiveBlockingPublisher<T> implements BlockingPublisher<T> {
 
     LiveBlockingPublisher(
             TopicWiring wiring, TopicCodec<T> codec, PublisherOptions options, AckRequirement requirement) {
-        // Its stages only wake blocked threads. Completing them directly saves a hand-off.
+        // The publisher's stages only wake blocked threads. Completing them directly saves a hand-off.
         this.publisher = new LivePublisher<>(wiring, codec, options, requirement, Runnable::run);
         this.nanoClock = wiring.runtime().nanoClock();
     }

@@ -15,7 +15,6 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.apache.pekko.stream.javadsl.Source;
 
-/** A topic pattern on live streams. */
 final class LivePattern<T> implements TopicPattern<T> {
     private final TopicWiring wiring;
     private final TopicCodec<T> codec;

@@ -56,7 +56,7 @@ final class LivePublisher<T> implements Publisher<T> {
     private final PendingReceipts receipts = new PendingReceipts();
     private final List<Runnable> awaitingRoom = new ArrayList<>();
     private final List<Runnable> awaitingEnd = new ArrayList<>();
-    /** Somebody waits for a receipt of what is in the outbox. */
+    /** Whether the current batch contains a message that needs a report of {@link Ack#ALL}. */
     private boolean receiptWanted;
 
     private boolean timerRunning;
@@ -79,15 +79,15 @@ final class LivePublisher<T> implements Publisher<T> {
     /** The receipts that wait for a verdict. */
     private int judgedCount;
 
-    /** The first verdict that failed, which {@link #close} repeats. */
+    /** The first failed verdict, with which {@link #close} fails too. */
     private volatile @Nullable OverlayException shortfall;
 
-    /** The last message that has been handed over, and its end. */
+    /** The number and the end offset of the last message that was written to the stream. */
     private long handedNumber;
 
     private long handedEnd;
 
-    /** The last messages for which a report of {@link Ack#ALL} has been requested, and has arrived. */
+    /** The highest message numbers for which a report of {@link Ack#ALL} has been requested, and has arrived. */
     private long requestedNumber;
 
     private volatile long reportedNumber;
@@ -95,7 +95,7 @@ final class LivePublisher<T> implements Publisher<T> {
     /** Null until an acknowledgement has required stored copies. */
     private @Nullable StoredAcks stored;
 
-    /** The first message that was published without a receipt, from which on {@link #close} vouches for the stored copies. */
+    /** The first message without a receipt. {@link #close} waits for the stored copies of this and all later messages. */
     private long firstWithoutReceipt = Long.MAX_VALUE;
 
     /** @param callbacks completes the stages, in order */
@@ -199,7 +199,7 @@ final class LivePublisher<T> implements Publisher<T> {
         }
     }
 
-    /** Publishes what is held, and nothing more. */
+    /** Flushes the outbox and closes the stream. The result completes when the last message is acknowledged. */
     @SuppressWarnings("FutureReturnValueIgnored") // the callback handles both outcomes
     private CompletableFuture<Done> end(String why) {
         handOver(outbox.take());
@@ -234,12 +234,12 @@ final class LivePublisher<T> implements Publisher<T> {
         return OutgoingMessage.of(wiring, codec, value, RecipientHeader.add(headers, recipients.entries()));
     }
 
-    /** Most receipts that can be waited for; one is kept free for the close. */
+    /** The maximum number of pending receipts. One more is reserved for {@link #close}. */
     int receiptsMax() {
         return wiring.settings().receiptLimit() - 1;
     }
 
-    /** Runs the task when there may be room again; false: there may be now, and it will not be run. */
+    /** Runs the task when the buffer may have room. Returns false instead if the caller should retry at once. */
     boolean awaitRoom(int messageBytes, Runnable task) {
         synchronized (lock) {
             if (stopReason.isPresent() || outbox.hasRoomFor(messageBytes)) {
@@ -262,7 +262,7 @@ final class LivePublisher<T> implements Publisher<T> {
         return timeout;
     }
 
-    /** Runs the task when nothing more can be published. */
+    /** Runs the task when the publisher has stopped. */
     void awaitEnd(Runnable task) {
         synchronized (lock) {
             if (stopReason.isPresent()) {
@@ -273,7 +273,7 @@ final class LivePublisher<T> implements Publisher<T> {
         }
     }
 
-    /** @throws OverlayException if nothing more can be published */
+    /** @throws OverlayException if the publisher has stopped */
     void checkOpen() {
         synchronized (lock) {
             if (stopReason.isPresent()) {
@@ -334,7 +334,7 @@ final class LivePublisher<T> implements Publisher<T> {
         handOver(outbox.takeDue());
     }
 
-    /** One receipt speaks for all messages that leave together: they reach a member together. */
+    /** Writes a batch to the stream. Its messages reach a member together, so they share one report. */
     private void handOver(Optional<ByteBuf> batch) {
         if (batch.isEmpty()) {
             return;
@@ -350,7 +350,7 @@ final class LivePublisher<T> implements Publisher<T> {
         }
     }
 
-    /** A report names only the members that depart while it is awaited, so one is awaited even if the application wants no receipts. */
+    /** A report names only members that depart while it is pending, so one is requested even without receipts. */
     private void askForReport() {
         if (ack == Ack.ALL && requestedNumber < handedNumber) {
             requestedNumber = handedNumber;
@@ -467,7 +467,7 @@ final class LivePublisher<T> implements Publisher<T> {
                         delivery.rootChanged()));
     }
 
-    /** Runs an acknowledgement, which covers all earlier ones, as soon as somebody can have received the messages. Under the lock. */
+    /** Runs an acknowledgement, which covers all earlier ones, once a member can have the messages. Under the lock. */
     private void acknowledge(Runnable acknowledgement) {
         RecipientResolver.Contact contact = wiring.resolver().contact();
         if (contact == RecipientResolver.Contact.ESTABLISHED || storedCopies > 0 || !audience.isEmpty()) {
@@ -497,7 +497,7 @@ final class LivePublisher<T> implements Publisher<T> {
         }
     }
 
-    /** Once: whoever asks later still hears of what came first. */
+    /** Call only once, so that later errors name the first reason. */
     private void stop(String why) {
         stopReason = Optional.of(why);
         releaseTimer();

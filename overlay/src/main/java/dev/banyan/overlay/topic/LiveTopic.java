@@ -19,7 +19,6 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.apache.pekko.stream.javadsl.Source;
 
-/** A topic on live streams. */
 final class LiveTopic<T> implements Topic<T> {
     private final TopicWiring wiring;
     private final TopicCodec<T> codec;

@@ -10,17 +10,16 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Cuts the bytes of one stream into messages. A message that lies whole in what was offered is shown where it lies; one that comes in
- * pieces is put together in memory that grows with what has come, never by what its header says. Not thread-safe.
+ * Splits the bytes of one stream into messages. A message that is contained in one buffer is not copied. A fragmented
+ * one is reassembled in memory that grows with the bytes received, so a false length in a header allocates nothing. Not
+ * thread-safe.
  */
 final class MessageReader {
-    /** What the offered bytes contain next. */
     enum Found {
-        /** Nothing more that is whole. */
+        /** The input has no further complete message. */
         NOTHING,
-        /** A message. */
         MESSAGE,
-        /** The end of a message that there was no room for. */
+        /** A fragmented message was dropped, because it exceeded the limit of {@link PartialMessages}. */
         LOST
     }
 
@@ -40,7 +39,7 @@ final class MessageReader {
     private final byte[] partialHeader = new byte[MessageFormat.HEADER_BYTES];
     private int partialHeaderBytes;
 
-    /** What was offered last, until all of it has been read. */
+    /** The current input; null once it is consumed. */
     private @Nullable ByteBuf offered;
 
     private byte[] piece = NO_BYTES;
@@ -66,8 +65,8 @@ final class MessageReader {
     }
 
     /**
-     * What is offered next begins behind message {@code number}; messages below {@code wantedFrom} are skipped. What had come in part
-     * is forgotten.
+     * Discards any partial message, and expects the next input to start after message {@code number}. Messages below
+     * {@code wantedFrom} are skipped.
      */
     void begin(long number, long wantedFrom) {
         this.number = number;
@@ -78,16 +77,15 @@ final class MessageReader {
         inBody = false;
     }
 
-    /** Frees the memory of what has come in part. */
     void discardPartial() {
         partials.release(body.length);
         body = NO_BYTES;
     }
 
     /**
-     * The next bytes of the stream, when {@link #next} has found nothing more.
+     * Sets the next input. Call only after {@link #next} has returned {@link Found#NOTHING}.
      *
-     * @param bytes in an array; belongs to this
+     * @param bytes a heap buffer, of which the reader takes ownership
      */
     void offer(ByteBuf bytes) {
         if (position < end) {
@@ -102,7 +100,7 @@ final class MessageReader {
         position = offset;
     }
 
-    /** Gives back what was offered; what of it has not been read never will be. */
+    /** Releases the current input, including its unread bytes. */
     void drop() {
         if (offered != null) {
             offered.release();
@@ -113,7 +111,7 @@ final class MessageReader {
         end = position;
     }
 
-    /** Bytes of the last offer that have been read. */
+    /** The number of bytes that have been read from the current input. */
     int position() {
         return position - offset;
     }
@@ -123,31 +121,26 @@ final class MessageReader {
         return number;
     }
 
-    /** Number of the last message that is settled: found, skipped, lost or not wanted. */
+    /** The number of the last message that was found, skipped or lost, or that is not wanted. */
     long settled() {
         return Math.max(number, wantedFrom - 1);
     }
 
-    /** When the message that was found was published, in microseconds since 1970. */
+    /** The publication time of the current message, in microseconds since 1970. */
     long micros() {
         return micros;
     }
 
-    /** Whether the body that was found begins with headers. */
     boolean hasHeaders() {
         return MessageFormat.hasHeaders(lengthWord);
     }
 
-    /** The body that was found, until the next call. */
+    /** The body of the current message; valid until the next call of {@link #next}. */
     ByteBuffer body() {
         return bodyView;
     }
 
-    /**
-     * Looks for the next message.
-     *
-     * @throws BadMessageException if there is none and never will be
-     */
+    /** @throws BadMessageException if the stream is malformed */
     Found next() throws BadMessageException {
         if (offered == null) {
             return Found.NOTHING;
@@ -200,11 +193,11 @@ final class MessageReader {
         handling = number + 1 < wantedFrom ? BodyHandling.SKIP : BodyHandling.KEEP;
     }
 
-    /** Returns whether the body is there. */
+    /** Returns whether the body is complete. */
     private boolean readBody() {
         int left = end - position;
         if (bodyBytesRead == 0 && left >= bodyBytes) {
-            // Whoever decoded the last one may have left anything in the view.
+            // The codec may have changed the view's byte order, position or limit.
             bodyView = pieceView
                     .clear()
                     .order(ByteOrder.BIG_ENDIAN)
@@ -242,7 +235,7 @@ final class MessageReader {
         return true;
     }
 
-    /** Returns whether all of the body has gone by. */
+    /** Returns whether the whole body has been skipped. */
     private boolean skipBody() {
         int more = Math.min(end - position, bodyBytes - bodyBytesRead);
         position += more;

@@ -12,7 +12,7 @@ final class MissedMessagesException extends OverlayException {
 
     private final boolean isPermanent;
 
-    /** Fails a subscription at a gap, unless only messages can be missing whose publishers did not rely on a store. */
+    /** Throws for a gap, but only logs one that cannot affect messages with a stored acknowledgement. */
     static void check(String topic, Delivery.Gap<?> gap) {
         if (!gap.sparesStoredMessages()) {
             throw new MissedMessagesException(topic, gap);

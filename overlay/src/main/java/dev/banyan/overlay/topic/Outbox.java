@@ -6,43 +6,43 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a publisher has said and the log does not have yet. Messages that come while others are on their way to the log are gathered, so
- * that a single one leaves at once and many go together. Once they do, and the log is slow to take them, those that follow are gathered for
- * a while, too: whatever wakes a node costs it, and each of those below it, more than the messages. Not thread-safe.
+ * Buffers a publisher's messages until they are in the stream's log. As in Nagle's algorithm, a single message is sent
+ * at once, and those that arrive while a batch is in flight form the next batch. If the log is also slow to accept
+ * batches, the outbox <em>gathers</em>: it delays the next batch briefly, because waking a node and its subtree costs
+ * more than handling the messages. Not thread-safe.
  */
 final class Outbox {
 
     /**
-     * Where the log takes a batch later than this after it was handed over, processors are busy, and fewer wake-ups save more delay than
-     * gathering costs. With free ones it takes 15 to 70 us, with busy ones 110 to 500.
+     * If the log takes longer to accept a batch, the CPUs are busy, and fewer wake-ups save more time than gathering
+     * costs. It takes 15 to 70 us with idle CPUs, and 110 to 500 us with busy ones.
      */
     private static final long BUSY_NANOS = 100_000;
-    /** So many batches are looked at, about. */
+    /** The approximate number of batches in {@link #averageWriteNanos}. */
     private static final int AVERAGED_BATCHES = 8;
 
     private final int limitBytes;
     private final int batchBytes;
     private @Nullable ByteBuf batch;
     private int batchMessages;
-    /** More than one message left together last. */
     private boolean lastBatchHadSeveral;
-    /** What comes is gathered, also when nothing is on its way. */
+    /** Whether the batch is delayed even if none is in flight. */
     private boolean gathering;
 
     private long number;
     private long end;
     private long handedOver;
     private long written;
-    /** How long the log took for the last batches, on average. */
+    /** The exponential moving average of the time that the log takes to accept a batch. */
     private long averageWriteNanos;
-    /** Where the batch ends that is timed, and when it was handed over. */
+    /** The end offset of the batch that is being timed, and the time at which it was handed over. */
     private long timedEnd;
 
     private long timedNanos;
 
     /**
-     * @param limitBytes most that waits, but for a single longer message
-     * @param batchBytes most that is gathered
+     * @param limitBytes the capacity, which a single longer message may exceed
+     * @param batchBytes the maximum size of a batch of several messages
      */
     Outbox(int limitBytes, int batchBytes) {
         this.limitBytes = limitBytes;
@@ -54,7 +54,7 @@ final class Outbox {
         return number;
     }
 
-    /** Where the last message ends in the stream. */
+    /** The stream offset after the last message. */
     long end() {
         return end;
     }
@@ -63,22 +63,21 @@ final class Outbox {
         return end - written;
     }
 
-    /** Whether all that was said is in the log. */
+    /** Whether all messages are in the log. */
     boolean isWritten() {
         return written >= end;
     }
 
-    /** Whether a message of that length may be added. */
     boolean hasRoomFor(int messageBytes) {
         return waitingBytes() == 0 || waitingBytes() + messageBytes <= limitBytes;
     }
 
-    /** Whether it is worth while to wake who waits for room. */
+    /** The threshold at which callers that wait for room are woken. */
     boolean isHalfEmpty() {
         return waitingBytes() <= limitBytes / 2;
     }
 
-    /** Whether the next message has to go into a batch of its own. */
+    /** Whether a message of this size must start a new batch. */
     boolean isFullFor(int messageBytes) {
         return batch != null && batch.readableBytes() + messageBytes > batchBytes;
     }
@@ -86,7 +85,7 @@ final class Outbox {
     void add(OutgoingMessage message, long micros) {
         ByteBuf into = batch;
         if (into == null) {
-            // What is alone needs no room for others.
+            // A message that is sent at once needs no room for a batch.
             int capacity = isIdle() ? message.bytes() : Math.max(batchBytes, message.bytes());
             into = BufferPools.forMessage(capacity).directBuffer(capacity);
             batch = into;
@@ -101,7 +100,7 @@ final class Outbox {
         return written >= handedOver;
     }
 
-    /** What is to go to the log now: a batch that is full, or any if nothing is on its way and none is gathered, or room is short. */
+    /** Takes the batch if it is full, or if none is in flight. Gathering delays the latter while the buffer is half empty. */
     Optional<ByteBuf> takeDue() {
         boolean mayWait = gathering && isHalfEmpty();
         boolean due = batch != null && ((isIdle() && !mayWait) || batch.readableBytes() >= batchBytes);
@@ -109,9 +108,8 @@ final class Outbox {
     }
 
     /**
-     * Messages come so fast that they leave together, nothing is on its way, and processors are busy: gathers them until {@link #endGathering}.
-     *
-     * @return whether it begins to
+     * Starts gathering if the last batch had several messages, none is in flight, and the CPUs are busy. If it returns
+     * true, the caller must call {@link #endGathering} later.
      */
     boolean tryBeginGathering() {
         boolean begins = lastBatchHadSeveral && isIdle() && !gathering && averageWriteNanos > BUSY_NANOS;
@@ -119,12 +117,11 @@ final class Outbox {
         return begins;
     }
 
-    /** The time to gather is over. */
     void endGathering() {
         gathering = false;
     }
 
-    /** All that has not gone to the log yet. */
+    /** Takes the batch, whether or not it is due. */
     Optional<ByteBuf> take() {
         ByteBuf taken = batch;
         if (taken != null) {
@@ -136,7 +133,7 @@ final class Outbox {
         return Optional.ofNullable(taken);
     }
 
-    /** What was taken last is on its way to the log. */
+    /** Starts timing the batch that was taken last, unless another is being timed. */
     void startTiming(long nowNanos) {
         if (timedEnd <= written) {
             timedEnd = handedOver;
@@ -144,7 +141,7 @@ final class Outbox {
         }
     }
 
-    /** The log has all up to there. */
+    /** Records that the log has all bytes below an offset. */
     void written(long offset, long nowNanos) {
         if (written < timedEnd && offset >= timedEnd) {
             averageWriteNanos += (nowNanos - timedNanos - averageWriteNanos) / AVERAGED_BATCHES;
@@ -152,7 +149,7 @@ final class Outbox {
         written = Math.max(written, offset);
     }
 
-    /** Forgets what has not gone to the log. */
+    /** Discards the messages that are not in the log. */
     void clear() {
         take().ifPresent(ByteBuf::release);
         written = end;

@@ -9,19 +9,14 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /**
- * A value that is ready to be published.
+ * An encoded message.
  *
- * @param headers as they lie in the body; empty if there are none
- * @param value the bytes of the value
- * @param bytes all that it takes in the stream
+ * @param headers the {@link HeaderBlock}; empty if there are no headers
+ * @param bytes the total length in the stream
  */
 @SuppressWarnings("ArrayRecordComponent") // an internal carrier that is never compared; a copy would be wasted
 record OutgoingMessage(byte[] headers, ByteBuffer value, int bytes) {
-    /**
-     * Encodes a value.
-     *
-     * @throws OverlayException if it cannot be encoded or is too long
-     */
+    /** @throws OverlayException if the value cannot be encoded or is too long */
     static <T> OutgoingMessage of(TopicWiring wiring, TopicCodec<T> codec, T value, Headers headers) {
         ByteBuffer encoded;
         try {
@@ -41,7 +36,7 @@ record OutgoingMessage(byte[] headers, ByteBuffer value, int bytes) {
         return new OutgoingMessage(block, encoded, (int) bytes);
     }
 
-    /** Writes it as {@link MessageFormat} says. */
+    /** Writes the message in the {@link MessageFormat}. */
     void write(ByteBuf out, long micros) {
         out.writeInt(MessageFormat.lengthWord(bytes - MessageFormat.HEADER_BYTES, headers.length > 0));
         out.writeLong(micros);

@@ -1,6 +1,6 @@
 package dev.banyan.overlay.topic;
 
-/** What a subscription holds of messages that have come in part, over all its streams. Not thread-safe. */
+/** Limits the memory that a subscription uses to reassemble fragmented messages of all its streams. Not thread-safe. */
 final class PartialMessages {
     private long limitBytes;
     private long heldBytes;
@@ -13,7 +13,6 @@ final class PartialMessages {
         limitBytes = Long.MAX_VALUE;
     }
 
-    /** Takes room; false: there is not that much. */
     boolean tryReserve(long bytes) {
         if (heldBytes + bytes > limitBytes) {
             return false;

@@ -7,22 +7,18 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 
-/** Receipts that are waited for, in the order of the messages. Not thread-safe. */
+/** The pending receipts of a publisher, in the order of their messages. Not thread-safe. */
 final class PendingReceipts {
     /**
-     * Somebody waits.
-     *
      * @param from the first message that must be stored, if the topic is durable
-     * @param number of the message
-     * @param end where it ends in the stream
+     * @param end the stream offset after message {@code number}
      */
     record Waiting(long from, long number, long end, long deadlineNanos, CompletableFuture<Receipt> receipt) {}
 
     private final ArrayDeque<Waiting> queue = new ArrayDeque<>();
-    /** Those that have waited long enough, and whose receipts have not come yet. */
+    /** Receipts that have timed out. They count against the limit until their acknowledgement arrives. */
     private final ArrayDeque<Waiting> overdue = new ArrayDeque<>();
 
-    /** Receipts that have not come. */
     int size() {
         return queue.size() + overdue.size();
     }
@@ -31,12 +27,12 @@ final class PendingReceipts {
         queue.add(waiting);
     }
 
-    /** Takes those for messages up to that number. */
+    /** Removes and returns the receipts of the messages up to a number. */
     List<Waiting> takeUpTo(long number) {
         return take(waiting -> waiting.number() <= number);
     }
 
-    /** Takes those for messages that end at or below that offset. */
+    /** Removes and returns the receipts of the messages that end at or below an offset. */
     List<Waiting> takeWritten(long offset) {
         return take(waiting -> waiting.end() <= offset);
     }
@@ -52,12 +48,11 @@ final class PendingReceipts {
         return taken;
     }
 
-    /** Takes all. */
     List<Waiting> takeAll() {
         return take(waiting -> true);
     }
 
-    /** Takes those that have waited long enough. */
+    /** Returns the receipts that have timed out since the last call. */
     List<Waiting> takeOverdue(long nowNanos) {
         List<Waiting> taken = new ArrayList<>();
         while (!queue.isEmpty() && queue.element().deadlineNanos() - nowNanos <= 0) {
@@ -67,12 +62,12 @@ final class PendingReceipts {
         return taken;
     }
 
-    /** Whether nobody waits any more. */
+    /** Whether no receipt remains, apart from those that have timed out. */
     boolean isIdle() {
         return queue.isEmpty();
     }
 
-    /** When the first has waited long enough; there must be one. */
+    /** The earliest deadline. Call only while {@link #isIdle} is false. */
     long nextDeadlineNanos() {
         return queue.element().deadlineNanos();
     }

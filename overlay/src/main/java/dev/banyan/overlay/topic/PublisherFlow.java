@@ -34,7 +34,7 @@ final class PublisherFlow<T> extends GraphStage<FlowShape<T, Receipt>> {
     }
 
     private final class Logic extends PublisherLogic<T> {
-        /** Of all messages whose receipts have not gone on, in order. */
+        /** The receipts that have not been emitted, in the order of their messages. */
         private final ArrayDeque<CompletableFuture<Receipt>> receipts = new ArrayDeque<>();
 
         private boolean allPublished;
@@ -71,7 +71,7 @@ final class PublisherFlow<T> extends GraphStage<FlowShape<T, Receipt>> {
             return receipts.size() < publisher.receiptsMax();
         }
 
-        /** A failed receipt is the reason why the publisher is closed, if it is. */
+        /** Checks the receipts first, because a failed one explains why the publisher has stopped. */
         @Override
         void work() {
             if (emitReceipt()) {
@@ -80,7 +80,7 @@ final class PublisherFlow<T> extends GraphStage<FlowShape<T, Receipt>> {
             }
         }
 
-        /** @return whether the stage goes on */
+        /** Returns false if a receipt has failed the stage. */
         private boolean emitReceipt() {
             CompletableFuture<Receipt> first = receipts.peek();
             if (first != null && first.isDone()) {
@@ -96,7 +96,7 @@ final class PublisherFlow<T> extends GraphStage<FlowShape<T, Receipt>> {
             return true;
         }
 
-        /** What was published before has its receipts, and they go on first. */
+        /** The receipts of earlier messages are emitted before the stage fails. */
         @Override
         void refused(OverlayException why) {
             if (receipts.isEmpty()) {

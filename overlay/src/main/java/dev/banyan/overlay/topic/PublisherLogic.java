@@ -11,7 +11,7 @@ import org.apache.pekko.stream.stage.AsyncCallback;
 import org.apache.pekko.stream.stage.GraphStageLogic;
 import org.jspecify.annotations.Nullable;
 
-/** Publishes what comes in: takes the next value when the publisher has taken the last. */
+/** The logic of a publisher's sink and flow. It pulls the next value when the publisher has accepted the last. */
 abstract class PublisherLogic<T> extends GraphStageLogic {
     final LivePublisher<T> publisher;
     private final Inlet<T> in;
@@ -22,7 +22,6 @@ abstract class PublisherLogic<T> extends GraphStageLogic {
 
     private @Nullable OutgoingMessage held;
     private boolean inputEnded;
-    /** Nothing is published any more. */
     private boolean finished;
 
     PublisherLogic(Shape shape, Inlet<T> in, LivePublisher<T> publisher) {
@@ -55,16 +54,16 @@ abstract class PublisherLogic<T> extends GraphStageLogic {
         });
     }
 
-    /** Publishes if there is room, and says whether there was. */
+    /** Returns false if the publisher's buffer has no room for the message. */
     abstract boolean offer(OutgoingMessage message);
 
-    /** Whether one more may come in. */
+    /** Whether the stage may pull another value. */
     abstract boolean mayTakeMore();
 
-    /** All that came in is published; the publisher is to be closed. */
+    /** Called when the whole input has been published. Must close the publisher. */
     abstract void inputPublished();
 
-    /** The stage fails and the publisher is closed; called once. */
+    /** Called when the stage fails, after the publisher has been closed. */
     abstract void stopped(Throwable cause);
 
     /** Runs {@link #work} on the stream's thread; from any thread. */
@@ -87,7 +86,7 @@ abstract class PublisherLogic<T> extends GraphStageLogic {
         }
     }
 
-    /** Does what can be done now. */
+    /** Publishes the held message if there is room, and then pulls the next value or finishes. */
     void work() {
         if (finished) {
             return;
@@ -115,12 +114,12 @@ abstract class PublisherLogic<T> extends GraphStageLogic {
         }
     }
 
-    /** Nothing more can be published. */
+    /** Called when the publisher rejects a message, or has stopped. */
     void refused(OverlayException why) {
         stop(why);
     }
 
-    /** Publishes nothing more and fails. */
+    /** Closes the publisher, and fails the stage. */
     final void stop(Throwable cause) {
         finished = true;
         publisher.close();
@@ -128,7 +127,6 @@ abstract class PublisherLogic<T> extends GraphStageLogic {
         failStage(cause);
     }
 
-    /** Publishes nothing more, because nobody wants it. */
     final void closeAndComplete() {
         finished = true;
         publisher.close();

@@ -8,8 +8,8 @@ import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
 /**
- * The entries of the {@link RecipientHeader} of one publisher's messages. Names and labels travel as given. A selector is resolved to names here,
- * because a member delivers a message that matches any one entry. Any thread.
+ * The entries of the {@link RecipientHeader} of one publisher's messages. Names and labels are sent unchanged. A
+ * selector is resolved to names here, because a member delivers a message that matches any one entry. Any thread.
  */
 final class PublisherRecipients {
     /** How long resolved names are reused: resolving reads the labels of all members. */
@@ -48,12 +48,12 @@ final class PublisherRecipients {
         return recipients.isEmpty();
     }
 
-    /** Whether labels decide who is a recipient. */
+    /** Whether the recipients depend on labels. */
     boolean followsLabels() {
         return names().size() < recipients.size();
     }
 
-    /** The recipients that count although they may no longer be members: the listed names, and the selected members that have failed. */
+    /** The recipients that must confirm even after they have gone: listed names, and selected members that failed. */
     List<String> required() {
         return Stream.concat(names().stream(), resolved.failed().stream()).toList();
     }

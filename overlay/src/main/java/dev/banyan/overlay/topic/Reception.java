@@ -27,11 +27,10 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One subscription's reading: what it is told of its streams becomes deliveries. It is told the next thing only when {@link #next} has
- * nothing more. Not thread-safe; no clock, no thread.
+ * Turns the stream events of one subscription into deliveries. Apply the next event only after {@link #next} has
+ * returned null. Not thread-safe; no clock, no thread.
  */
 final class Reception<T> {
-
     private static final class Reading {
         final StreamId stream;
         final PublisherId publisher;
@@ -41,7 +40,7 @@ final class Reception<T> {
         /** Whether messages from before the start time are still being skipped. */
         boolean skippingEarly;
 
-        /** The last number of the messages that are missing since the last skipped one, and the first; 0 if there are none. */
+        /** The range of the messages that are missing since the last skipped one; {@code missingTo} is 0 if there are none. */
         long missingTo;
 
         long missingFrom;
@@ -59,7 +58,7 @@ final class Reception<T> {
     private final PartialMessages partials;
     private final int lostLimit;
     private final Map<StreamId, Reading> readings = new HashMap<>();
-    /** Those that ended because their node was lost, and may come back; oldest first. */
+    /** The lost streams, which may resume; oldest first. */
     private final LinkedHashSet<StreamId> lost = new LinkedHashSet<>();
 
     private final ArrayDeque<Delivery<T>> pending = new ArrayDeque<>();
@@ -77,7 +76,7 @@ final class Reception<T> {
     private boolean closed;
     private Optional<String> failure = Optional.empty();
 
-    /** @param skipsUndecodable whether the stream goes on behind a value that cannot be decoded, with a gap in its place */
+    /** @param skipsUndecodable whether an undecodable value becomes a gap, instead of failing the subscription */
     Reception(
             TopicCodec<T> codec,
             TopicSettings settings,
@@ -96,37 +95,36 @@ final class Reception<T> {
         since = before;
     }
 
-    /** Sets who gets the numbers of the messages that are addressed to other members. */
+    /** Sets the listener for messages that are addressed to other members. */
     void onForOthers(ObjLongConsumer<PublisherId> listener) {
         forOthers = listener;
     }
 
-    /** Sets who gets the numbers of the messages whose list of recipients includes this member. */
+    /** Sets the listener for messages whose list of recipients includes this member. */
     void onAddressed(ObjLongConsumer<PublisherId> listener) {
         addressed = listener;
     }
 
-    /** Sets who gets a copy of each message before it is decoded. A value that cannot be decoded then always becomes a gap. */
+    /** Sets the listener for a copy of each undecoded message. An undecodable value then always becomes a gap. */
     void onOriginal(Consumer<DeadLetters.Original> listener) {
         originals = listener;
     }
 
-    /** Bytes of all deliveries that were read; what is kept of a message that has come in part counts as read. */
+    /** The total bytes consumed, including those that are buffered for reassembly. */
     long consumedBytes() {
         return consumedBytes;
     }
 
-    /** Drops no message for want of room. The stream protocol bounds how many arrive in part at a time. */
+    /** Removes the limit on reassembly. The stream protocol bounds the number of partial messages. */
     void neverDrop() {
         partials.removeLimit();
     }
 
-    /** Bytes that are kept of messages that have come in part. */
     long partialBytes() {
         return partials.heldBytes();
     }
 
-    /** The topic of the stream that was last told of, and so of all that {@link #next} returns until more is told. */
+    /** The topic of the last event, and thus of the deliveries that {@link #next} returns until the next event. */
     String topic() {
         return topic;
     }
@@ -140,20 +138,19 @@ final class Reception<T> {
         return Optional.ofNullable(cursor);
     }
 
-    /** Whether nothing more will be told. */
     boolean isClosed() {
         return closed;
     }
 
-    /** Why it was closed, if that is a failure. */
+    /** The reason for closing, if it is a failure. */
     Optional<String> failure() {
         return failure;
     }
 
     /**
-     * The next delivery; null: there is none before something more is told.
+     * Returns the next delivery, or null if another event is needed.
      *
-     * @throws OverlayException if what a publisher said is no message or no value
+     * @throws OverlayException if a stream is malformed, or a value cannot be decoded and is not skipped
      */
     @Nullable
     Delivery<T> next() {
@@ -164,7 +161,7 @@ final class Reception<T> {
         return next;
     }
 
-    /** Null if the message is for other members, or nothing more of the stream is here. */
+    /** Returns null if the message is skipped, or the stream's input is exhausted. */
     private @Nullable Delivery<T> read(Reading reading) {
         MessageReader reader = reading.reader;
         int before = reader.position();
@@ -184,7 +181,7 @@ final class Reception<T> {
         return null;
     }
 
-    /** Whether messages that are missing were published before the start time shows only with the message that follows them. */
+    /** Skips a message from before the start time. Such a message also shows that a preceding gap does not matter. */
     private @Nullable Delivery<T> messageIfSinceStart(Reading reading, MessageReader reader) {
         if (instant(reader.micros()).isBefore(since.orElseThrow())) {
             reading.missingTo = 0;
@@ -246,7 +243,7 @@ final class Reception<T> {
                 cause);
     }
 
-    /** Many messages in a row are of the same microsecond. */
+    /** Cached, because consecutive messages often have the same time. */
     private Instant instant(long micros) {
         if (micros != lastMicros) {
             lastMicros = micros;
@@ -267,11 +264,11 @@ final class Reception<T> {
             wanted = Math.max(wanted, processed.getOrDefault(reading.publisher, 0L) + 1);
             reading.skippingEarly = since.isPresent() && !processed.containsKey(reading.publisher);
         }
-        // Whatever begins again, nothing is delivered twice.
+        // A resumed stream continues after its last message, so that none is delivered twice.
         resumeAt(reading, at, known == null ? wanted : known.reader.settled() + 1, Delivery.Gap.Reason.RELEASED);
     }
 
-    /** @param bytes in an array; belongs to this */
+    /** @param bytes a heap buffer, of which the reception takes ownership */
     void delivered(StreamId stream, ByteBuf bytes) {
         topic = stream.topic();
         Reading reading = readings.get(stream);
@@ -342,7 +339,7 @@ final class Reception<T> {
         pending.add(new Delivery.PublisherEnded<>(PublisherId.NONE, Delivery.PublisherEnded.Cause.CLOSED));
     }
 
-    /** Nothing more is read. */
+    /** Releases the unread input. */
     void close() {
         readings.values().forEach(reading -> reading.reader.drop());
         current = null;

@@ -9,8 +9,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * For whom a message is, as one of its headers: names and labels with commas between them. The member that reads a message compares them with
- * its own, so a label means the members that have it then.
+ * The reserved header that lists a message's recipients: member names and labels, separated by commas. Each member
+ * compares them with its own when it reads the message, so a label selects the members that have it at that time.
  */
 final class RecipientHeader {
     /** The control character keeps it apart from the names that applications use. */
@@ -19,9 +19,9 @@ final class RecipientHeader {
     private RecipientHeader() {}
 
     /**
-     * The headers of a message for these members; for all if there are none.
+     * Adds the header, unless the list is empty, which addresses all members.
      *
-     * @throws OverlayException if the headers have no room for them
+     * @throws OverlayException if the headers would exceed their limits
      */
     static Headers add(Headers headers, List<String> recipients) {
         if (recipients.isEmpty()) {
@@ -41,7 +41,7 @@ final class RecipientHeader {
         return headers.text(HEADER).isPresent();
     }
 
-    /** The headers of a message with recipients, as the publisher gave them; empty if the message is for other members. */
+    /** Returns the headers without this one; empty if the message is addressed to other members. */
     static Optional<Headers> open(Headers headers, RecipientResolver resolver) {
         if (Stream.of(headers.text(HEADER).orElseThrow().split(",", -1)).noneMatch(resolver::isThisMember)) {
             return Optional.empty();

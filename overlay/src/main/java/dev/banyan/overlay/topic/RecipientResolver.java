@@ -3,16 +3,16 @@ package dev.banyan.overlay.topic;
 import dev.banyan.overlay.OverlayException;
 import java.util.List;
 
-/** The members of a group as a publisher may name them: by name, or by a label such as {@code role=web}. Any thread. */
+/** Resolves the recipients of messages, which are member names or labels such as {@code role=web}. Any thread. */
 public interface RecipientResolver {
     /**
      * Resolves names, labels and a selector to member names.
      *
-     * @throws OverlayException if one of them stands for no member
+     * @throws OverlayException if one of them matches no member
      */
     List<String> named(List<String> namesAndLabels);
 
-    /** The members that have failed in the last 24 hours, and that these would select by their last labels. */
+    /** The members that have failed in the last 24 hours, and that match by their last known labels. */
     default List<String> failed(List<String> namesAndLabels) {
         return List.of();
     }

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 final class SubscriberSurvey {
     private static final String QUERY = QueryService.RESERVED + "subscribers";
 
-    /** A publisher that is forgotten gets no confirmation from subscriptions that have ended. */
+    /** Bounds {@link #delivered}. An evicted publisher gets no confirmation from subscriptions that have ended. */
     private static final int PUBLISHERS_MAX = 1024;
 
     /** The topic or pattern key of each open subscription. */

@@ -10,7 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.apache.pekko.Done;
 
-/** How many members subscribe, and who waits for more of them. Any thread. */
+/** Tracks the number of subscribing members for a publisher's {@code awaitSubscribers}. Any thread. */
 final class SubscriberWaiters {
     private record Waiting(int count, CompletableFuture<Done> reached, Runnable timer) {}
 
@@ -51,7 +51,6 @@ final class SubscriberWaiters {
                 "topic " + topic + " has " + members + " of the " + count + " required subscribing members, " + when);
     }
 
-    /** So many members subscribe. */
     synchronized void changed(int count) {
         members = count;
         for (Iterator<Waiting> all = waiting.iterator(); all.hasNext(); ) {
@@ -64,11 +63,7 @@ final class SubscriberWaiters {
         }
     }
 
-    /**
-     * Nothing more will be heard of them.
-     *
-     * @param why as in "and ..."
-     */
+    /** Fails all waits, and later ones that are not satisfied. {@code why} is a clause for the error message. */
     synchronized void ended(String why) {
         endReason = "and " + why;
         for (Waiting next : waiting) {

@@ -21,11 +21,11 @@ import org.apache.pekko.Done;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads one subscription: makes deliveries of what the event loop has put into the {@link Inbox}, and takes more as they are read. One thread
- * at a time, except where noted.
+ * Turns the events in a subscription's {@link Inbox} into deliveries, and grants credit as they are read. One thread at
+ * a time, except where noted.
  */
 final class SubscriptionReader<T> {
-    /** A grant is told when that part of the buffer has been worked off: the sender never runs dry. */
+    /** Credit is renewed after this fraction of the buffer, so that the sender never runs out of it. */
     private static final int GRANTS_PER_BUFFER = 4;
 
     private static final long BACKLOG_BYTES_MAX = 64L << 20;
@@ -42,8 +42,8 @@ final class SubscriptionReader<T> {
     private long grantedNanos;
 
     /**
-     * @param skipsUndecodable whether the subscription goes on behind a value that cannot be decoded, with a gap in its place
-     * @param wake has {@link #next} called again; any thread
+     * @param skipsUndecodable whether an undecodable value becomes a gap, instead of failing the subscription
+     * @param wake asks the owner to call {@link #next} again; any thread
      */
     SubscriptionReader(
             TopicWiring wiring, TopicCodec<T> codec, Predicate<OverlayException> skipsUndecodable, Runnable wake) {
@@ -54,7 +54,6 @@ final class SubscriptionReader<T> {
         this.reception = new Reception<>(codec, wiring.settings(), wiring.resolver(), skipsUndecodable);
     }
 
-    /** Subscribes. */
     void open(ListenOptions options) {
         reception.onAddressed(wiring.survey()::delivered);
         ReplayRequest request = new ReplayRequest(
@@ -120,13 +119,13 @@ final class SubscriptionReader<T> {
         };
     }
 
-    /** Completes when the subscription is ready. */
     CompletableFuture<Done> whenReady() {
         return inbox.whenReady();
     }
 
     /**
-     * The next delivery; null: there is none now, and {@code wake} is called when there may be, unless {@link #isClosed}.
+     * Returns the next delivery. After a result of null, {@code wake} runs when there may be one, unless {@link
+     * #isClosed}.
      *
      * @throws OverlayException if the subscription has failed
      */
@@ -164,12 +163,11 @@ final class SubscriptionReader<T> {
         return reception.topic().isEmpty() ? wiring.topic() : reception.topic();
     }
 
-    /** Whether nothing more will come. */
     boolean isClosed() {
         return reception.isClosed();
     }
 
-    /** Has {@link #next} called, where it then finds the end behind what it was told before. Any thread. */
+    /** Queues the end of the subscription behind the pending events, and wakes the reader. Any thread. */
     void end() {
         inbox.closed("it was cancelled", false);
         stopLimiter(false);
@@ -180,17 +178,17 @@ final class SubscriptionReader<T> {
         Optional.ofNullable(limiter).ifPresent(limited -> limited.stop(orderly));
     }
 
-    /** Whether a delivery that has failed is made again. */
+    /** Whether a failed delivery is repeated. */
     boolean retries(Delivery<T> delivery) {
         return limiter != null && delivery instanceof Delivery.Message<T>;
     }
 
-    /** Makes the last delivery again, if {@link #retries} allows it. */
+    /** Repeats the last delivery, if {@link #retries} allows it. */
     void retry() {
         Objects.requireNonNull(limiter).retry();
     }
 
-    /** Has the subscription end after all that the node has received. Any thread, after {@link #open}. */
+    /** Ends the subscription after all that the node has received. Any thread, after {@link #open}. */
     void drain() {
         Objects.requireNonNull(incoming).drain();
     }
@@ -246,7 +244,7 @@ final class SubscriptionReader<T> {
         }
     }
 
-    /** Few grants while it reads fast. One that reads slowly must not look as if it stood still. */
+    /** A fast reader grants rarely. A slow one grants small amounts, so that it is not demoted as stalled. */
     private boolean isGrantDue(long more) {
         return more >= bufferBytes / GRANTS_PER_BUFFER
                 || (more >= wiring.settings().slowGrantBytes()
@@ -254,7 +252,7 @@ final class SubscriptionReader<T> {
                                 >= wiring.settings().slowGrantNanos());
     }
 
-    /** Ends the subscription, and gives back what was not read. */
+    /** Ends the subscription, and releases the unread buffers. */
     void close() {
         wiring.survey().closed(this);
         stopLimiter(false);

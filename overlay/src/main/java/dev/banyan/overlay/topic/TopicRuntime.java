@@ -13,21 +13,17 @@ import java.util.function.LongSupplier;
  *
  * @param microClock microseconds since 1970
  * @param nanoClock monotonic
- * @param callbacks completes the stages that applications wait for: never the event loop, since they may do anything then
- * @param listeners runs each task at once, on a thread that it may hold for as long as it likes
+ * @param callbacks completes the stages that applications wait for: never the event loop, because dependent stages may
+ *     block
+ * @param listeners runs each task at once, on a thread that the task may block indefinitely
  */
 record TopicRuntime(
         LongSupplier microClock, LongSupplier nanoClock, Timer timer, Executor callbacks, Executor listeners) {
     private static final long MICROS_PER_SECOND = 1_000_000;
     private static final int NANOS_PER_MICRO = 1_000;
 
-    /** Runs something later. */
     interface Timer {
-        /**
-         * Runs the task after the delay.
-         *
-         * @return takes it back; does nothing if it has run
-         */
+        /** Runs the task after the delay. The result cancels it, unless it has run. */
         Runnable after(Duration delay, Runnable task);
     }
 

@@ -8,19 +8,19 @@ import dev.banyan.tree.config.Section;
 import java.time.Duration;
 
 /**
- * Settings of a node's topics; {@code banyan.topic}, and what follows from {@code banyan.live}.
+ * The settings in {@code banyan.topic}, and those derived from {@code banyan.live}.
  *
- * @param publishBufferBytes most encoded bytes of a publisher that wait for the log; 4 KiB..1 GiB
- * @param batchBytes most bytes of small messages that go to the log at a time
- * @param gather how long messages are gathered once they come faster than singly; 0..100 ms, 0: only while others are on their way
- * @param receiptTimeout how long a receipt is waited for unless the publisher says otherwise; positive
- * @param subscriberBufferBytes what a subscription takes ahead of its demand; 4 KiB..1 GiB
- * @param slowGrantBytes so much of that at least is worked off before a subscription takes more
- * @param slowGrantNanos how long ago it must have taken more before, if it has worked off little
- * @param unfinishedLimitBytes most bytes of messages that a subscription has in part; at least the longest message of this node
- * @param messageBytesMax longest message of this node, with what stands before its body
- * @param receiptLimit most receipts that a publisher waits for
- * @param lostLimit lost publishers that a subscription remembers
+ * @param publishBufferBytes the capacity of a publisher's {@link Outbox}; 4 KiB..1 GiB
+ * @param batchBytes the maximum size of a batch of several messages
+ * @param gather how long an {@link Outbox} gathers messages; 0..100 ms, where 0 turns gathering off
+ * @param receiptTimeout the default timeout of a receipt; positive
+ * @param subscriberBufferBytes the credit of a subscription beyond the bytes that it has consumed; 4 KiB..1 GiB
+ * @param slowGrantBytes the smallest credit that a slow subscription grants
+ * @param slowGrantNanos the minimum interval between such small grants
+ * @param unfinishedLimitBytes the limit of {@link PartialMessages}; at least {@code messageBytesMax}
+ * @param messageBytesMax the maximum length of a published message, including its headers and framing
+ * @param receiptLimit the maximum number of pending receipts per publisher
+ * @param lostLimit the maximum number of lost publishers that a subscription remembers
  * @param retain how long a closed publisher's messages remain available
  */
 public record TopicSettings(
@@ -45,10 +45,10 @@ public record TopicSettings(
     private static final int MIB = 1 << 20;
     private static final int GIB = 1 << 30;
     private static final Duration GATHER_MAX = Duration.ofMillis(100);
-    /** The longest message is that part of the window, so that others go on while one is under way (architecture 5.2). */
+    /** A message may fill this fraction of the window, so that others can follow while it is in flight. */
     static final int MESSAGES_PER_WINDOW = 4;
 
-    /** So often at least a subscription takes more that reads as slowly as it may before it counts as one that stands still. */
+    /** The slowest reader that avoids demotion grants credit this often per {@code banyan.live.slow-grace}. */
     private static final int GRANTS_PER_GRACE = 2;
 
     private static final int UNFINISHED_LIMIT_BYTES = 64 * MIB;

@@ -8,12 +8,12 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 
 /**
- * What the publishers and subscriptions of a topic use.
+ * The dependencies of a topic's publishers and subscriptions.
  *
  * @param topic its name, or the text of a pattern
  * @param listeners the group's listeners that run on threads of their own
  * @param durable empty if there are only live streams
- * @param key what to subscribe to: the name, or the pattern's key
+ * @param key the topic's name, or the {@code TopicFilter.key} of the pattern
  */
 record TopicWiring(
         String topic,

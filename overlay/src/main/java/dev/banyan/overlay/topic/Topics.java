@@ -25,9 +25,8 @@ public final class Topics {
     private final TopicWiring wiring;
 
     /**
-     * @param group its name
      * @param nanoClock monotonic
-     * @param queries by which members confirm messages for selected recipients
+     * @param queries carries the {@link SubscriberSurvey}
      */
     public Topics(
             String group,
@@ -61,7 +60,7 @@ public final class Topics {
                 durable);
     }
 
-    /** Call before the node leaves. The result completes when it has left and the listeners have handled all that it had received. */
+    /** Call before the node leaves. Completes when it has left and the listeners have handled all received messages. */
     public CompletableFuture<?> finishListeners() {
         return CompletableFuture.allOf(wiring.listeners().stream()
                         .flatMap(listener -> listener.stopping().stream())
@@ -69,7 +68,7 @@ public final class Topics {
                 .handle((done, failure) -> failure == null);
     }
 
-    /** What the topics of the group take at this node. */
+    /** Returns the resource usage and the counters of the group's topics on this node. */
     public CompletionStage<TopicStats> stats() {
         return wiring.streams()
                 .use()
@@ -88,7 +87,7 @@ public final class Topics {
                         use.totals().upstreamChanges()));
     }
 
-    /** Those that this node knows, by name. */
+    /** Returns the topics that this node knows, sorted by name, without the internal ones. */
     public CompletionStage<List<TopicUse>> known() {
         return wiring.streams()
                 .topics()
@@ -98,9 +97,9 @@ public final class Topics {
     }
 
     /**
-     * The topic of that name.
+     * Returns a handle for a topic.
      *
-     * @throws OverlayException if this is no name for a topic
+     * @throws OverlayException if the name is invalid
      */
     public <T> Topic<T> topic(String name, TopicCodec<T> codec) {
         try {

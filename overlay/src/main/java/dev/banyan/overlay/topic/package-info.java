@@ -1,9 +1,8 @@
 /**
- * Topics: values in messages, on top of live streams. What {@link dev.banyan.overlay.Topic} promises is kept here.
- *
- * <p>Flows in: values of publishers, demand of subscribers, bytes and positions of streams. Flows out: messages as
- * {@link dev.banyan.overlay.engine.live.MessageFormat} lays them out, deliveries, receipts. Must not be here: sockets, logs, what members
- * agree on among each other.
+ * Implements {@link dev.banyan.overlay.Topic} on live streams: it encodes values as messages, tracks their receipts,
+ * and decodes streams into deliveries. {@link dev.banyan.overlay.engine.live} does the networking, and its glossary
+ * defines streams, logs, credit, gaps and interruptions. In this package, a <em>report</em> is that engine's receipt,
+ * which {@code DeliveryCheck} turns into the <em>verdict</em> for the application's receipts.
  */
 @NullMarked
 package dev.banyan.overlay.topic;

@@ -4,7 +4,7 @@ import dev.banyan.overlay.engine.live.MessageFormat;
 import java.nio.ByteBuffer;
 
 /**
- * Consecutive messages of a stream that its publisher has signed, as {@link MessageFormat} lays them out.
+ * Consecutive messages of a stream that its publisher has signed, in the {@link MessageFormat}.
  *
  * @param first the signed number of the first message
  * @param last the signed number of the last message

@@ -18,14 +18,15 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the authentic messages in the untrusted bytes of one stream. It holds messages until the signature of their batch arrives, and identifies them by
- * their digests, so an inserted message displaces none. Its memory grows with the bytes received, never by what a header says. No clock, no IO; not thread-safe.
+ * Finds the authentic messages in the untrusted bytes of one stream. It holds messages until the signature of their
+ * batch arrives, and identifies them by their digests, so an inserted message displaces none. Its memory grows with the
+ * bytes received, not with the length that a header claims. No clock, no IO; not thread-safe.
  */
 public final class BatchReader {
-    /** Decides about signatures, and takes the results. */
+    /** Verifies signatures, and receives the results. */
     interface Owner {
         /**
-         * Returns why a batch is not accepted, if it is not.
+         * Returns the reason for rejecting a batch; empty to accept it.
          *
          * @param micros the publication time of its last message
          */
@@ -53,10 +54,10 @@ public final class BatchReader {
     private byte[] buffer = NO_BYTES;
     private int size;
 
-    /** Where the incomplete message begins. */
+    /** The offset in the buffer at which the incomplete message begins. */
     private int scanned;
 
-    /** What is left of a message that is being dropped. */
+    /** The remaining bytes of a message that is being dropped. */
     private long skipBytes;
 
     /** The size of the last authentic batch, so that the buffer for the next one need not grow. */
@@ -70,7 +71,7 @@ public final class BatchReader {
         this.owner = owner;
     }
 
-    /** The next bytes begin after the message that the sender gives this number. Held messages stay only if they precede that place. */
+    /** Expects the next bytes after this message, as the sender counts. A jump discards the held messages. */
     public void begin(long after) {
         if (after != number || malformed) {
             held.clear();
@@ -98,12 +99,14 @@ public final class BatchReader {
         dropAll(UNSIGNED);
     }
 
-    /** Whether only whole messages are held, and none shows that a signature will follow. That happens if a stream is entered in the middle. */
+    /**
+     * Whether whole messages are held, and nothing indicates a batch: none has the {@link SignatureHeader}, and none is
+     * incomplete. That happens if a stream is entered in the middle.
+     */
     boolean holdsUnmarked() {
         return !held.isEmpty() && size == scanned && held.stream().noneMatch(Held::beginsBatch);
     }
 
-    /** The memory in use. */
     int heldBytes() {
         return buffer.length;
     }

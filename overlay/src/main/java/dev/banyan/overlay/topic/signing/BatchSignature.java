@@ -18,10 +18,10 @@ import java.nio.ByteBuffer;
 record BatchSignature(long last, byte[] digests, Proof proof) {
     static final int DIGEST_BYTES = 32;
 
-    /** The digests then take half of what nodes of 0.3.0 accept as headers. */
+    /** The digests of a full batch take half of the header size that nodes of 0.3.0 accept. */
     static final int MESSAGES_MAX = 1024;
 
-    /** Of the messages of a batch, unless it has only one. Recipients hold back this much until the signature arrives. */
+    /** The size limit of a batch of several messages. Recipients hold this much until the signature arrives. */
     static final int BYTES_MAX = 512 << 10;
 
     private static final int VERSION = 1;
@@ -55,7 +55,7 @@ record BatchSignature(long last, byte[] digests, Proof proof) {
                 .toBytes();
     }
 
-    /** What is signed, besides the cluster, the group and the name of the publisher's node. */
+    /** Returns the content to sign. The signature also covers the cluster, the group and the publisher's node name. */
     static byte[] content(StreamId stream, long last, byte[] digests) {
         return new FieldWriter()
                 .text(stream.topic())

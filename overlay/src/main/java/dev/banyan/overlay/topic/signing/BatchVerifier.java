@@ -21,7 +21,7 @@ public final class BatchVerifier {
     /** A publisher's clock may be ahead of the CA's, and a message may be in transit when its certificate expires. */
     private static final Duration EXPIRY_GRACE = Duration.ofDays(1);
 
-    /** Lets the subscriptions of a topic share one verification of each signature. */
+    /** The size of the cache with which the subscriptions of a topic share one verification of each signature. */
     private static final int REMEMBERED_MAX = 1024;
 
     private final String group;
@@ -38,7 +38,6 @@ public final class BatchVerifier {
         this.directory = directory;
     }
 
-    /** See {@link TopicRules#restricts}. */
     public boolean restricts(String key) {
         return publishers.restricts(key);
     }

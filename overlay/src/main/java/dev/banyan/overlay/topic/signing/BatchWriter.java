@@ -15,6 +15,7 @@ import java.util.function.Function;
 
 /** Turns the messages of one stream into signed batches. Not thread-safe. */
 final class BatchWriter {
+    /** The value of the {@link SignatureHeader} in the first message of a batch. */
     private static final byte[] FIRST = {};
 
     private final StreamId stream;

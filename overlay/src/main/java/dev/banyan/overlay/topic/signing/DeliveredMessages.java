@@ -8,8 +8,8 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * What one subscription has delivered, so that it recognises replays. Only authentic messages change it, so forged streams cannot make it forget. Not
- * thread-safe.
+ * The high-water marks of the messages that one subscription has delivered, by which it detects replay attacks. Only
+ * authentic messages change them, so forged streams cannot evict any. Not thread-safe.
  */
 final class DeliveredMessages {
     private record Latest(long number, long micros) {}
@@ -23,7 +23,7 @@ final class DeliveredMessages {
     /** By node, the latest publication time among its evicted streams. Least recently used first. */
     private final Map<String, Long> evicted = new LinkedHashMap<>(16, 0.75f, true);
 
-    /** The same for all evicted nodes, less the skew of their clocks. */
+    /** The latest publication time among the entries evicted from {@link #evicted}, minus the clock skew. */
     private long evictedMicros = Long.MIN_VALUE;
 
     DeliveredMessages(int entriesMax, Duration clockSkew) {

@@ -3,7 +3,7 @@ package dev.banyan.overlay.topic.signing;
 import dev.banyan.overlay.net.security.MessageSignatures;
 
 /**
- * Why a batch is not accepted.
+ * The reason for rejecting a batch.
  *
  * @param isForgery whether somebody other than the publisher may have made its signature, so that the real one can still follow
  */

@@ -36,16 +36,16 @@ public final class SignatureHeader {
     }
 
     /**
-     * Adds a message to a digest as it is without this header.
+     * Adds a message to a digest, omitting this header.
      *
-     * @param message exactly one, as {@link MessageFormat} lays it out; is consumed
+     * @param message exactly one, in the {@link MessageFormat}; is consumed
      * @return the value of this header; null if the message has none
      */
     static @Nullable ByteBuffer digest(ByteBuffer message, MessageDigest digest) {
         boolean hasHeaders = MessageFormat.hasHeaders(message.getInt());
         digest.update(message.slice(message.position(), Long.BYTES));
         message.position(message.position() + Long.BYTES);
-        // A count that no publisher writes makes a malformed block differ from every well-formed message.
+        // A truncated header block gets the count -1, so its digest matches no well-formed message.
         int count = 0;
         ByteBuffer value = null;
         if (hasHeaders) {
@@ -82,7 +82,7 @@ public final class SignatureHeader {
                 .writeBytes(message);
     }
 
-    /** The most that {@link #write} adds to a message. */
+    /** The maximum number of bytes that {@link #write} adds to a message. */
     static int addedBytesMax(byte[] value) {
         return Short.BYTES + FIXED_BYTES + value.length;
     }

@@ -24,11 +24,9 @@ import org.jspecify.annotations.Nullable;
 /** The live streams of a group on a node with certificates. It signs the topics that any node restricts, and verifies those that this node does. Any thread. */
 public final class SignedStreams implements LiveStreams {
     /**
-     * What signed streams use of their group.
-     *
      * @param announce sends patterns to all members for {@link SigningDirectory#require(byte[])}; completes when they have responded or timed out
      * @param isStored whether a known node stores a topic
-     * @param heldBytesMax of the messages of one subscription that wait for a signature, unless its policy is to block
+     * @param heldBytesMax bounds a subscription's messages that wait for a signature, unless its policy is to block
      * @param endedMax the number of ended streams that a subscription remembers
      */
     public record Wiring(
@@ -56,7 +54,7 @@ public final class SignedStreams implements LiveStreams {
                 wiring.group(), wiring.permissions().publishers(), wiring.signatures(), wiring.directory());
     }
 
-    /** For messages that come from stores. */
+    /** Returns the verifier, for messages that are read from stores. */
     public BatchVerifier verifier() {
         return verifier;
     }

@@ -25,8 +25,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What a node knows about signed topics from the durable records of the cluster: which topics some node restricts, so that publishers need no setting, and
- * with which certificates stored messages were signed, so that they outlast their CA. Neither grants a permission. Thread-safe.
+ * Keeps two kinds of durable records. A <em>declaration</em> lists the topics that a node restricts, so that publishers
+ * sign them without a setting. A publisher's list of certificates keeps its stored messages valid after their CA is
+ * gone. Neither grants a permission. Thread-safe.
  */
 public final class SigningDirectory {
     /** The node's durable records. */
@@ -47,16 +48,16 @@ public final class SigningDirectory {
     /** Beyond this, all topics are signed. */
     private static final int PATTERNS_MAX = 256;
 
-    /** Per publisher; what fits into a record. */
+    /** Per publisher; limited by the size of a record. */
     private static final int CERTIFICATES_MAX = 200;
 
-    /** Leaves most of the authors that a node accepts to deployments. */
+    /** A node accepts records from a limited number of authors, most of which must remain for deployments. */
     private static final int PUBLISHERS_MAX = 1024;
 
-    /** How long the first message of a node waits for the records. It is then signed, in case that is required. */
+    /** The maximum time for which a node's first message waits for the records. It is then signed as a precaution. */
     private static final Duration RECORDS_WAIT = Duration.ofSeconds(1);
 
-    /** Spreads the writes of the nodes that relied on a withdrawn record, so that one replacement serves most of them. */
+    /** The jitter before a node replaces a withdrawn declaration, so that one replacement serves most nodes. */
     private static final Duration TAKEOVER_SPREAD = Duration.ofSeconds(2);
 
     private final String self;
@@ -70,7 +71,7 @@ public final class SigningDirectory {
     private final Lazy<CompletableFuture<Boolean>> introduced = new Lazy<>(this::declare);
     private final AtomicBoolean reviewing = new AtomicBoolean();
 
-    /** Never shrinks, so that no message is unsigned while a declaration is being taken over. */
+    /** The patterns to sign. Never shrinks, so that no message is unsigned while a declaration is being replaced. */
     private volatile List<TopicFilter> signed = List.of();
 
     private final Lazy<CompletableFuture<?>> settled;
@@ -141,7 +142,7 @@ public final class SigningDirectory {
                 });
     }
 
-    /** Completes, once this node's patterns are declared, with those that the members may not know yet. The result suits {@link #require(byte[])}. */
+    /** Completes when this node's patterns are declared; if any is new, with all of them, for {@link #require(byte[])}. */
     CompletableFuture<Optional<byte[]>> introduced() {
         return settled()
                 .thenCompose(any -> introduced.get())
@@ -202,7 +203,7 @@ public final class SigningDirectory {
 
     /** Records a certificate with which this node has signed messages that are stored. */
     synchronized void record(X509Certificate certificate) {
-        // Before that, the record could replace a longer one from an earlier machine of this name.
+        // Until the records are received, this one could replace a longer one from an earlier machine of the same name.
         if (!records.received().isDone() || hasRecorded(self, certificate)) {
             return;
         }

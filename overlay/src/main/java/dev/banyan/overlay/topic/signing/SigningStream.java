@@ -18,8 +18,9 @@ import java.util.Deque;
 import java.util.List;
 
 /**
- * Signs the messages of one local publisher if its topic requires that, and otherwise passes them on at once. The publisher sees the offsets of its unsigned
- * bytes. Signing happens off the event loop, and covers all that was handed over meanwhile.
+ * Signs the messages of one local publisher if its topic requires that, and otherwise passes them on at once. Offsets
+ * reported to the publisher exclude the signatures. Signing happens off the event loop, and covers all that was handed
+ * over meanwhile.
  */
 final class SigningStream implements OutgoingStream {
     /** The time between a batch of several messages and the next one, unless that is half full. Isolated messages are not delayed. */

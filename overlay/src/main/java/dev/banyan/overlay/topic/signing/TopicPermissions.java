@@ -13,13 +13,12 @@ import java.util.stream.Stream;
 /**
  * The settings of {@code banyan.topic} that need certificates.
  *
- * @param publishers whose messages this node delivers and stores
- * @param stores whose responses this node accepts, including confirmations
- * @param purgers who may purge this node's store
+ * @param publishers the nodes whose messages this node delivers and stores
+ * @param stores the stores whose responses this node accepts, including confirmations
+ * @param purgers the nodes that may purge this node's store
  * @param clockSkew how far a publisher's clock may be behind before its new messages count as replayed
  */
 public record TopicPermissions(TopicRules publishers, TopicRules stores, TopicRules purgers, Duration clockSkew) {
-    /** Restricts nothing. */
     public static final TopicPermissions NONE =
             new TopicPermissions(TopicRules.NONE, TopicRules.NONE, TopicRules.NONE, Duration.ZERO);
 

@@ -12,10 +12,8 @@ import java.util.List;
  * overrides those that match all of its topics. If several patterns remain, a node must be listed by each.
  */
 public record TopicRules(List<Rule> rules) {
-    /** Restricts nothing. */
     public static final TopicRules NONE = new TopicRules(List.of());
 
-    /** Maximum number of patterns. */
     static final int RULES_MAX = 32;
 
     /** The nodes that are permitted for the topics of a pattern. */

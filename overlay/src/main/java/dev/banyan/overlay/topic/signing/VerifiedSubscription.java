@@ -37,11 +37,9 @@ import org.slf4j.LoggerFactory;
  */
 final class VerifiedSubscription implements SubscriberListener, IncomingStreams {
     /**
-     * The bounds and collaborators of a subscription.
-     *
      * @param earliestMicros a message that was published before this is a replay
      * @param announced completes when the publishers know that they must sign
-     * @param heldBytesMax of the messages that wait for a signature
+     * @param heldBytesMax bounds the messages that wait for a signature
      * @param endedMax the number of ended streams that are remembered
      */
     record Wiring(
@@ -55,10 +53,13 @@ final class VerifiedSubscription implements SubscriberListener, IncomingStreams 
 
     private static final Logger LOG = LoggerFactory.getLogger(VerifiedSubscription.class);
 
-    /** How long a stream that was entered in the middle may show no sign of a signature. */
+    /** The timeout for the first {@link SignatureHeader} of a stream that was entered in the middle. */
     private static final Duration SIGNATURE_WAIT = Duration.ofSeconds(10);
 
-    /** How often a stream is received again without yielding an authentic message. The first time is at once, and each further pause is longer by this. */
+    /**
+     * The maximum number of times that a stream is received again without an authentic message. The first retry is
+     * immediate, and the pause grows by {@link #RETRY_PAUSE} with each.
+     */
     private static final int RETRIES_MAX = 3;
 
     private static final Duration RETRY_PAUSE = Duration.ofSeconds(1);
@@ -323,7 +324,7 @@ final class VerifiedSubscription implements SubscriberListener, IncomingStreams 
         /** Messages up to this number need no report, because they were passed on, unwanted or reported. */
         private long accounted;
 
-        /** Since the last authentic message. */
+        /** The retries since the last authentic message. */
         private int retries;
 
         private boolean isRetrying;
@@ -370,7 +371,8 @@ final class VerifiedSubscription implements SubscriberListener, IncomingStreams 
         @Override
         public void accepted(List<AuthenticMessages> runs) {
             for (AuthenticMessages run : runs) {
-                // A start beyond the sender's own count must not hide the messages that follow.
+                // The sender's count has reached the start, but the signed numbers are lower. Trust the signed ones, or
+                // a relay could hide messages.
                 if (passed == 0 && run.last() < wanted && reader.number() >= wanted) {
                     wanted = run.first();
                 }
@@ -392,7 +394,7 @@ final class VerifiedSubscription implements SubscriberListener, IncomingStreams 
             accounted = Math.max(accounted, reader.number());
         }
 
-        /** A stream that starts again repeats messages, which is no fault. */
+        /** A restarted stream repeats messages, whose rejection is not counted again. */
         @Override
         public void rejected(int count, String reason) {
             boolean permitted = wiring.verifier().permits(stream);

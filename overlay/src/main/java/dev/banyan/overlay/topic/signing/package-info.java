@@ -1,7 +1,13 @@
 /**
- * Signed topics: which nodes may publish, store and purge a topic, how a publisher signs batches of messages, and how a recipient verifies them.
+ * Signed topics: the permissions to publish, store and purge, and the signing and verification of messages. Relaying
+ * and storing belong to other packages.
  *
- * <p>In: the bytes of streams. Out: the same bytes with signatures, or only the authentic messages. Must not be here: how streams are relayed or stored.
+ * <h2>Glossary</h2>
+ * <dl>
+ *   <dt>Restricted <dd>A topic is restricted on a node that lists its publishers in {@code banyan.topic.from}.
+ *   <dt>Batch <dd>Consecutive messages with one signature, which is in the header of the last one.
+ *   <dt>Held, authentic <dd>A message is held until its signature arrives, and authentic once that is verified.
+ * </dl>
  */
 @NullMarked
 package dev.banyan.overlay.topic.signing;

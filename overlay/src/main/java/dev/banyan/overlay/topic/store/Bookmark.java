@@ -1,6 +1,6 @@
 package dev.banyan.overlay.topic.store;
 
-/** How far a subscription has processed one stream. */
+/** A subscription's progress in one stream. */
 final class Bookmark {
     final StreamKey stream;
 
@@ -15,7 +15,7 @@ final class Bookmark {
     /** Whether messages from before the start time are still being skipped. */
     boolean early;
 
-    /** Whether a restricted stream with the same publisher has been reported as lost. */
+    /** Whether a restricted stream has been reported as lost to this {@linkplain ReadPosition#rivalOf rival}. */
     boolean hasDisplaced;
 
     /** The latest run of skipped messages, which counts as processed once its predecessor does. */

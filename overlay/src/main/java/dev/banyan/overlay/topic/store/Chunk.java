@@ -5,7 +5,7 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
- * Consecutive whole messages of one stream, as {@link MessageFormat} lays them out.
+ * Consecutive whole messages of one stream, in the {@link MessageFormat}.
  *
  * @param first the number of the first message
  * @param last the number of the last message

@@ -6,7 +6,7 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** Cuts the bytes of one stream at message boundaries. Its memory grows with the bytes received, never by what a header says. */
+/** Cuts one stream at message boundaries. Its memory grows with the bytes received, not with a header's claim. */
 final class ChunkCutter {
     private byte[] held = {};
     private int heldBytes;

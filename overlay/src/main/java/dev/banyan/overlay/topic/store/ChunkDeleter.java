@@ -17,7 +17,7 @@ final class ChunkDeleter {
         this.counters = new StoreCounters(sql);
     }
 
-    /** How often it has deleted something, including in transactions that failed. */
+    /** The number of deletions, including those of failed transactions. */
     long deletions() {
         return deletions;
     }
@@ -74,7 +74,7 @@ final class ChunkDeleter {
         return stored.intact() ? stored.chunk() : null;
     }
 
-    /** Has the repair copy the rest of a corrupt chunk again. */
+    /** Marks the rest of a corrupt chunk as missing, so that {@link StoreRepair} copies it again. */
     private void forget(long stream, long from, long to) throws SQLException {
         NumberRanges synced = sql.query(
                         "SELECT synced FROM streams WHERE id = ?", row -> NumberRanges.decode(row.getBytes(1)), stream)

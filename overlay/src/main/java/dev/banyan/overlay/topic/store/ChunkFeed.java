@@ -49,7 +49,7 @@ final class ChunkFeed implements SubscriberListener {
         }
     }
 
-    /** Of the incomplete messages of all streams. Beyond it, the subscription fails. */
+    /** The limit on the incomplete messages of all streams. Beyond it, the subscription fails. */
     private static final long PARTIAL_BYTES_MAX = 2L * MessageFormat.BODY_BYTES_MAX;
 
     private final StoreHost host;
@@ -200,7 +200,7 @@ final class ChunkFeed implements SubscriberListener {
 
     @Override
     public void demoted(StreamId stream, Duration stalled) {
-        // What it misses arrives as gaps.
+        // Missed messages are reported as gaps.
     }
 
     @Override

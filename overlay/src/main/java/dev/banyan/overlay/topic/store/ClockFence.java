@@ -24,7 +24,7 @@ final class ClockFence {
         boolean asking;
         boolean failed;
 
-        /** Whether it has declined to follow, as a store does until a listed store has signed that time. */
+        /** Whether its clock has stayed below the requested time; see {@link StoreClock#of}. */
         boolean behind;
 
         long behindSinceNanos;
@@ -47,8 +47,8 @@ final class ClockFence {
     }
 
     /**
-     * Returns whether the store's clock has passed a stamp, or the store is given up. Otherwise the caller asks again when {@code responded} runs, and at each
-     * tick.
+     * Returns whether the store's clock has passed a stamp, or the store has failed or timed out. Otherwise the caller
+     * asks again when {@code responded} runs, and at each tick.
      *
      * @param target the time to which a request raises the clock; at least {@code stamp}
      */

@@ -34,7 +34,7 @@ final class ClockHandshake {
         this.clock = clock;
     }
 
-    /** Records that a neighbour has named the stores that it knows. */
+    /** Records that a neighbour has sent its list of stores. */
     void introduced() {
         introduced = true;
         tick();
@@ -54,7 +54,7 @@ final class ClockHandshake {
         introduced();
     }
 
-    /** Runs a write now, or in order once the clock is in step. A node that has met nobody need not wait for its own publishers' sake. */
+    /** Runs a write, or queues it until the handshake is complete. Local publishers do not wait while no other store is pending. */
     void submit(StreamKey stream, Runnable write) {
         if (completed
                 || (held.isEmpty()

@@ -5,10 +5,13 @@ import java.util.List;
 import java.util.OptionalInt;
 import java.util.Set;
 
-/** Tells a subscription's listener of each {@link ReplayCursor} that it has passed, if it has asked for them. */
+/** Reports each {@link ReplayCursor} that a subscription has passed, if the subscription tracks cursors. */
 final class CursorIssuer {
 
-    /** A cursor is renewed at once after live messages of this many publishers, because its holder can remember only a few. */
+    /**
+     * After live messages from this many publishers, the cursor is renewed at once. The application can store the
+     * message numbers of only a few publishers beside its cursor.
+     */
     private static final int UNCOVERED_MAX = 16;
 
     private final StoreContext context;
@@ -18,7 +21,7 @@ final class CursorIssuer {
     /** The streams with live messages since the last listing, up to {@link #UNCOVERED_MAX}. */
     private final Set<MergedStream> uncovered = new HashSet<>();
 
-    /** The digest of the stores that a resumed cursor has accounted for. */
+    /** The digest of the stores that the initial cursor covers; empty without an initial cursor. */
     private OptionalInt accounted;
 
     private long issuedStamp;

@@ -18,15 +18,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * How often the unprocessed messages of a durable name have been delivered. The file is written for every message, so it is
- * not synced. That survives a crash of the process; losing it only causes further deliveries. Any thread.
+ * Counts how often the unprocessed messages of a durable name have been delivered. The file is written for every
+ * message, so it is not synced. That survives a crash of the process; losing it only causes further deliveries. Any
+ * thread.
  */
 public final class DeliveryAttempts {
     private static final Logger LOG = LoggerFactory.getLogger(DeliveryAttempts.class);
     private static final TopicCodec<Saved> CODEC = TopicCodec.json(Saved.class);
     private static final int VERSION = 1;
 
-    /** More than one, because a position that was saved before a crash repeats other messages first. */
+    /** More than one, because after a crash an older position repeats other messages before the counted one. */
     private static final int MESSAGES_MAX = 64;
 
     record MessageId(PublisherId publisher, long number) {}
@@ -74,7 +75,7 @@ public final class DeliveryAttempts {
                 disk);
     }
 
-    /** Takes back the attempt that {@link #begin} recorded last. */
+    /** Undoes the attempt that {@link #begin} recorded last. */
     public void retract(PublisherId publisher, long number) {
         MessageId message = new MessageId(publisher, number);
         disk.execute(() -> set(message, counts.getOrDefault(message, 0) - 1));

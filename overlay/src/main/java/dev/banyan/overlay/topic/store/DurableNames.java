@@ -99,7 +99,7 @@ final class DurableNames {
                 "the durable name " + name + " is in use on this node; end that subscription first");
     }
 
-    /** Takes a name until {@link #release}, and returns its position unless it is new. */
+    /** Reserves a name until {@link #release}, and returns its position unless the name is new. */
     Optional<ReadPosition> claim(String name, String key) {
         if (isInUse(name)) {
             throw inUseError(name);

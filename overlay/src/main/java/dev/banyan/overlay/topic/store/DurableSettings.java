@@ -11,11 +11,11 @@ import java.util.stream.Collectors;
  * The settings of durable topics in {@code banyan.topic}.
  *
  * @param patterns the topics that this node stores
- * @param maxAge of a message whose rule has none; {@link RetentionRule#FOREVER} by default
- * @param maxBytes of all messages; {@link RetentionRule#UNLIMITED} by default
+ * @param maxAge the age limit of a message whose rule has none; {@link RetentionRule#FOREVER} by default
+ * @param maxBytes the size limit of the store; {@link RetentionRule#UNLIMITED} by default
  * @param storeWait how long a subscription waits for a store that is offline
  * @param outageMax how long a store can be down and still obtain all messages from the memory of other nodes
- * @param retention a topic has the first rule that matches it
+ * @param retention the rules, of which the first match applies to a topic
  */
 public record DurableSettings(
         List<String> patterns,
@@ -122,7 +122,6 @@ public record DurableSettings(
                 .reduce(maxAge, (one, other) -> one.compareTo(other) > 0 ? one : other);
     }
 
-    /** The keys of the patterns. */
     List<String> keys() {
         return patterns.stream().map(pattern -> new TopicFilter(pattern).key()).toList();
     }

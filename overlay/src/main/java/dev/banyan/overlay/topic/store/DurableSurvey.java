@@ -29,7 +29,7 @@ final class DurableSurvey {
     private static final Duration TIMEOUT = Duration.ofSeconds(4);
     private static final Duration LAG_TIMEOUT = Duration.ofSeconds(2);
 
-    /** Of each list in a response. */
+    /** The maximum length of each list in a response. */
     private static final int ROWS_MAX = 512;
 
     private final StoreContext context;
@@ -156,7 +156,7 @@ final class DurableSurvey {
         }
     }
 
-    /** Lists the stores with a copy of a position. */
+    /** Measures a lag by listing the stores with a copy of the position. */
     private final class LagCount implements StoreListing.Owner {
         private final String name;
         private final ReadPosition copy;

@@ -42,8 +42,9 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The durable topics of one group on this node. They start when the node is configured to store, has files from an earlier run, learns of a store
- * or needs one. Until then it only asks each new parent for stores. Any thread.
+ * The durable topics of one group on this node. The {@link StoreService} starts when the node is configured to store,
+ * has files from an earlier run, learns of a store or needs one. Until then, the node only asks each new parent for
+ * stores. Any thread.
  */
 public final class DurableTopics implements PacketListener {
     /** The message header by which stores recognize a repeated request. Its value is a key, a dot, and the index of the message in its request. */
@@ -55,10 +56,8 @@ public final class DurableTopics implements PacketListener {
     private static final Duration DISCOVERY_TIMEOUT = Duration.ofSeconds(2);
 
     /**
-     * The collaborators.
-     *
      * @param directory for this group's files; empty without a state directory
-     * @param responseBytesMax of a response to a query
+     * @param responseBytesMax the size limit of a response to a query
      * @param awaitsContact whether the node has seeds and has not met another member
      */
     public record Wiring(
@@ -83,7 +82,7 @@ public final class DurableTopics implements PacketListener {
 
     private final Wiring wiring;
 
-    /** The parent that has yet to name its stores. */
+    /** The parent whose list of stores is outstanding. */
     private final AtomicReference<@Nullable String> discovery = new AtomicReference<>();
 
     private final Lazy<StoreService> service;
@@ -107,7 +106,7 @@ public final class DurableTopics implements PacketListener {
         wiring.queries().respondTo(QUERY, this::exchange);
     }
 
-    /** Starts storing, and following the other stores. */
+    /** Starts to store messages and to track the other stores. */
     public void start() {
         service.whenStarted(started -> started.start());
     }
@@ -208,7 +207,7 @@ public final class DurableTopics implements PacketListener {
                 : Optional.empty();
     }
 
-    /** Returns the stored acknowledgements of a publisher, which {@code callbacks} completes. */
+    /** Returns a tracker for the stored acknowledgements of a publisher. Its results complete on {@code callbacks}. */
     public StoredAcks acknowledgements(StreamId stream, int copies, Duration timeout, Executor callbacks) {
         return new StoredAcks(service.get().context, StreamKey.of(stream), copies, timeout, callbacks);
     }
@@ -227,7 +226,7 @@ public final class DurableTopics implements PacketListener {
      * @param key as in {@link #KEY_HEADER}: up to 64 letters, digits, hyphens and underscores
      * @param count the number of messages in the request
      * @param timeout how long to wait for a store, or for another node that has the right
-     * @param ended the right is renewed until this is done
+     * @param ended the claim is renewed until this future is done
      * @return receipts for the earlier messages, or none if this node may publish. Fails with an {@link OverlayException} if the stores cannot tell.
      *     Completes on the loop
      */

@@ -10,7 +10,7 @@ final class FinishedPublishers {
     /** Beyond this, the block that has been unchanged for longest is forgotten. */
     static final int BLOCKS_MAX = 65_536;
 
-    /** Bit i stands for the publisher whose number is i above that of {@code first}. */
+    /** A bitmap of 64 publishers. Bit i stands for the number {@code first.number() + i}. */
     record Block(PublisherId first, long bits) {}
 
     private final Map<PublisherId, Long> blocks = new LinkedHashMap<>();

@@ -4,8 +4,8 @@ import java.sql.SQLException;
 import java.util.Map;
 
 /**
- * Remembers by topic which expired streams a store can no longer list, so that only the subscriptions to those topics report an interruption. Blocks; one thread
- * at a time.
+ * Summarizes, by topic, the tombstones that a store has deleted, so that only subscriptions to those topics report an
+ * interruption. Blocks; one thread at a time.
  */
 final class ForgottenStreams {
 
@@ -45,7 +45,7 @@ final class ForgottenStreams {
         counters.raise("forgotten-micros", extent.micros());
     }
 
-    /** Returns what has been forgotten of the streams that a listing would include. */
+    /** Returns the extent of the forgotten streams that a listing would include. */
     Extent of(StoreMessage.ListStreams request) throws SQLException {
         Extent all = new Extent(counters.get("forgotten-revision"), counters.get("forgotten-micros"));
         return sql

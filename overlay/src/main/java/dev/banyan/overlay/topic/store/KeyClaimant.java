@@ -24,7 +24,7 @@ final class KeyClaimant implements StoreContext.Activity {
     private static final class Round {
         final Queue<KnownStore> unasked = new ArrayDeque<>();
 
-        /** Why stores have given no verdict. */
+        /** The reasons for which stores have given no verdict. */
         final List<String> obstacles = new ArrayList<>();
 
         int failing;
@@ -41,7 +41,7 @@ final class KeyClaimant implements StoreContext.Activity {
     private long renewedNanos;
     private boolean isAsking;
 
-    /** @param ended is done when the request no longer publishes */
+    /** @param ended completes when the request has finished publishing */
     KeyClaimant(StoreContext context, ClaimKey request, Duration timeout, Future<?> ended) {
         this.context = context;
         this.request = request;
@@ -141,7 +141,7 @@ final class KeyClaimant implements StoreContext.Activity {
         return true;
     }
 
-    /** After another node's claim, a store that has given no verdict may be the only one with the messages. */
+    /** A takeover needs every store's verdict, because a silent one may have the previous holder's messages. */
     private void end(Round round, int storeCount) {
         if (round.isTakenOver ? round.obstacles.isEmpty() : round.isGranted) {
             grant();

@@ -44,7 +44,7 @@ final class KeyClaims {
     /**
      * Answers a request.
      *
-     * @param stored what the store has of the key's messages
+     * @param stored the key's messages that the store has
      * @param hasRunBefore whether the store may have granted claims before its start
      * @param failure why the store cannot write; empty if it can. The key's messages may be among those that it has yet to write
      */

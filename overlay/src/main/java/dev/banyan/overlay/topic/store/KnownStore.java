@@ -7,7 +7,7 @@ import java.util.Objects;
 import java.util.Set;
 
 /**
- * A storing node.
+ * The announcement of a store.
  *
  * @param id changes when the store is erased, replaced or restored
  * @param address identifies the current run of the store; has the form of an internal topic
@@ -29,7 +29,7 @@ record KnownStore(
     /** Version 1 adds the requests about clocks and the {@link StoreLog}, and version 2 {@link StoreMessage.ClaimKey}. */
     static final int PROTOCOL = 2;
 
-    /** False for the saved entry of a store that was last online before it had a {@link StoreLog}. No cursor accounts for its messages. */
+    /** False for the saved entry of a store that was last online before protocol version 1. No cursor accounts for its messages. */
     boolean keepsOrder() {
         return protocol >= 1;
     }
@@ -90,7 +90,7 @@ record KnownStore(
         return covers(patterns, key, true);
     }
 
-    /** Whether one of the patterns matches all topics of a key, or else some. */
+    /** Whether one of the patterns matches every topic of a key or, if {@code all} is false, at least one. */
     static boolean covers(List<String> patterns, String key, boolean all) {
         return patterns.stream()
                 .map(TopicFilter::new)

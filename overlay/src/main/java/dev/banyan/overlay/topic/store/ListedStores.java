@@ -7,14 +7,14 @@ import java.util.List;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 
-/** Decides from {@code banyan.topic.stores} which stores to use, which of them must sign, and which parts of their responses count. */
+/** Applies {@code banyan.topic.stores}: which stores to use, which must sign, and which responses to accept. */
 record ListedStores(TopicRules rules) {
     static final String SETTING = "banyan.topic.stores";
 
     private static final String ALL_TOPICS = new TopicFilter(">").key();
     private static final StoreMessage.Content NOTHING = new StoreMessage.Content(List.of(), 0, 0, null);
 
-    /** Whether a store has, and may speak about, some topic of a key. It can err towards true, which {@link #confine} makes harmless. */
+    /** Whether a store has some topic of a key, and is permitted for it. {@link #confine} makes false positives harmless. */
     boolean storesAnyOf(KnownStore store, String key) {
         if (!rules.restricts(key)) {
             return store.storesAnyOf(key);
@@ -25,7 +25,7 @@ record ListedStores(TopicRules rules) {
                         .anyMatch(pattern -> pattern.overlaps(key) && !excludes(pattern.key(), store.node()));
     }
 
-    /** Whether a store has, and may speak about, every topic of a key. */
+    /** Whether a store has every topic of a key, and is permitted for each. */
     boolean storesAllOf(KnownStore store, String key) {
         return store.storesAllOf(key) && rules.permits(key, store.node());
     }

@@ -23,7 +23,7 @@ final class LogReader {
         @Nullable
         MergedStream discovered(StreamSummary summary);
 
-        /** Messages of the stream have got their turn, or have turned out to be unwanted. */
+        /** Called when messages of the stream have been given a turn, or have proved to be unwanted. */
         void placed(MergedStream stream);
 
         /** All messages up to this stamp have been delivered. */
@@ -48,20 +48,24 @@ final class LogReader {
     // Each stream has a bookmark, which bounds these collections.
     private final Set<MergedStream> awaitingFindNumbers = new LinkedHashSet<>();
     private final Set<MergedStream> awaitingFindStamps = new LinkedHashSet<>();
+    /** The streams that lack only one message, whose stamp {@link #findStamps} has found. */
     private final List<Placement> singles = new ArrayList<>();
     private final List<Placement> round = new ArrayList<>();
 
-    /** Where the next round starts. */
+    /** The stamp after which the next round starts. */
     private long after = UNSET;
 
+    /** The highest stamp up to which a round has read. */
     private long scanned;
 
-    /** Whether every store has taken part in all that led to {@link #after}. */
+    /** Whether every awaited store has answered all requests that led to {@link #after}. */
     private boolean complete;
 
     private long completeUpTo;
     private boolean caughtUp;
+    /** Whether the current round has reached the end of all logs. */
     private boolean exhausted;
+    /** Whether {@link #restart} has been called since the current round began. */
     private boolean outdated;
     private boolean asking;
     private boolean paused;
@@ -78,7 +82,7 @@ final class LogReader {
         return caughtUp;
     }
 
-    /** Reads on until a round that begins after this call finds the end of the log. */
+    /** Continues reading until a round that begins after this call reaches the end of the log. */
     void restart() {
         after = caughtUp ? UNSET : after;
         caughtUp = false;
@@ -99,7 +103,7 @@ final class LogReader {
         return awaitingFindNumbers.contains(stream);
     }
 
-    /** Notes that a stream has begun after the subscription. */
+    /** Cancels {@link #locate} for a stream that began after the subscription, and so has nothing to skip. */
     void forgoLocating(MergedStream stream) {
         awaitingFindNumbers.remove(stream);
     }
@@ -146,7 +150,7 @@ final class LogReader {
             if (cancelled) {
                 return;
             }
-            // Repeated until the store responds, or no longer counts.
+            // The request is repeated until the store answers, or is no longer responsive.
             paused = responses.stream().anyMatch(StoreMessage.Failed.class::isInstance);
             if (!paused) {
                 complete &= stores.containsAll(context.awaitedStores(position.key));

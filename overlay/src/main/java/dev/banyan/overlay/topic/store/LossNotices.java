@@ -2,7 +2,7 @@ package dev.banyan.overlay.topic.store;
 
 import java.util.List;
 
-/** Decides when a subscription is told that it may have missed messages for which there is no gap. */
+/** Decides when to report an interruption to a subscription. */
 final class LossNotices {
 
     private final StoreContext context;
@@ -57,9 +57,9 @@ final class LossNotices {
     }
 
     /**
-     * Takes the outcome of a listing.
+     * Handles the end of a listing pass.
      *
-     * @param allListed whether the replay has all that it waits for
+     * @param allListed whether the replay has listed every awaited store
      */
     void passEnded(boolean complete, boolean allListed, boolean replaying, List<KnownStore> unlisted) {
         if (complete || allListed) {

@@ -29,7 +29,7 @@ final class MergedStream {
         /** The buffered bytes that hold back live delivery, because they must not be dropped. */
         long pinnedBytes;
 
-        /** Counts the chunks that have been buffered. */
+        /** The sequence number of the next buffered chunk. */
         private long arrivals;
 
         Output(SubscriberListener listener, ReadPosition position, boolean acknowledges) {
@@ -50,13 +50,13 @@ final class MergedStream {
     /** The last number that has a turn in the {@link TurnQueue}. */
     long queued;
 
-    /** The last number whose turn is final. */
+    /** The last number whose turn cannot be withdrawn; see {@link TurnQueue#withdrawLive}. */
     long goal;
 
     /** The last number that a listing has shown. */
     long listed;
 
-    /** Missing messages up to this number are no gap if nothing precedes them: the subscription starts with the earliest one. */
+    /** Missing messages up to this number are skipped without a gap, until the first message is delivered. */
     long optionalUpTo;
 
     boolean stored;
@@ -65,7 +65,7 @@ final class MergedStream {
     boolean lost;
     GapReason gapReason = GapReason.RELEASED;
 
-    /** Since when the next message has been on its way to a store. */
+    /** The time at which a search first found that the next message had not reached a store yet. */
     OptionalLong inFlightSinceNanos = OptionalLong.empty();
 
     private final Output output;
@@ -76,7 +76,7 @@ final class MergedStream {
     /** The messages up to this number are never delivered. */
     private long purged;
 
-    /** Those up to this number are delivered only from a store's response, and not from the buffer. */
+    /** The messages up to this number are delivered only from a store's response, and not from the buffer. */
     private long removed;
 
     MergedStream(Bookmark bookmark, Output output) {
@@ -115,7 +115,7 @@ final class MergedStream {
         return buffer.isEmpty() ? bookmark.known : buffer.firstKey() - 1;
     }
 
-    /** Drops what a store has removed from the buffer, which the memory of other nodes may have supplied. */
+    /** Drops the buffered messages that a store has removed, but that live delivery has still supplied. */
     void remove(Removed messages) {
         purged = Math.max(purged, messages.purged());
         removed = Math.max(removed, messages.upTo());
@@ -255,7 +255,7 @@ final class MergedStream {
         }
     }
 
-    /** Whether its bookmark says all that there is to know. */
+    /** Whether this object can be discarded, because the bookmark has all its state. */
     boolean isDispensable() {
         return !live && !isBehind() && bookmark.done >= sent && !(announced && (bookmark.closed || lost));
     }

@@ -42,7 +42,7 @@ final class MessageDatabase implements AutoCloseable {
     private final long id;
     private final boolean hasRunBefore;
 
-    /** Takes over the connection. */
+    /** Takes ownership of the connection. */
     MessageDatabase(Sqlite sql, DurableSettings settings, StoreClock clock) throws SQLException, IOException {
         this.clock = clock;
         this.log = new StoreLog(sql);
@@ -66,7 +66,7 @@ final class MessageDatabase implements AutoCloseable {
         }
     }
 
-    /** Continues with the lead over the wall clock that the clock had, and never below a time that it may have reported. */
+    /** Restores the clock's lead over the wall clock. The clock never restarts below a time that it may have reported. */
     private void restoreClock() throws SQLException {
         long saved = Math.max(
                 counters.get("clock"), Math.max(counters.get("revision"), sql.number("SELECT max(stamp) FROM marks")));
@@ -108,12 +108,11 @@ final class MessageDatabase implements AutoCloseable {
         write(updates, List.of(), nowMillis);
     }
 
-    /** See {@link StoreWriter#write}. */
     void write(List<StoreUpdate> updates, List<UnwrittenUpdates.Arrival> delayed, long nowMillis) throws SQLException {
         writer.write(updates, delayed, nowMillis);
     }
 
-    /** Adds the marks of another store, with one sync. They precede their messages, so that a store never has a message without its order. */
+    /** Adds another store's marks, with one sync. Marks precede their messages, so that every message has a stamp. */
     void copyMarks(KnownStore peer, StoreMessage.LogPage page) throws SQLException {
         clock.observe(page.upTo());
         sql.transaction(() -> {
@@ -323,7 +322,7 @@ final class MessageDatabase implements AutoCloseable {
         return chunks;
     }
 
-    /** Deletes a corrupt chunk, and has the repair compare everything with the other stores again. */
+    /** Deletes a corrupt chunk, and resets the progress of {@link StoreRepair}, which then copies it again. */
     private void discard(StreamKey key, StoredChunk corrupt) throws SQLException {
         Chunk chunk = corrupt.chunk();
         long bytes = chunk.accountedBytes();
@@ -347,7 +346,7 @@ final class MessageDatabase implements AutoCloseable {
                 key.topic());
     }
 
-    /** Returns the revision of a peer up to which all has been copied. It starts again if the peer is erased or this node's patterns change. */
+    /** Returns the revision up to which a peer's streams have been copied. It is reset if the peer is erased or this node's patterns change. */
     long copiedFrom(KnownStore peer) throws SQLException {
         return sql.number("SELECT revision FROM peers WHERE node = ? AND scope = ?", peer.node(), scope(peer));
     }

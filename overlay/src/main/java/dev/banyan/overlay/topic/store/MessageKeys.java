@@ -22,7 +22,7 @@ final class MessageKeys {
     static final int KEYS_MAX = 1_000_000;
     static final int KEY_LENGTH_MAX = 64;
 
-    /** Deleted in one transaction. */
+    /** The maximum number of keys that one transaction deletes. */
     private static final int EXPIRED_MAX = 4096;
 
     private static final ByteBuffer NAME = StandardCharsets.UTF_8.encode(DurableTopics.KEY_HEADER);
@@ -41,7 +41,7 @@ final class MessageKeys {
         this.sql = sql;
     }
 
-    /** Adds the keys of a well-formed chunk, in the caller's transaction. The first publication of a key stays. */
+    /** Adds the keys of a well-formed chunk, in the caller's transaction. A key keeps its first publication. */
     void add(StreamKey stream, Chunk chunk, long storedMillis) throws SQLException {
         Map<String, Publication> found = new LinkedHashMap<>();
         ByteBuffer messages = ByteBuffer.wrap(chunk.bytes());

@@ -61,7 +61,7 @@ record NumberRanges(List<Range> ranges) {
         return new NumberRanges(List.copyOf(result.subList(Math.max(0, result.size() - RANGES_MAX), result.size())));
     }
 
-    /** Returns the parts of a range that the set lacks. A full set lacks nothing below its lowest range, or stores would copy that forever. */
+    /** Returns the parts of a range that the set lacks. A full set omits those below its ranges, or stores would copy them forever. */
     List<Range> missing(long from, long to) {
         List<Range> missing = new ArrayList<>();
         long next = ranges.size() == RANGES_MAX ? Math.max(from, ranges.get(0).from()) : from;

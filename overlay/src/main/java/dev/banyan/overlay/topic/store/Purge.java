@@ -1,12 +1,12 @@
 package dev.banyan.overlay.topic.store;
 
 /**
- * An order to delete the messages of some topics whose stamp in the {@link StoreLog} is at most {@code stamp}. It means the same whenever a store learns of it,
- * and replaces an earlier one with the same key.
+ * A request to delete the messages of some topics whose stamp in the {@link StoreLog} is at most {@code stamp}. Its
+ * effect does not depend on when a store learns of it. It replaces an earlier one with the same key.
  *
  * @param key a topic name, or the key of a pattern
  * @param author the node on which it was requested
- * @param millis when, by that node's clock
+ * @param millis the time of the request, by the author's clock
  * @param proof the author's signature in Base64, see {@link PurgeGate}; empty without certificates
  */
 record Purge(String key, long stamp, String author, long millis, String proof) {

@@ -20,7 +20,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Purges some topics on all stores, and waits for a while until those that are online have finished. */
+/** Purges the topics of a key on all stores, and waits up to {@link #WAIT} for the online ones to finish. */
 final class PurgeCoordinator implements StoreContext.Activity {
     /** Below the timeout of a request to the admin API. */
     private static final Duration WAIT = Duration.ofSeconds(8);
@@ -57,7 +57,7 @@ final class PurgeCoordinator implements StoreContext.Activity {
                 .toList();
     }
 
-    /** The stores that take part. Of a restricted topic, those of other topics do not. */
+    /** The stores to ask: all reachable ones or, for a restricted topic, only its own. */
     private List<KnownStore> participants() {
         List<KnownStore> stores = reachable(context);
         return context.host.permissions().stores().restricts(key)

@@ -14,9 +14,9 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Lets only the purges into this node's store that {@code banyan.topic.purge-from} permits, and for other topics those of the deployers, the listed
- * stores and this node. A purge carries its author's signature, so it does not matter who
- * delivers it. The signature covers the stamp, so a replay deletes nothing newer.
+ * Authorizes purges of this node's store. {@code banyan.topic.purge-from} lists the permitted authors; for other topics
+ * they are the deployers, the listed stores and this node. A purge carries its author's signature, so any node may
+ * deliver it. The signature covers the stamp, so a replay deletes nothing newer.
  */
 final class PurgeGate {
     private static final String FORMAT = "purge 1";
@@ -109,7 +109,7 @@ final class PurgeGate {
                         host, purge.author(), content(purge), proof, Math.max(purge.millis(), stampedMillis(purge)));
     }
 
-    /** The author may have signed a stamp that a false store has told it. Delivered late, such a purge would delete later messages. */
+    /** A malicious store may have given the author a future stamp. Delivered late, such a purge would delete later messages. */
     private Optional<String> checkStamp(Purge purge) {
         boolean isListed = host.permissions().purgers().restricts(purge.key())
                 || host.permissions().stores().restricts(purge.key());

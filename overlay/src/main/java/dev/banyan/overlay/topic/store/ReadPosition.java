@@ -195,7 +195,10 @@ final class ReadPosition {
         return true;
     }
 
-    /** Any member can end a stream of an unrestricted topic under any ID, which must not finish the restricted stream with that ID. */
+    /**
+     * The ID under which a stream is recorded as finished. Any member can end an unrestricted stream with any ID, which
+     * must not finish the restricted stream with that ID.
+     */
     private PublisherId finishedId(StreamKey stream) {
         PublisherId publisher = stream.publisher();
         return isRestricted.test(key) && !isRestricted.test(stream.topic())
@@ -203,7 +206,7 @@ final class ReadPosition {
                 : publisher;
     }
 
-    /** Records what a store has listed. Returns null if the stream is {@linkplain #excludes excluded}. */
+    /** Records a stream that a store has listed. Returns null if the stream is {@linkplain #excludes excluded}. */
     @Nullable
     Bookmark listed(StreamSummary summary, long unwanted) {
         if (excludes(summary.stream())) {

@@ -35,7 +35,7 @@ record ReplayCursor(long stamp, int stores, long sinceMicros) {
         }
     }
 
-    /** A cursor from the future is of other stores, and says nothing about the messages of these. */
+    /** Rewinds a cursor from the future to the beginning: it comes from other stores, and says nothing about these. */
     ReplayCursor atMost(ReplayCursor now) {
         return stamp <= now.stamp ? this : new ReplayCursor(1, stores, sinceMicros);
     }

@@ -14,8 +14,8 @@ import java.util.concurrent.TimeUnit;
  * A subscription that may start in the past.
  *
  * @param key a topic name, or the key of a pattern
- * @param bufferBytes how much of the live messages it keeps while it is behind
- * @param listener is called one call after the other, but not on the event loop
+ * @param bufferBytes the limit on the live messages that it buffers while it has a backlog
+ * @param listener is called serially, but not on the event loop
  */
 public record ReplayRequest(
         String key,

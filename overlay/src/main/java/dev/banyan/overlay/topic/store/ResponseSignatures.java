@@ -31,7 +31,7 @@ final class ResponseSignatures {
     private final @Nullable StoreClock clock;
 
     /**
-     * @param self what this node announces
+     * @param self this node's announcement
      * @param clock of this node's store
      */
     ResponseSignatures(StoreHost host, Supplier<Optional<KnownStore>> self, @Nullable StoreClock clock) {
@@ -63,7 +63,9 @@ final class ResponseSignatures {
         return new SignedResponse(unsigned.response(), unsigned.store(), unsigned.clock(), proof.encode());
     }
 
-    /** Returns why a response is not the store's own to this request; empty if it is. Counts a rejection. */
+    /**
+     * Returns the reason for rejecting a response to a challenge, and counts it; empty if the response is authentic.
+     */
     Optional<String> rejection(KnownStore store, Challenge challenge, @Nullable StoreMessage response) {
         Optional<String> reason = Optional.of("it is not signed, which " + ListedStores.SETTING + " requires");
         if (response instanceof SignedResponse signed && signed.isValid()) {
@@ -74,7 +76,7 @@ final class ResponseSignatures {
         return reason;
     }
 
-    /** Returns why an encoded proof does not show that a node has signed the content with a certificate that was valid at that time; empty if it does. */
+    /** Returns the reason for rejecting an author's signature; empty if it is valid, with a certificate valid at {@code atMillis}. */
     static Optional<String> rejection(StoreHost host, String author, byte[] content, byte[] proof, long atMillis) {
         MessageSignatures.Verdict verdict;
         try {
@@ -92,7 +94,7 @@ final class ResponseSignatures {
         return verdict == MessageSignatures.Verdict.VALID ? Optional.empty() : Optional.of(verdict.reason());
     }
 
-    /** Unwraps a response that has no {@link #rejection}, and follows the store's clock. */
+    /** Unwraps a response that has no {@link #rejection}, and advances this store's clock to the signed time. */
     @Nullable
     StoreMessage open(KnownStore store, SignedResponse signed) {
         if (clock != null) {

@@ -20,7 +20,7 @@ import java.util.regex.Pattern;
 public record RetentionRule(TopicFilter pattern, Duration maxAge, long maxBytes, long maxMessages) {
     static final long UNLIMITED = Long.MAX_VALUE;
 
-    /** How a configuration says that there is no limit. */
+    /** The configuration value for no limit. */
     static final String NO_LIMIT = "unlimited";
 
     static final Duration FOREVER = Duration.ofMillis(Long.MAX_VALUE / 2);
@@ -31,8 +31,6 @@ public record RetentionRule(TopicFilter pattern, Duration maxAge, long maxBytes,
     private static final Pattern FORM = Pattern.compile("(.+?)((?:\\s+[^\\s=]+=[^\\s=]+)+)");
 
     /**
-     * Parses a rule.
-     *
      * @param defaultAge applies if the rule has no age
      * @throws IllegalArgumentException if it is invalid; the message says why
      */

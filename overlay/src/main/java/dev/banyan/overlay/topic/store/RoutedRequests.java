@@ -10,20 +10,20 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serves the requests that reach this node's store as packets. Reads wait in line until their responses fit in memory, so a fleet that returns at
- * once costs the store one small entry per request. A caller repeats its request while it waits, and is told that it is pending.
+ * Serves the requests that reach this node's store as packets. Reads are queued until their responses fit in memory, so a fleet that returns at
+ * once costs the store one small entry per request. A caller repeats its request while it waits, and receives {@link Segment#PENDING}.
  */
 final class RoutedRequests {
-    /** Few, because commits share the disk thread with them. */
+    /** The maximum number of concurrent reads. It is low, because they share the disk thread with commits. */
     static final int READING_MAX = 4;
 
-    /** Of the responses that are being sent. Reads wait beyond it. */
+    /** No read starts while responses of this total size are being sent. */
     static final int SENDING_BYTES_MAX = 16 << 20;
 
     /** A longer response holds one large message. These have a budget of their own, so that their slow readers delay no others. */
     private static final int LARGE_BYTES = 1 << 20;
 
-    /** So that one slow caller does not take the whole budget. */
+    /** Keeps one slow caller from taking the whole budget. */
     private static final int RESPONSES_PER_CALLER = 2;
 
     private static final int WAITING_MAX = 16_384;

@@ -20,10 +20,10 @@ record Segment(int kind, long call, int offset, ByteBuffer data) {
     /** A whole burst has arrived. */
     static final int NEXT = 3;
 
-    /** Nobody waits for this response. */
+    /** Asks the sender to stop, because a segment was lost or the call has ended. */
     static final int CANCEL = 4;
 
-    /** The store has the request, and is working through those before it. */
+    /** The store has the request, but has not finished responding. */
     static final int PENDING = 5;
 
     /** Added to the kind of the last part. */

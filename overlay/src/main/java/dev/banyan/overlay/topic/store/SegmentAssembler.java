@@ -7,7 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Joins what a {@link SegmentSender} has split, and asks it for the next burst. */
+/** Reassembles the segments of a {@link SegmentSender}, and acknowledges each burst. */
 final class SegmentAssembler {
     /** Two executions of a call can differ, so segments that took different paths are not joined. */
     private record Key(Destination.Path from, long call) {}
@@ -25,12 +25,12 @@ final class SegmentAssembler {
     private final SegmentSender sender;
     private final long bytesMax;
 
-    /** The one that has been silent longest comes first. */
+    /** Least recently active first. */
     private final Map<Key, Partial> partials = new LinkedHashMap<>();
 
     private long partialBytes;
 
-    /** @param bytesMax of all incomplete messages; beyond it, those that have been silent longest are dropped */
+    /** @param bytesMax the limit on all incomplete messages, beyond which the least recently active ones are dropped */
     SegmentAssembler(StoreHost host, SegmentSender sender, long bytesMax) {
         this.host = host;
         this.sender = sender;
@@ -72,7 +72,7 @@ final class SegmentAssembler {
         return partial;
     }
 
-    /** Drops the messages that their senders have given up, and returns whether any remain. */
+    /** Drops the incomplete messages that have timed out, and returns whether any remain. */
     boolean tick() {
         partials.entrySet().stream()
                 .takeWhile(entry ->

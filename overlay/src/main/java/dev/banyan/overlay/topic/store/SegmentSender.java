@@ -11,8 +11,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Sends requests and responses as packets. One that needs several is sent in bursts, each after the previous one has arrived, and one at a time per
- * destination. Bursts adapt to the speed of the path, which keeps the queues of relays short. Nothing is retransmitted: the caller repeats its call.
+ * Sends requests and responses as packets. A message that needs several packets is sent in bursts, each after the
+ * previous one has arrived, and one at a time per destination. Bursts adapt to the speed of the path, which keeps the
+ * queues of relays short. Nothing is retransmitted: the caller repeats its call.
  */
 final class SegmentSender {
     private static final int SEGMENT_BYTES = 8 << 10;
@@ -28,7 +29,7 @@ final class SegmentSender {
     /** A burst that takes longer halves the next one. */
     private static final Duration SLOW = Duration.ofSeconds(1);
 
-    /** After this, a burst counts as lost, and all that waits for its destination is dropped. */
+    /** The timeout of a burst. All messages for its destination are then dropped. */
     static final Duration LOST = Duration.ofSeconds(15);
 
     private static final int REMEMBERED_MAX = 1024;
@@ -127,7 +128,7 @@ final class SegmentSender {
         return burstLimits.getOrDefault(to, FIRST_BURST_BYTES);
     }
 
-    /** The burst of a call has arrived. */
+    /** Handles the acknowledgement of a burst. */
     void next(long call) {
         Message message = byCall.get(call);
         if (message == null || message.sentBytes == 0) {

@@ -233,7 +233,7 @@ final class Sqlite implements AutoCloseable {
         return statement;
     }
 
-    /** Returns the file itself. It stays open with the connection, because closing any descriptor of a file releases the locks that the process has on it. */
+    /** Returns the database file. It stays open with the connection, because closing any descriptor of a file releases the process's locks on it. */
     RandomAccessFile rawFile() throws SQLException, IOException {
         if (rawFile == null) {
             File path = new File(

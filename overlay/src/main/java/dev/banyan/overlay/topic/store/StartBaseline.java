@@ -17,7 +17,10 @@ final class StartBaseline implements StoreListing.Owner {
     private final long openedMicros;
     private final long openedNanos;
 
-    /** The candidates for the newest message. A store that received one late overrates it until the other stores have been listed. */
+    /**
+     * The candidates for the newest message. A store that received a message late gives it too high a stamp, which the
+     * listings of the other stores correct.
+     */
     private final Map<StreamKey, StreamSummary> candidates = new LinkedHashMap<>();
 
     private boolean waited;
@@ -55,7 +58,7 @@ final class StartBaseline implements StoreListing.Owner {
             if (bookmark != null) {
                 bookmark.done = bookmark.known;
             }
-            // Beyond what a position can hold, so that the subscription fails instead of omitting topics.
+            // The limit exceeds the capacity of a position, so that the subscription fails instead of omitting topics.
             if (keepsNewest && candidates.size() <= 2 * ReadPosition.BOOKMARKS_MAX) {
                 candidates.merge(summary.stream(), summary, StartBaseline::moreExact);
             }

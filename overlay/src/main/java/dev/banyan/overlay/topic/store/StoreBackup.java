@@ -56,7 +56,7 @@ final class StoreBackup {
             AtomicFile.at(partial).withPermissions("rw-------").write(new byte[0]);
             try (FileChannel copy = FileChannel.open(partial, StandardOpenOption.WRITE)) {
                 source.backup(partial, () -> {
-                    // One sync at the end would stall the store for as long as all these together.
+                    // A single sync at the end would stall the store for the sum of these syncs.
                     copy.force(false);
                     disk.runPending();
                 });

@@ -35,13 +35,13 @@ final class StoreCalls implements StoreClient {
     /** Packets are lost when the tree changes, so a request is repeated after this silence. */
     private static final Duration REPEAT = Duration.ofMillis(600);
 
-    /** Requests with large responses that are outstanding at one store. */
+    /** The maximum number of outstanding {@linkplain #isRead reads} per store. */
     private static final int READS_MAX = 8;
 
-    /** Of the requests that have arrived in part. */
+    /** The memory limit for reassembling requests. */
     private static final int PARTIAL_REQUEST_BYTES_MAX = 16 << 20;
 
-    /** Of the responses that have arrived in part; one at a time from each store. */
+    /** The memory limit for reassembling responses, of which each store sends one at a time. */
     private static final long PARTIAL_RESPONSE_BYTES_MAX = 2L * MessageFormat.BODY_BYTES_MAX;
 
     /**
@@ -75,7 +75,7 @@ final class StoreCalls implements StoreClient {
         /** Sent instead of the request if the response must be signed. */
         StoreMessage.@Nullable Challenge challenge;
 
-        /** What the caller is told if no acceptable response arrives. */
+        /** The cause to report if no acceptable response arrives. */
         String timeoutCause = "it does not respond";
 
         boolean repeated;
@@ -112,7 +112,7 @@ final class StoreCalls implements StoreClient {
     private final Map<Long, Call> sent = new LinkedHashMap<>();
     private final Map<String, Integer> reads = new HashMap<>();
 
-    /** A store tells the calls of all nodes apart by their IDs. */
+    /** Starts randomly, because a store distinguishes the calls of all nodes only by their IDs. */
     private long lastId = ThreadLocalRandom.current().nextLong();
 
     /** @param local serves a request from this node's store, and responds later on the loop */
@@ -135,7 +135,7 @@ final class StoreCalls implements StoreClient {
         this.requests = local == null ? null : new RoutedRequests(host, sender, this::serve);
     }
 
-    /** Whether a request can have a large response. Such requests take turns, so a store must not hold one back to wait for an event. */
+    /** Whether a request can have a large response. Such requests are queued, so a store must not delay one to wait for an event. */
     static boolean isRead(StoreMessage request) {
         StoreMessage plain = unwrap(request);
         return !(plain instanceof StoreMessage.Confirm
@@ -143,7 +143,7 @@ final class StoreCalls implements StoreClient {
                 || plain instanceof StoreMessage.ClaimKey);
     }
 
-    /** Returns the request within a challenge. Leaves others, and malformed ones, which the store refuses. */
+    /** Returns the request within a challenge. Returns other requests and malformed challenges unchanged. */
     private static StoreMessage unwrap(StoreMessage request) {
         return request instanceof StoreMessage.Challenge challenge && challenge.isValid()
                 ? Objects.requireNonNullElse(Envelope.unnest(challenge.request()), request)
@@ -220,15 +220,14 @@ final class StoreCalls implements StoreClient {
         }
     }
 
-    /** A packet has arrived. */
     void received(Destination.Path from, byte[] payload) {
         Segment segment = Segment.decode(payload);
         if (segment == null) {
             return;
         }
         Call call = sent.get(segment.call());
-        // A store with a hung disk still takes every repetition of a long request.
-        // The end of a response either completes the call or is rejected, and must not postpone the repetition.
+        // Two kinds of segment do not reset the timers: the acknowledgement of a repeated request, which a store with a
+        // hung disk still sends, and the end of a signed response, which may be a forgery.
         if (call != null
                 && !segment.is(Segment.CANCEL)
                 && !(segment.is(Segment.NEXT) && call.repeated)

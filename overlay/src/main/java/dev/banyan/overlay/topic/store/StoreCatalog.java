@@ -36,7 +36,7 @@ final class StoreCatalog {
     private final Executor disk;
     private final long startedNanos;
 
-    /** By node, when its store went offline. A jump of the wall clock must not end the wait for it. */
+    /** By node, when its store went offline. Monotonic, so that a jump of the wall clock does not end the wait. */
     private final Map<String, Long> offlineSinceNanos = new ConcurrentHashMap<>();
 
     /** This node's store comes first, because it is the cheapest to read. */
@@ -116,7 +116,10 @@ final class StoreCatalog {
                 .toList();
     }
 
-    /** Whether subscriptions still wait for what this store may have. The time for which this node was down does not count. */
+    /**
+     * Whether a store is online, or has been offline for less than {@code banyan.topic.store-wait}. The time for which
+     * this node was down does not count.
+     */
     boolean isAwaited(KnownStore store) {
         Long sinceNanos = offlineSinceNanos.get(store.node());
         return store.online()

@@ -81,7 +81,10 @@ final class StoreClock {
         return lastMicros;
     }
 
-    /** Returns the time without the claims that are not signed by a listed store. Passing on only this keeps the claims from adding up. */
+    /**
+     * Returns the time according to only the wall clock and the signed times of listed stores. Stores sign this time,
+     * so that unsigned claims cannot accumulate.
+     */
     synchronized long trusted() {
         trust(wallMicros());
         return trusted.micros();

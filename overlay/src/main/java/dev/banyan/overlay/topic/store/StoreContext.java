@@ -10,15 +10,15 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
-/** What publishers and subscriptions share: the stores, and the ticks that drive retries and timeouts. */
+/** The state that publishers and subscriptions share: the stores, and the ticks that drive retries and timeouts. */
 final class StoreContext {
     /** A node that has just joined may not know all stores for this long. */
     private static final Duration DISCOVERY = Duration.ofSeconds(2);
 
-    /** How long the order of a replay waits for a store that fails, or that has yet to come online after this node has joined. */
+    /** The longest wait of a replay for a store that fails, or has not come online since this node joined. */
     static final Duration ORDER_WAIT = Duration.ofSeconds(10);
 
-    /** Something that has work in progress. */
+    /** A task in progress, which receives ticks until it is removed. */
     interface Activity {
         void tick();
 
@@ -55,7 +55,10 @@ final class StoreContext {
         this.lastIsolatedNanos = host.nanos();
     }
 
-    /** Whether a store that is still unknown does not exist, for somebody who has waited since then. */
+    /**
+     * Whether all stores should be known by now: {@link #DISCOVERY} has passed since a caller began to wait, and since
+     * this node was last without contact to its group.
+     */
     boolean hasDiscovered(long sinceNanos) {
         if (awaitsContact.getAsBoolean()) {
             lastIsolatedNanos = host.nanos();
@@ -64,7 +67,8 @@ final class StoreContext {
     }
 
     /**
-     * Whether a store that seems offline may merely not have been heard of since this node met its group, for somebody who has waited since then.
+     * Whether an awaited store may appear offline only because this node has just met its group. False once the caller
+     * has waited for {@link #ORDER_WAIT}.
      */
     boolean mayHaveUndiscoveredStores(String key, long sinceNanos) {
         return !host.hasElapsed(ORDER_WAIT, sinceNanos)
@@ -83,7 +87,6 @@ final class StoreContext {
                 && !failures.hasFailedFor(store, host.settings().storeWait());
     }
 
-    /** The stores of a topic or pattern that are still awaited. */
     List<KnownStore> awaitedStores(String key) {
         return catalog.of(key).stream().filter(this::isAwaited).toList();
     }

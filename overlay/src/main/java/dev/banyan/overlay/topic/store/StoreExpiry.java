@@ -13,18 +13,18 @@ import java.util.concurrent.atomic.AtomicBoolean;
  */
 final class StoreExpiry {
 
-    /** Streams without messages that are kept, so that subscribers get exact gaps. */
+    /** The maximum number of tombstones, which give subscribers exact gaps. */
     static final int TOMBSTONES_MAX = 100_000;
 
-    /** A transaction ends after this many bytes. Each chunk counts as a 512th of it at least. */
+    /** A transaction ends after deleting this many bytes, or {@link #ROWS_MAX} chunks. */
     private static final int TRANSACTION_BYTES = 1 << 20;
 
     private static final int ROWS_MAX = 512;
 
-    /** At the size limit, a rule with a number of messages gives way only if it holds this many times as much as any other. */
+    /** At the size limit, a rule with {@code max-messages} is evicted only if it is this many times as large as others. */
     private static final int COUNTED_WEIGHT = 9;
 
-    /** Deletes something, and returns its size; 0 if nothing is due. */
+    /** Performs one deletion, and returns its size; 0 if nothing is due. */
     @FunctionalInterface
     private interface Step {
         long run() throws SQLException;
@@ -69,19 +69,19 @@ final class StoreExpiry {
         }
     }
 
-    /** Evicts for a write before it, in its transaction. The write then reuses the freed pages, which saves overwriting them with zeros. */
+    /** Evicts before a write, in its transaction. The write reuses the freed pages, which saves zeroing them. */
     void makeRoom(long bytes) throws SQLException {
         repeat(() -> deleteExcess(bytes), 2 * bytes);
     }
 
-    /** Makes up for a write, in its transaction. A larger excess, from a limit that was lowered, is left to {@link #expire}. */
+    /** Evicts after a write, in its transaction. The excess from a lowered limit is left to {@link #expire}. */
     void enforceSizeLimits(long writtenBytes) throws SQLException {
         repeat(() -> deleteExcess(0), 2 * writtenBytes + TRANSACTION_BYTES);
     }
 
     /**
      * Deletes the oldest messages of a file that exceeds the size limit and has no room for its migration, in one small transaction of its own. It spares
-     * the topics whose rule has a number of messages.
+     * the topics whose rule has {@code max-messages}.
      *
      * @param bytes how much to free; positive. One call frees at least one chunk, and may free less than this
      * @return whether anything was deleted
@@ -114,7 +114,7 @@ final class StoreExpiry {
         return counters.get("bytes") + comingBytes > settings.maxBytes() ? evict() : 0;
     }
 
-    /** Takes from the rule that holds the most, so that a busy pattern displaces only its own messages. */
+    /** Evicts from the rule that holds the most bytes, so that a busy pattern displaces only its own messages. */
     private long evict() throws SQLException {
         if (settings.retention().isEmpty()) {
             return deleteOldest(0, Long.MAX_VALUE);

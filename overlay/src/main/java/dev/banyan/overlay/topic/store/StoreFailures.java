@@ -5,7 +5,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
-/** Sends requests, and remembers for how long each store has failed each kind of them, so that a store that is online but useless blocks nobody. */
+/** A client that tracks for how long each store has failed each type of request, so that an online but broken store blocks nobody. */
 final class StoreFailures implements StoreClient {
 
     /** Failures that are further apart than this do not show that the store failed in between. */
@@ -44,7 +44,7 @@ final class StoreFailures implements StoreClient {
         });
     }
 
-    /** Whether some kind of request to a store has failed without exception for this long, and until recently. Any thread. */
+    /** Whether every request of some type to a store has failed for this long, and until recently. Any thread. */
     boolean hasFailedFor(KnownStore store, Duration time) {
         return failing.entrySet().stream()
                 .anyMatch(entry -> entry.getKey().address().equals(store.address())

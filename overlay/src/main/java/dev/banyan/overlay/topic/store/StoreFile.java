@@ -75,7 +75,7 @@ final class StoreFile {
         return clock;
     }
 
-    /** Why the database cannot be used; empty if it can. Any thread. */
+    /** The reason why the database cannot be used; empty if it can. Any thread. */
     String unavailable() {
         return unavailable;
     }
@@ -100,12 +100,11 @@ final class StoreFile {
         return open;
     }
 
-    /** See {@link StoreSpace#admit}. */
     void admit(List<StoreUpdate> updates) throws SQLException {
         space.admit(connection(), updates);
     }
 
-    /** Takes note of a failed access, and returns the cause to report. */
+    /** Records a failed access, and returns the cause to report. */
     String failed(Exception e) {
         if (Sqlite.isDamage(e)) {
             damaged = true;
@@ -114,7 +113,7 @@ final class StoreFile {
         return unavailable.isEmpty() ? String.valueOf(e.getMessage()) : unavailable;
     }
 
-    /** Opens the database. A failure is left in {@link #unavailable}. */
+    /** Opens the database. {@link #unavailable} reports a failure. */
     void open() {
         attempt(false);
     }
@@ -182,7 +181,7 @@ final class StoreFile {
             }
             MessageDatabase database = new MessageDatabase(sql, host.settings(), clock);
             if (database.id() == StoreBackup.NO_ID) {
-                // A backup lacks the later messages, so it must not pass for the store that subscribers have read.
+                // A backup lacks the later messages, so it needs another ID than the store that subscribers have read.
                 if (isOnlyCopy.getAsBoolean()) {
                     database.recordUnknownLoss(host.millis());
                 }
@@ -243,7 +242,7 @@ final class StoreFile {
                         : "unreadable messages will be copied from the other stores");
     }
 
-    /** Also when there are other stores: one that is offline, full or behind lacks messages and purges of this one. */
+    /** Runs even if there are other stores: one that is offline, full or behind lacks some messages and purges. */
     private void salvage(Open into) throws SQLException {
         StoreCounters counters = new StoreCounters(into.sql());
         counters.set(SALVAGING, 1);

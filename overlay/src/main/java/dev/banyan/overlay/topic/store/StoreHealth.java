@@ -7,7 +7,7 @@ import org.slf4j.LoggerFactory;
 final class StoreHealth {
     private static final Logger LOG = LoggerFactory.getLogger(StoreHealth.class);
 
-    /** Only a write of messages shows that writes work again. */
+    /** Separate from other failures, because only a successful write shows that writes work again. */
     private String writeFailure = "";
 
     private String otherFailure = "";

@@ -13,7 +13,7 @@ import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
 
 /**
- * What durable topics use of their node.
+ * The services and settings of the node that durable topics use.
  *
  * @param directory for this group's files; empty without a state directory
  * @param loop runs one task at a time, none of which blocks
@@ -32,7 +32,6 @@ record StoreHost(
         String group,
         TopicPermissions permissions,
         MessageSignatures signatures) {
-
     ListedStores listed() {
         return new ListedStores(permissions.stores());
     }

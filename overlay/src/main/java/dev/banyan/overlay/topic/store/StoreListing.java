@@ -13,7 +13,7 @@ final class StoreListing {
     private static final Backoff BACKOFF = Backoff.of(Duration.ofMillis(250), Duration.ofSeconds(16));
 
     interface Owner {
-        /** Takes one page. For {@code forgotten}, see {@link ReadPosition#advance}. */
+        /** Receives one page. For {@code forgotten}, see {@link ReadPosition#advance}. */
         void listed(List<StreamSummary> streams, boolean forgotten);
 
         /** Ends a pass, which is complete if every store that is still awaited has responded. */

@@ -8,16 +8,15 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The order of the stored messages. A <i>mark</i> states that the messages of a stream up to a number existed at a time of the {@link StoreClock}, its
- * <i>stamp</i>. The stamp of a message is the lowest one among the marks that cover it, so marks can be copied between stores in any order. Blocks; one thread at
- * a time.
+ * The marks of a store, which define the stored order. A message has the lowest stamp among the marks that cover it, so
+ * marks can be copied between stores in any order. Blocks; one thread at a time.
  */
 final class StoreLog {
 
     /** A mark of the stream with that row ID. */
     record Row(long stream, long last, long stamp) {}
 
-    /** A pattern whose literal prefix begins more topics than this is served by a scan of all topics. */
+    /** If more topics than this start with a pattern's literal prefix, all topics are scanned. */
     private static final int TOPICS_MAX = 512;
 
     private static final String MARKS = "SELECT stream, last, stamp FROM marks ";
@@ -50,7 +49,7 @@ final class StoreLog {
                 topic);
     }
 
-    /** Returns the stamp of a message; 0 if the store has not heard of it. */
+    /** Returns the stamp of a message; 0 if no mark covers it. */
     long stampOf(long stream, long number) throws SQLException {
         return sql.number(
                 "SELECT stamp FROM marks WHERE stream = ? AND last >= ? ORDER BY last LIMIT 1", stream, number);

@@ -46,7 +46,7 @@ sealed interface StoreMessage {
     /** The start time that excludes no message. */
     long ANY_TIME = Long.MIN_VALUE;
 
-    /** The most items in one request. */
+    /** The maximum number of items in one request. */
     int BATCH_MAX = 512;
 
     /** Whether this is a request whose response can contain messages. */
@@ -169,7 +169,7 @@ sealed interface StoreMessage {
      * @param chunks without a hole between them
      * @param last the highest number that the store knows to exist
      * @param tooEarly the messages up to this number precede the start time
-     * @param removed null for nothing
+     * @param removed null if no message is removed
      */
     record Content(
             List<Chunk> chunks,
@@ -338,7 +338,7 @@ sealed interface StoreMessage {
         }
     }
 
-    /** Applies the purges that the store lacks, and asks how far it is. */
+    /** Applies the purges that the store lacks, and asks for its progress. */
     record ApplyPurges(List<Purge> purges) implements StoreMessage {
         @Override
         public boolean isValid() {
@@ -350,7 +350,7 @@ sealed interface StoreMessage {
      * Answers {@link ApplyPurges}.
      *
      * @param completeUpTo those of the purges with at most this stamp have left no message in the store's files
-     * @param unmatched the keys of the purges that match no topic of which the store has heard
+     * @param unmatched the keys of the purges that match no topic known to the store
      * @param refused by key, why the store has not applied a purge
      */
     record Purged(long completeUpTo, List<String> unmatched, Map<String, String> refused) implements StoreMessage {

@@ -117,7 +117,7 @@ final class StorePurges {
         return unmatched;
     }
 
-    /** Extends the purges to messages that are older than their place in this store's log, as another store's mark or a failed write shows. In the caller's transaction. */
+    /** Applies the known purges to messages that have received an earlier stamp, from another store's mark or from a failed write. In the caller's transaction. */
     void marked(long stream, String topic, long last, long stamp) throws SQLException {
         boolean covered = stamp <= stampOf(topic)
                 || sql.query("SELECT * FROM purges WHERE pattern = 1 AND stamp >= ?", StorePurges::read, stamp).stream()
@@ -127,7 +127,7 @@ final class StorePurges {
         }
     }
 
-    /** The new revision tells subscriptions, which could otherwise still get the messages from the memory of other nodes. */
+    /** The new revision notifies subscriptions, which could otherwise get the messages from other nodes' memory. */
     private void purgeUpTo(long stream, long last) throws SQLException {
         if (last > sql.number("SELECT purged FROM streams WHERE id = ?", stream)) {
             long revision = clock.next();

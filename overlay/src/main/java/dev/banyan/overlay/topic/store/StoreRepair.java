@@ -20,7 +20,7 @@ final class StoreRepair {
     private final StoreClient client;
     private final KnownStore peer;
 
-    /** The peer as the database records its progress, which starts again if the topics for which it is listed change. */
+    /** The peer's key in the progress tables. It changes with the peer's listed topics, which restarts the copy. */
     private final KnownStore progressKey;
 
     private @Nullable Runnable next = this::resume;
@@ -52,7 +52,7 @@ final class StoreRepair {
         pausedNanos = host.nanos();
     }
 
-    /** What one round has learned about the database does not hold for its replacement. */
+    /** Restarts the round if the access fails, or if the database has been replaced since the round began. */
     private <T> void access(TopicStore.Access<T> access, Consumer<T> result) {
         long id = storeId;
         store.<Runnable>access(
@@ -116,7 +116,7 @@ final class StoreRepair {
             } else if (page.more()) {
                 copy(page);
             } else {
-                // The newest messages are probably on their way here.
+                // Live delivery will probably bring the newest messages during the pause.
                 pause(() -> copy(page));
             }
         });

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 final class StoreSalvage implements AutoCloseable {
     private static final int BATCH_BYTES = 1 << 20;
 
-    /** More than the rows of one page. Beyond so many unreadable rows, the search takes steps that double. */
+    /** After this many unreadable rows, which is more than one page holds, the search doubles its step each time. */
     private static final int SINGLE_STEPS_MAX = 4096;
 
     private static final int STREAMS_MAX = 200_000;
@@ -23,7 +23,7 @@ final class StoreSalvage implements AutoCloseable {
     private long after;
     private boolean ended;
 
-    /** The streams whose last chunk has not been read. Their ends come last, because an earlier one would give all of a stream's messages one stamp. */
+    /** The streams whose last chunk is unread. Their ends are written last, or all messages of a stream would get one stamp. */
     private final Map<StreamKey, StoreUpdate> unfinished = new HashMap<>();
 
     private final List<UnwrittenUpdates.Arrival> marks = new ArrayList<>();

@@ -3,14 +3,14 @@ package dev.banyan.overlay.topic.store;
 import java.sql.SQLException;
 import java.util.concurrent.TimeUnit;
 
-/** Removes what deleted messages have left in the file and its log, and returns free pages to the file system. Blocks; one thread at a time. */
+/** Erases the remains of deleted messages in the file and its log, and returns free pages to the file system. Blocks; one thread at a time. */
 final class StoreScrubber {
     /** The counter that purges raise, and that is 0 once they have left nothing in the file or its log. */
     static final String UNSCRUBBED = "unscrubbed";
 
     private static final int FREE_PAGES_MAX = 1024;
 
-    /** In one transaction, whose log must fit on a disk that is nearly full. */
+    /** The space that one transaction frees. Its log must fit on a nearly full disk. */
     private static final int SHRINK_BYTES = 1 << 20;
 
     /** The log holds earlier versions of pages until it is truncated. */
@@ -29,7 +29,7 @@ final class StoreScrubber {
     /** The value of {@link #UNSCRUBBED} that the current pass accounts for. */
     private long passPurges;
 
-    /** Where the current pass continues; 0 if there is none. */
+    /** The page at which the current pass continues; 0 if there is no pass. */
     private long page;
 
     StoreScrubber(Sqlite sql) {

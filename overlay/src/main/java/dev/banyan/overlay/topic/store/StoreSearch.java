@@ -7,11 +7,11 @@ import java.util.function.Consumer;
 
 /** Asks one store after the other for the next messages of a stream. */
 final class StoreSearch {
-    /** Whether messages that were not found can still turn up. Ordered by how long to wait. */
+    /** Whether messages that were not found can still appear. Ordered by how long to wait. */
     enum Outlook {
         /** Every store is past them. */
         GONE,
-        /** Some store has not heard of them yet. */
+        /** Some store has not received them yet. */
         IN_FLIGHT,
         /** Some store that may have them is offline, or has been failing for long. */
         UNREACHABLE,
@@ -20,8 +20,6 @@ final class StoreSearch {
     }
 
     /**
-     * The outcome.
-     *
      * @param chunks the earliest messages that some store has
      * @param tooEarly see {@link StoreMessage.Content#tooEarly}
      * @param missingTo the end of the missing range to which the outlook applies

@@ -43,7 +43,6 @@ final class StoreService {
     final CompletableFuture<Void> closed = new CompletableFuture<>();
 
     private final StateTable<KnownStore> table;
-
     private final StoreCalls calls;
     private final StoreClient client;
     private final @Nullable ClockHandshake handshake;
@@ -84,7 +83,7 @@ final class StoreService {
         this.store = settings.patterns().isEmpty() ? null : open(host, StoreVolume.of(wiring.budget()), catalog);
         String address = TopicFilter.INTERNAL_PREFIX
                 + Long.toHexString(ThreadLocalRandom.current().nextLong());
-        // A node that has stopped storing says so, or the others would wait for it.
+        // A node that has stopped storing announces that, or the others would wait for it.
         boolean advertises = store != null
                 || catalog.all().stream().anyMatch(known -> known.node().equals(wiring.node()));
         this.self = advertises
@@ -148,7 +147,6 @@ final class StoreService {
         }
     }
 
-    /** Starts storing, and following the other stores. */
     void start() {
         table.onChange(change -> host.loop().execute(this::storesChanged));
         host.loop().execute(() -> {

@@ -17,15 +17,15 @@ final class StoreSpace {
 
     private static final int HEADROOM_DIVISOR = 8;
 
-    /** Deleted in one transaction, which needs about as much log. */
+    /** The most that one transaction deletes. It needs about as much space for its log. */
     private static final long STEP_BYTES_MAX = 1 << 20;
 
     private static final long STEP_BYTES_MIN = 64 << 10;
 
-    /** Half of what a migration takes at any size: 19 pages for its tables and indexes, and 43 pages of log. */
+    /** Half of a migration's fixed space, which is 19 pages for its tables and indexes, and 43 pages of log. */
     private static final long MIGRATION_BASE_BYTES = 512 << 10;
 
-    /** What a migration adds for each chunk and each stream. */
+    /** The space that a migration adds for each chunk and each stream. */
     private static final int MIGRATION_ROW_BYTES = 72;
 
     /** Streams with long names take more. */
@@ -101,7 +101,7 @@ final class StoreSpace {
         }
     }
 
-    /** Returns up to so many bytes to the file system. Deletes only the messages beyond {@code banyan.topic.durable-max-bytes}. */
+    /** Returns up to {@code bytes} to the file system. Deletes only the messages beyond {@code banyan.topic.durable-max-bytes}. */
     private void shrink(Sqlite sql, long bytes) throws SQLException {
         StoreExpiry expiry = new StoreExpiry(sql, host.settings());
         long target = sql.sizeBytes() - bytes;
@@ -119,7 +119,7 @@ final class StoreSpace {
         }
     }
 
-    /** Has the next {@link #prepareMigration} make more room. */
+    /** Raises the estimate for the next {@link #prepareMigration}. */
     void migrationDidNotFit() {
         migrationRowBytes = Math.min(2 * migrationRowBytes, MIGRATION_ROW_BYTES_MAX);
     }

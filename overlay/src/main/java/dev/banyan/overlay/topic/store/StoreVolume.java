@@ -19,7 +19,7 @@ interface StoreVolume {
 
     Room room(Path directory);
 
-    /** Evicts the node's dispensable content, and returns whether so many bytes are then free beyond the reserve. */
+    /** Evicts the node's dispensable content. Returns whether {@code spareBytes} are then free beyond the reserve. */
     default boolean reclaim(Path directory, long spareBytes) {
         return false;
     }

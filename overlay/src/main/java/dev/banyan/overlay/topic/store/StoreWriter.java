@@ -33,7 +33,7 @@ final class StoreWriter {
     /**
      * Applies all updates or none, with one sync.
      *
-     * @param delayed those of the messages whose first write failed
+     * @param delayed the arrivals of the messages whose first write failed
      */
     void write(List<StoreUpdate> updates, List<UnwrittenUpdates.Arrival> delayed, long nowMillis) throws SQLException {
         Collection<StreamBatch> batches = StreamBatch.group(updates, clock);

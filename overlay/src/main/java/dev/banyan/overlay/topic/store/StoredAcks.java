@@ -32,7 +32,7 @@ public final class StoredAcks implements StoreContext.Activity {
      */
     private record Decided(long from, long to, long stamp, List<Runnable> results) {}
 
-    /** What one run of a store has said. */
+    /** The responses of one store since its last start. */
     private static final class Replica {
         StoreMessage.Confirmed confirmed = new StoreMessage.Confirmed(NumberRanges.NONE, 0, "", 0);
         boolean asked;
@@ -40,7 +40,7 @@ public final class StoredAcks implements StoreContext.Activity {
         /** Outlives {@link #failure}, so that a timeout can name it. */
         String lastFailure = "";
 
-        /** Why the last request failed, until the next tick repeats it. */
+        /** The cause of the last request's failure, until the next tick repeats it. */
         @Nullable
         String failure;
 
@@ -99,7 +99,7 @@ public final class StoredAcks implements StoreContext.Activity {
         }
     }
 
-    /** Fails what is not confirmed, because the publisher has failed. Any thread. */
+    /** Fails the unconfirmed messages, because the publisher has failed. Any thread. */
     public void fail(String reason) {
         context.host.loop().execute(() -> {
             stopReason = reason;
@@ -180,9 +180,9 @@ public final class StoredAcks implements StoreContext.Activity {
         replicas.forEach(this::ask);
     }
 
-    /** A store that has the messages stamps later ones higher anyway. */
+    /** Skips the stores that have the messages, because they give later ones a higher stamp anyway. */
     private boolean hasPassedFence(Decided messages) {
-        // Asking for the newest stamp lets all that wait share the request.
+        // Requesting the newest stamp lets all waiting ranges share one request.
         long newest = Math.max(messages.stamp(), decided.getLast().stamp());
         boolean passed = true;
         for (KnownStore store : fenced) {

@@ -18,9 +18,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The life of a subscription to stored topics: it finds the stores, claims its name, fixes its start, and then runs a {@link StreamMerger}. */
+/** A subscription to stored topics. It finds the stores, claims its name, fixes its start, and runs a {@link StreamMerger}. */
 public final class StoredSubscription implements IncomingStreams {
-    /** A cancelled subscription releases its name when its listener returns. */
+    /** The wait for a name in use, because a cancelled subscription releases it only when its listener returns. */
     private static final Duration HANDOVER = Duration.ofSeconds(2);
 
     private final StoreContext context;
@@ -86,7 +86,8 @@ public final class StoredSubscription implements IncomingStreams {
         if (saved.isPresent()) {
             run(opened, new StartAt(1));
         } else if (cursor.isPresent()) {
-            // The stores have all that nodes retain, and need no lookup for each retained stream.
+            // If a store has all the topics, live delivery can start at the latest message, which saves a lookup for
+            // each retained stream.
             boolean covered = context.catalog.isFullyStored(request.key());
             ReplayCursor.now(
                     context,

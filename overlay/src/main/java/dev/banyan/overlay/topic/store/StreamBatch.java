@@ -11,7 +11,8 @@ import java.util.TreeMap;
 /**
  * The updates of one stream within a transaction.
  *
- * @param stamps by the number that ends it, the stamp of each run of updates that no other stream interrupts; they keep the order of arrival
+ * @param stamps one for each consecutive run of this stream's updates, by its last message number. They preserve the
+ *     order of arrival across streams
  */
 record StreamBatch(StreamKey stream, List<StoreUpdate> updates, NavigableMap<Long, Long> stamps) {
 

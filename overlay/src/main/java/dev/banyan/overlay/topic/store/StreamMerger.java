@@ -26,13 +26,13 @@ final class StreamMerger implements StoreListing.Owner, LogReader.Owner, ChunkFe
 
     private static final Duration RETRY = Duration.ofSeconds(1);
 
-    /** With more streams waiting, live ones are left to the listing, and the listing pauses. */
+    /** If more streams wait, new live ones are ignored until a listing finds them, and the listing pauses. */
     private static final int BACKLOG_MAX = 4096;
 
     /** With more turns, a subscription counts as having a backlog. */
     private static final int TURNS_MAX = 65_536;
 
-    /** The end of a stream is not signed, so on restricted topics this many closed ones can still continue. */
+    /** On restricted topics, this many closed streams keep their bookmarks, because their ends are not signed. */
     private static final int CLOSED_KEPT = 1024;
 
     /** The end of a stream as a relay has stated it. */
@@ -55,10 +55,10 @@ final class StreamMerger implements StoreListing.Owner, LogReader.Owner, ChunkFe
     /** The streams with messages that have no turn. */
     private final Set<MergedStream> waiting = new LinkedHashSet<>();
 
-    /** The streams that have not reached what was listed. */
+    /** The streams with listed messages that have not been delivered. */
     private final Set<MergedStream> behindListing = new LinkedHashSet<>();
 
-    /** Those that no store has listed yet; at most {@link #BACKLOG_MAX}. */
+    /** The claimed ends that no store has listed yet; at most {@link #BACKLOG_MAX}. */
     private final Map<StreamKey, ClaimedEnd> claimedEnds = new LinkedHashMap<>();
 
     private final StartAt start;
@@ -141,7 +141,7 @@ final class StreamMerger implements StoreListing.Owner, LogReader.Owner, ChunkFe
         return !firstPass && log.isCaughtUp();
     }
 
-    /** Lets the log decide the order of all that has not been delivered, because live delivery has missed something. */
+    /** Returns to the stored order for all undelivered messages, because live delivery has missed something. */
     private void catchUp() {
         if (log.isCaughtUp()) {
             for (MergedStream stream : turns.withdrawLive()) {
@@ -280,7 +280,7 @@ final class StreamMerger implements StoreListing.Owner, LogReader.Owner, ChunkFe
 
     private void update(StreamKey key, Consumer<MergedStream> change) {
         if (!streams.containsKey(key.publisher())) {
-            // It may have been left to the listing.
+            // The stream may have been ignored because of BACKLOG_MAX.
             started(key, 1);
         }
         MergedStream stream = find(key);
@@ -408,7 +408,7 @@ final class StreamMerger implements StoreListing.Owner, LogReader.Owner, ChunkFe
         }
     }
 
-    /** What the log lacks is on stores that keep no order, or on its way to the stores. */
+    /** Queues the messages without marks, which are on stores that keep no order, or have not reached a store yet. */
     @Override
     public void caughtUp() {
         record Arrival(MergedStream stream, MergedStream.Buffered buffered) {}
@@ -467,7 +467,6 @@ final class StreamMerger implements StoreListing.Owner, LogReader.Owner, ChunkFe
         return streams.containsKey(bookmark.stream.publisher());
     }
 
-    /** See {@link ReadPosition#makeRoom}. */
     boolean makeRoom() {
         return position.makeRoom(this::isInUse);
     }
@@ -562,7 +561,7 @@ final class StreamMerger implements StoreListing.Owner, LogReader.Owner, ChunkFe
         return waiting.isEmpty() && turns.isIdle();
     }
 
-    /** Hands over what is buffered and in order. A durable name gets it the next time instead. */
+    /** Delivers the buffered messages that are in order. A durable name instead gets them in its next subscription. */
     void flush() {
         if (output.acknowledges) {
             caughtUp();

@@ -10,7 +10,6 @@ import java.util.Optional;
 /** A row of the table {@code streams}. */
 record StreamRow(long id, StreamSummary summary, long bytes, long expired, long expiredMicros, Removed removed) {
     static StreamRow read(ResultSet row) throws SQLException {
-
         NumberRanges synced = NumberRanges.decode(Objects.requireNonNullElse(row.getBytes("synced"), new byte[0]));
         Removed removed = new Removed(row.getLong("purged"), row.getLong("trimmed"));
         StreamSummary summary = new StreamSummary(

@@ -4,15 +4,15 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a store knows of one stream.
+ * A store's state of one stream.
  *
- * @param revision of the store, when it last added to the stream
+ * @param revision the store's revision at its last change to the stream
  * @param synced the messages that the store has synced, including those that have expired since
  * @param last the highest number that is known to exist
  * @param micros the latest publication time; {@link #UNKNOWN_TIME} if the store has seen no message
  * @param stamp of the last message, see {@link StoreLog}; 0 from a store that keeps no order
  * @param content all stored messages, if they are few and were requested
- * @param removed null for nothing
+ * @param removed null if no message is removed
  */
 record StreamSummary(
         StreamKey stream,

@@ -105,7 +105,7 @@ final class TopicStore {
         recovered = task;
     }
 
-    /** Records that messages may have passed the store unnoticed, so that subscriptions do not rely on it for that time. Any thread. */
+    /** Records that the store may have missed messages, so that subscriptions do not rely on it for that time. Any thread. */
     void interrupted() {
         disk.execute(() -> {
             epochRun++;
@@ -119,7 +119,7 @@ final class TopicStore {
             file.database().heartbeat(host.millis(), interruptionUnsaved);
             interruptionUnsaved = false;
         } catch (SQLException e) {
-            // The next one repeats it, and writes of messages report the state of the disk.
+            // The next heartbeat retries, and writes of messages report the state of the disk.
             LOG.debug("cannot record that the store is running: {}", e.getMessage());
         }
     }
@@ -160,7 +160,7 @@ final class TopicStore {
         return cause;
     }
 
-    /** @param done gets whether the updates are synced */
+    /** @param done receives whether the updates were synced */
     void write(List<StoreUpdate> updates, Consumer<Boolean> done) {
         writes.add(new Write(updates, done));
         disk.execute(this::commit);
@@ -322,7 +322,7 @@ final class TopicStore {
                 : new FailedWrite(request.to(), "its banyan.topic.from does not list " + publisher + " for the topic");
     }
 
-    /** Returns false if the waiter is to wait longer. */
+    /** Responds to a waiter and returns true, unless it must wait longer. */
     private boolean answer(Waiter waiter) {
         StoreMessage.Confirm request = waiter.request();
         try {

@@ -24,7 +24,7 @@ final class TurnQueue {
         final long from;
         final boolean stored;
 
-        /** Whether it has its place from the arrival of live chunks, which the stored order can override. */
+        /** Whether it was queued on the arrival of live chunks, in which case the stored order can replace it. */
         final boolean live;
 
         /** Whether it is a further attempt for a stalled stream. */
@@ -62,7 +62,7 @@ final class TurnQueue {
 
     /**
      * @param served is called when a turn of a stream has ended
-     * @param responded has {@link #serve} called again
+     * @param responded asks the owner to call {@link #serve} again
      */
     TurnQueue(StoreContext context, MergedStream.Output output, Consumer<MergedStream> served, Runnable responded) {
         this.context = context;
@@ -89,7 +89,7 @@ final class TurnQueue {
         }
     }
 
-    /** Gives a stream another turn for what it was to deliver. */
+    /** Queues a stream's undelivered messages again. */
     void repeat(MergedStream stream) {
         stream.queued = stream.sent;
         add(stream, stream.bookmark.known, false);
@@ -134,7 +134,7 @@ final class TurnQueue {
         return stalled;
     }
 
-    /** Tries the stores again for all that they could not supply. */
+    /** Resumes after a failure, and queues a new attempt for each stalled stream. */
     void retry() {
         paused = false;
         if (retries == 0) {
@@ -156,7 +156,7 @@ final class TurnQueue {
                 end(turn);
                 if (turn.retry) {
                     stalled.remove(stream);
-                    // It may have lost further turns meanwhile.
+                    // Further turns of the stream may have been dropped while it was stalled.
                     long goal = stream.goal;
                     if (goal > stream.sent) {
                         turns.addFirst(new Turn(stream, stream.sent + 1, goal, false));
@@ -279,7 +279,7 @@ final class TurnQueue {
             stall(turn);
         } else {
             stream.giveUpTo(Math.min(finding.missingTo(), stream.holeEnd()));
-            // Asking again could find them expired too, and so on forever.
+            // Deliver these chunks now: by the next request they could have expired too, and so on forever.
             finding.chunks().forEach(chunk -> stream.send(chunk, turn.upTo));
         }
     }
@@ -304,7 +304,7 @@ final class TurnQueue {
         cancelled = true;
     }
 
-    /** Hands over what is held and in order, regardless of credit. */
+    /** Delivers all that is buffered and in order, regardless of credit. */
     void flush() {
         for (Turn turn : turns) {
             boolean sending = true;

@@ -54,7 +54,7 @@ final class UnwrittenUpdates {
         return extents.isEmpty();
     }
 
-    /** Whether there were more streams than it can name. */
+    /** Whether updates were dropped, because they concerned more than {@link #STREAMS_MAX} streams. */
     boolean hasOverflowed() {
         return overflowed;
     }

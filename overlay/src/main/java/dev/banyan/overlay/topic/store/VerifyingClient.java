@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * then looks like one that lacks it, so the caller turns to the other stores.
  */
 final class VerifyingClient implements StoreClient {
-    /** How far a read continues beyond its range in search of the signature of its last messages. */
+    /** The number of messages that are read beyond a range in search of the signature of its last messages. */
     private static final int READ_AHEAD = 1024;
 
     private final StoreHost host;
@@ -96,7 +96,6 @@ final class VerifyingClient implements StoreClient {
         return verification.result();
     }
 
-    /** The verification of one read. */
     private final class Verification {
         private final KnownStore store;
         private final StoreMessage.Read read;
@@ -127,7 +126,7 @@ final class VerifyingClient implements StoreClient {
             });
         }
 
-        /** Only this node's store and the listed ones are believed, because other responses are not signed. */
+        /** Trusts only the time from this node's store or a listed one, because other responses are not signed. */
         private Instant storedAt() {
             String topic = read.stream().topic();
             boolean trusted = store.node().equals(host.node())
@@ -159,7 +158,7 @@ final class VerifyingClient implements StoreClient {
             first = first == null ? content : first;
             for (Chunk chunk : content.chunks()) {
                 if (chunk.first() > reached) {
-                    // The reader would drop what it holds, although a signature can follow a hole.
+                    // Restarting the reader would drop its held messages, although their signature can follow a hole.
                     if (reader.heldCount() == 0) {
                         reader.begin(chunk.first() - 1);
                     }
