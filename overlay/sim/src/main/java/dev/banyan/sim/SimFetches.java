@@ -178,7 +178,7 @@ public final class SimFetches {
         final List<TransferCoordinator.Call> calls = new ArrayList<>();
 
         @Override
-        public void tellDirectory(FetchEffect.TellDirectory effect) {
+        public void tellCoordinator(FetchEffect.TellCoordinator effect) {
             calls.add(effect.call());
         }
 

@@ -1,13 +1,13 @@
 package dev.banyan.overlay.deploy;
 
 import dev.banyan.overlay.DeploymentBusyException;
+import dev.banyan.overlay.base.BoundedMap;
 import dev.banyan.overlay.deploy.common.DeployContext;
 import dev.banyan.overlay.deploy.core.Attribution;
 import dev.banyan.overlay.deploy.core.Generation;
 import dev.banyan.overlay.deploy.core.RequestQueue;
 import dev.banyan.overlay.deploy.records.DeploymentKey;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -24,7 +24,7 @@ final class RemoteRequests {
 
     // Guarded by this object.
     private final Map<DeploymentKey, RequestQueue> queues = new HashMap<>();
-    private final Map<String, CompletableFuture<OperatorCommands.Started>> results = new LinkedHashMap<>();
+    private final Map<String, CompletableFuture<OperatorCommands.Started>> results = new BoundedMap<>(RESULTS_MAX);
 
     RemoteRequests(DeployContext context) {
         this.context = context;
@@ -48,9 +48,6 @@ final class RemoteRequests {
                 return CompletableFuture.completedFuture(new OperatorCommands.Started(id, List.of()));
             }
             results.put(id, result);
-            if (results.size() > RESULTS_MAX) {
-                results.remove(results.keySet().iterator().next());
-            }
         }
         var unused = CompletableFuture.completedFuture(command)
                 .thenCompose(Supplier::get)

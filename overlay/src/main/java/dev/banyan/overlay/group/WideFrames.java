@@ -1,8 +1,8 @@
 package dev.banyan.overlay.group;
 
+import dev.banyan.overlay.base.BoundedMap;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.LinkedHashSet;
 import java.util.Set;
 
 /**
@@ -21,7 +21,7 @@ final class WideFrames {
     /** The number of IDs that are kept to drop duplicates, because a tree can have a transient cycle. */
     private static final int REMEMBERED_MAX = 1024;
 
-    private final Set<Long> relayed = new LinkedHashSet<>();
+    private final Set<Long> relayed = BoundedMap.newSet(REMEMBERED_MAX);
 
     static boolean isWide(int type) {
         return type == FOR_ROOT || type == FOR_ALL;
@@ -35,9 +35,6 @@ final class WideFrames {
         }
         if (payload.length > BYTES_MAX || !relayed.add(ByteBuffer.wrap(payload).getLong())) {
             return false;
-        }
-        if (relayed.size() > REMEMBERED_MAX) {
-            relayed.remove(relayed.iterator().next());
         }
         return true;
     }

@@ -344,7 +344,7 @@ public final class OverlayNode implements Overlay {
 
     /** The bytes that download clients have received. */
     ServedBytes servedBytes() {
-        return services.fetch().ifStarted().map(started -> started.given()).orElseGet(ServedBytes::new);
+        return services.fetch().ifStarted().map(started -> started.served()).orElseGet(ServedBytes::new);
     }
 
     /** The event loops and the timer, each of which has one thread. */

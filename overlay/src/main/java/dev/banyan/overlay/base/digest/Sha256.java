@@ -1,6 +1,10 @@
 package dev.banyan.overlay.base.digest;
 
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
+import java.security.DigestOutputStream;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
@@ -24,6 +28,15 @@ public final class Sha256 {
     /** The digest of a text in UTF-8, as 64 hexadecimal digits. */
     public static String hex(String text) {
         return hex(text.getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** Reads a stream to its end and closes it. Returns its digest as 64 hexadecimal digits. */
+    public static String hex(InputStream content) throws IOException {
+        MessageDigest digest = create();
+        try (content) {
+            content.transferTo(new DigestOutputStream(OutputStream.nullOutputStream(), digest));
+        }
+        return HexFormat.of().formatHex(digest.digest());
     }
 
     /** Formats a hash as {@link #PREFIX} and hexadecimal digits. */

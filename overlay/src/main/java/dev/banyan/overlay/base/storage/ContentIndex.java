@@ -2,20 +2,15 @@ package dev.banyan.overlay.base.storage;
 
 import dev.banyan.overlay.base.digest.Sha256;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
-import java.security.DigestInputStream;
-import java.security.MessageDigest;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -110,10 +105,9 @@ public final class ContentIndex {
 
     /** Whether a file can be read and has this SHA-256, given in hexadecimal digits. */
     public static boolean hasDigest(Path file, String hex) {
-        MessageDigest digest = Sha256.create();
-        try (InputStream in = new DigestInputStream(Files.newInputStream(file, LinkOption.NOFOLLOW_LINKS), digest)) {
-            in.transferTo(OutputStream.nullOutputStream());
-            return HexFormat.of().formatHex(digest.digest()).equals(hex);
+        try {
+            return Sha256.hex(Files.newInputStream(file, LinkOption.NOFOLLOW_LINKS))
+                    .equals(hex);
         } catch (IOException e) {
             return false;
         }

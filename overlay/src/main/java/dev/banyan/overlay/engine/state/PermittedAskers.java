@@ -1,5 +1,6 @@
 package dev.banyan.overlay.engine.state;
 
+import dev.banyan.overlay.base.BoundedMap;
 import dev.banyan.overlay.base.digest.FieldWriter;
 import dev.banyan.overlay.engine.state.core.StateMessage;
 import dev.banyan.overlay.engine.state.core.Value;
@@ -7,7 +8,6 @@ import dev.banyan.overlay.net.security.MessageSignatures.Kind;
 import dev.banyan.overlay.net.security.MessageSignatures.Verdict;
 import dev.banyan.overlay.net.security.NodeNames;
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.LongSupplier;
 
@@ -36,7 +36,7 @@ final class PermittedAskers {
 
     private final QuerySignatures signatures;
     private final LongSupplier nanoClock;
-    private final Map<Long, Held> held = new LinkedHashMap<>();
+    private final Map<Long, Held> held = new BoundedMap<>(HELD_MAX);
 
     PermittedAskers(QuerySignatures signatures, LongSupplier nanoClock) {
         this.signatures = signatures;
@@ -56,9 +56,6 @@ final class PermittedAskers {
         held.put(
                 query.id(),
                 new Held(query, askers, AskerProof.token(signatures.self(), challenge), nanoClock.getAsLong()));
-        if (held.size() > HELD_MAX) {
-            held.remove(held.keySet().iterator().next());
-        }
         return new Outcome(Outcome.Type.CHALLENGE, challenge);
     }
 

@@ -25,7 +25,6 @@ public final class BlockChecksums {
         return (contentBytes + BLOCK_BYTES - 1) / BLOCK_BYTES * Integer.BYTES;
     }
 
-    /** Returns the checksum of a block. */
     public static int of(byte[] bytes, int offset, int length) {
         CRC32 checksum = new CRC32();
         checksum.update(bytes, offset, length);

@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 /** One reader's access to a source of content, in blocks. One thread reads; any thread may close it, which ends a wait. */
 interface BlockSource extends AutoCloseable {
     /**
-     * A block that was read.
+     * The identity of a block that no validator covers.
      *
      * @param digest its SHA-256
      * @param copy equal for blocks of the same file or response
@@ -20,7 +20,7 @@ interface BlockSource extends AutoCloseable {
     /**
      * Reads exactly {@code length} bytes, waiting for them. The last block is returned only when the whole content is verified.
      *
-     * @return what identifies the block; null if a strong validator proves that every source has the same bytes
+     * @return the block's identity; null if a strong validator proves that every source has the same bytes
      */
     @Nullable
     Unproven read(long position, int length, byte[] into, int offset) throws IOException;

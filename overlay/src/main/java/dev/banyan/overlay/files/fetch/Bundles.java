@@ -1,6 +1,7 @@
 package dev.banyan.overlay.files.fetch;
 
 import dev.banyan.overlay.FetchedContent.From;
+import dev.banyan.overlay.base.BoundedMap;
 import dev.banyan.overlay.engine.bulk.coordinator.Bundle;
 import dev.banyan.overlay.engine.bulk.coordinator.CoordinatorEffect;
 import dev.banyan.overlay.files.fetch.cache.BundleContent;
@@ -14,7 +15,6 @@ import java.io.InputStream;
 import java.io.InterruptedIOException;
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -27,7 +27,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The shell of a node's {@link BundleJob}s. They put verified blobs into the cache, and authorize no client. Any thread, except where noted.
+ * The shell of a node's {@link BundleJob}s. A job caches verified blobs, but authorizes no client. Any thread, except
+ * where noted.
  */
 public final class Bundles {
     private static final Logger LOG = LoggerFactory.getLogger(Bundles.class);
@@ -57,7 +58,7 @@ public final class Bundles {
     private final Map<String, Job> byKey = new HashMap<>();
 
     /** The sources of the parts that no client has read yet, oldest first. Guarded by itself. */
-    private final Map<String, From> unread = new LinkedHashMap<>();
+    private final Map<String, From> unread = new BoundedMap<>(UNREAD_MAX);
 
     private volatile long resumeNanos;
 
@@ -147,7 +148,7 @@ public final class Bundles {
         }
     }
 
-    /** Returns the source of a cached blob: for its first reader, that is where its job got it. */
+    /** Returns the source of a cached blob. Its first reader is given the source from which the bundle came. */
     From takeSource(String key) {
         synchronized (unread) {
             return Objects.requireNonNullElse(unread.remove(key), From.STORE);
@@ -160,14 +161,12 @@ public final class Bundles {
             boolean hasAny =
                     resources.store().isPresent() && bundle.parts().stream().anyMatch(this::holds);
             boolean hasAll = hasAny && BundleContent.isCached(store(), bundle);
-            wiring.group()
-                    .later(() -> wiring.tell((coordinator, now) -> hasAny
-                            ? coordinator.lookedUp(
-                                    now, key, hasAll && bundle.scope().equals(coordinator.bundleScope()))
-                            : coordinator.lacksAllParts(now, key)));
+            wiring.tellLater((coordinator, now) -> hasAny
+                    ? coordinator.lookedUp(now, key, hasAll && bundle.scope().equals(coordinator.bundleScope()))
+                    : coordinator.lacksAllParts(now, key));
         };
         if (!resources.downloads().offer(search)) {
-            wiring.group().later(() -> wiring.tell((coordinator, now) -> coordinator.lookedUp(now, key, false)));
+            wiring.tellLater((coordinator, now) -> coordinator.lookedUp(now, key, false));
         }
     }
 
@@ -229,14 +228,11 @@ public final class Bundles {
         }
         synchronized (unread) {
             unread.put(key, source);
-            if (unread.size() > UNREAD_MAX) {
-                unread.remove(unread.keySet().iterator().next());
-            }
         }
         return true;
     }
 
-    /** Its monitor guards the state. */
+    /** One bundle in progress. Its monitor guards {@link #state}. */
     private final class Job {
         final List<Bundle.Part> parts;
         final AtomicBoolean hasProgressed = new AtomicBoolean();

@@ -42,7 +42,6 @@ final class CacheLookups {
         return lookup;
     }
 
-    /** Marks the open lookups of a key as stale. */
     void invalidate(String key) {
         for (Lookup lookup : open) {
             if (lookup.key.equals(key)) {

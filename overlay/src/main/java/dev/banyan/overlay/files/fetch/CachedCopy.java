@@ -32,7 +32,7 @@ record CachedCopy(Opener opener, long bytes, LongSupplier verifiedBytes, Supplie
         this(() -> store.open(key, () -> {}), bytes, () -> bytes, () -> From.STORE, lost);
     }
 
-    /** Returns this copy with the source of a bundle. That is taken on first use, because read-ahead never reads its result. */
+    /** Takes the source from a bundle's job. That happens on first use, because read-ahead never reads its result. */
     CachedCopy attributedTo(Supplier<From> takeSource) {
         return new CachedCopy(opener, bytes, verifiedBytes, new Lazy<>(takeSource), lost);
     }

@@ -19,7 +19,7 @@ final class ContentReader extends BlockInputStream {
     private long position;
     /** 0 until the first read. */
     private int blockBytes;
-    /** The copy that is known to have all blocks that were delivered before {@link #position}. */
+    /** The copy that is known to match every block delivered before {@link #position}. */
     private @Nullable Object comparedCopy;
 
     /** The block at {@link #position}, for reads that are smaller. */
@@ -54,7 +54,7 @@ final class ContentReader extends BlockInputStream {
             System.arraycopy(buffer, (int) (position - start), into, offset, count);
         }
         result.commit();
-        result.wiring().given().add(result.from(), count);
+        result.wiring().served().add(result.from(), count);
         position += count;
         return count;
     }

@@ -50,7 +50,7 @@ final class Download {
         this.failed = failed;
     }
 
-    /** Of the transfer that carries the content. */
+    /** The header of the transfer that carries the content. */
     TransferHeader header() {
         return header;
     }

@@ -34,7 +34,7 @@ final class FetchPool implements Executor {
 
     private final ThreadPoolExecutor threads;
 
-    /** @param work what the threads do, for the message of a rejection */
+    /** @param work a plural noun for the tasks, for the message of a rejection */
     FetchPool(String threadName, int threadsMax, String work) {
         this.threads = new ThreadPoolExecutor(
                 0,

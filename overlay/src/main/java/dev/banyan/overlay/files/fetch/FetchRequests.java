@@ -36,15 +36,14 @@ public final class FetchRequests {
     /** Content can enter and leave the cache between the lookup and the event loop's turn. */
     private static final int LOOKUPS_MAX = 4;
 
-    /** Blocking work. */
     @FunctionalInterface
     interface Task<T> {
         T run() throws IOException;
     }
 
     @FunctionalInterface
-    private interface Miss {
-        /** Empty if the content has entered the cache meanwhile. */
+    private interface AfterMiss {
+        /** Requests content after a cache miss. Empty if it has entered the cache meanwhile. */
         Optional<SharedCopy> join(CacheLookups.Lookup lookup) throws SharedCopy.Failure;
     }
 
@@ -69,7 +68,6 @@ public final class FetchRequests {
         this.resources = resources;
     }
 
-    /** Returns the jobs that fetch small blobs together. */
     public Bundles bundles() {
         return fetches.bundles();
     }
@@ -357,7 +355,7 @@ public final class FetchRequests {
         return cachedOr(key, lookup -> onLoop(answer -> fetches.inquire(lookup, null, answer)));
     }
 
-    private SharedCopy cachedOr(String key, Miss miss) throws SharedCopy.Failure {
+    private SharedCopy cachedOr(String key, AfterMiss miss) throws SharedCopy.Failure {
         try {
             bundles().await(key);
         } catch (InterruptedIOException e) {
@@ -395,7 +393,6 @@ public final class FetchRequests {
         }
     }
 
-    /** See {@link dev.banyan.overlay.files.transfers.TransferHistory#deliveriesOf}. */
     OptionalInt deliveriesOf(String key) {
         return wiring.history().deliveriesOf(wiring.self(), key);
     }
@@ -414,9 +411,9 @@ public final class FetchRequests {
         return noRoom;
     }
 
-    private <T> T onLoop(Consumer<CompletableFuture<T>> how) throws SharedCopy.Failure {
+    private <T> T onLoop(Consumer<CompletableFuture<T>> query) throws SharedCopy.Failure {
         try {
-            return group.ask(how).join();
+            return group.ask(query).join();
         } catch (CompletionException e) {
             Throwable cause = e.getCause() == null ? e : e.getCause();
             throw cause instanceof SharedCopy.Failure known

@@ -31,7 +31,7 @@ public final class FetchResources implements AutoCloseable {
     private final OriginSettings settings;
     private final FetchPool blocking;
     private final FetchPool downloads;
-    private final ServedBytes given = new ServedBytes();
+    private final ServedBytes served = new ServedBytes();
     private final Optional<ContentCache> store;
     private final DiskBudget budget;
     private final StoredBlobs blobs;
@@ -49,16 +49,15 @@ public final class FetchResources implements AutoCloseable {
         this.blobs = new StoredBlobs(budget.index());
         this.blocking = new FetchPool("banyan-" + name + "-fetch", CLIENT_THREADS_MAX, "download clients");
         this.downloads = new FetchPool("banyan-" + name + "-download", DOWNLOAD_THREADS_MAX, "downloads");
-        this.wiring = new FetchWiring(this::origin, blocking, given, System::nanoTime, Retries::pause);
+        this.wiring = new FetchWiring(this::origin, blocking, served, System::nanoTime, Retries::pause);
         this.migration = store.filter(cache -> cache.directory().toFile().isDirectory())
                 .map(cache -> CompletableFuture.runAsync(
                         () -> CacheMigration.upgradeKeys(cache, settings.http().sharing()), downloads))
                 .orElseGet(() -> CompletableFuture.completedFuture(null));
     }
 
-    /** Counts the bytes that clients of this node receive. */
-    public ServedBytes given() {
-        return given;
+    public ServedBytes served() {
+        return served;
     }
 
     /** Runs the blocking work of clients: requests to origins, and reads. Rejects a task if all its threads are busy. */
@@ -71,7 +70,6 @@ public final class FetchResources implements AutoCloseable {
         return downloads;
     }
 
-    /** The HTTP client. */
     public Origin origin() {
         return origin.get();
     }
@@ -134,7 +132,6 @@ public final class FetchResources implements AutoCloseable {
         return store;
     }
 
-    /** Waits until the cache's keys have been upgraded. */
     void awaitMigration() {
         migration.join();
     }
@@ -149,7 +146,6 @@ public final class FetchResources implements AutoCloseable {
         return FetchResult.ofGroup(own, key, () -> copy).stream(0);
     }
 
-    /** Ends all downloads. */
     @Override
     public void close() {
         blocking.close();

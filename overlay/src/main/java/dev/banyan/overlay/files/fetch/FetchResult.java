@@ -73,16 +73,16 @@ public final class FetchResult implements FetchedContent {
     private final AtomicReference<@Nullable InputStream> unread = new AtomicReference<>();
 
     private volatile @Nullable SharedCopy copy;
-    /** Takes the place of the origin's response while there is no {@link #copy}. */
+    /** Replaces the origin's response while there is no {@link #copy}. */
     private volatile @Nullable Segments segments;
-    /** The source of the latest bytes, where {@link #copy} does not know it. */
+    /** The source of the latest bytes; null if {@link #copy} or its absence determines it. */
     private volatile @Nullable From from;
     /** Null if the origin must not be contacted. */
     private volatile @Nullable OriginContent content;
 
     private volatile Optional<String> bypassReason = Optional.empty();
     private volatile String version;
-    /** Whether the client has seen the version or any byte, so that other content must not take this one's place. */
+    /** Whether the client has seen the version or any byte. From then on, no other content may be substituted. */
     private volatile boolean committed;
 
     private volatile boolean clientVerifiesDigest;
@@ -109,7 +109,7 @@ public final class FetchResult implements FetchedContent {
      * The content that {@link Origin#check} found. Blocking.
      *
      * @param mayDownload whether the client allows a download from the origin
-     * @throws IOException if it cannot be had; a {@link NotSharedException} if the client can download it itself
+     * @throws IOException if it is unavailable; a {@link NotSharedException} if the client can download it itself
      */
     static FetchResult of(FetchWiring wiring, Origin.Opened checked, boolean mayDownload, Sharing sharing)
             throws IOException {
@@ -243,7 +243,7 @@ public final class FetchResult implements FetchedContent {
         return shared == null ? new OriginBlocks(this) : new SharedBlocks(shared, hasValidator);
     }
 
-    /** What the origin offered; only while the cache is bypassed. */
+    /** The content that the origin offered. Call only while the cache is bypassed. */
     OriginContent offered() {
         return Objects.requireNonNull(content);
     }
@@ -289,7 +289,7 @@ public final class FetchResult implements FetchedContent {
         return body;
     }
 
-    /** Takes a response that nothing proves equal to the earlier ones. {@link DeliveredBlocks} compares it with what readers have got. */
+    /** Accepts a response without proof that it equals earlier ones. {@link DeliveredBlocks} compares the bytes. */
     private synchronized InputStream adopt(Origin.Opened now) throws IOException {
         InputStream body = now.body().orElseThrow();
         boolean wasIdentified = offered().representation().identity().isPresent();

@@ -8,15 +8,14 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * What downloads and readers need of their node.
+ * The node's resources for downloads and readers.
  *
  * @param origin may create the client, so it is not called on an event loop
  * @param blocking runs reads for streams, and range requests
- * @param given counts the bytes that clients receive
+ * @param served counts the bytes that clients receive
  */
 public record FetchWiring(
-        Supplier<Origin> origin, Executor blocking, ServedBytes given, LongSupplier nanoClock, Pause pause) {
-    /** Waits between attempts. */
+        Supplier<Origin> origin, Executor blocking, ServedBytes served, LongSupplier nanoClock, Pause pause) {
     @FunctionalInterface
     public interface Pause {
         void sleep(Duration time) throws IOException;

@@ -89,12 +89,12 @@ public final class Fetches implements FetchHandler, CacheSpace.User {
         resources.store().ifPresent(cache -> cache.space().add(this));
     }
 
-    /** Where clients request content. Any thread. */
+    /** Any thread. */
     public FetchRequests requests() {
         return requests;
     }
 
-    /** Where clients preload content. Any thread. */
+    /** Any thread. */
     public Preloads preloads() {
         return preloads;
     }
@@ -287,7 +287,7 @@ public final class Fetches implements FetchHandler, CacheSpace.User {
         }
         PendingFetch pending =
                 Objects.requireNonNullElseGet(find(FetchCore.keyOf(header)), () -> addUnrequested(header));
-        var unused = closed.thenRun(() -> laterIfTracked(FetchCore.keyOf(header), pending, () -> core.closed(header)));
+        var unused = closed.thenRun(() -> laterIfTracked(pending.copy, (core, now) -> core.closed(header)));
         return pending.copy;
     }
 
@@ -368,7 +368,6 @@ public final class Fetches implements FetchHandler, CacheSpace.User {
                 name, bytes, Bundle.isKey(fetch.key()) ? BUNDLE_CHUNK_FACTOR : overlap, recipients, fetch);
     }
 
-    /** See {@link FetchRequests#basesOf}. */
     List<String> basesOf(TransferHeader header) {
         DownloadHistory history = store().history();
         for (PendingFetch pending : pendingByName.values()) {
@@ -399,7 +398,7 @@ public final class Fetches implements FetchHandler, CacheSpace.User {
         }
     }
 
-    // ---- what the core tracks
+    // ---- pending fetches
 
     private PendingFetch addUnrequested(TransferHeader header) {
         String key = FetchCore.keyOf(header);
@@ -416,9 +415,7 @@ public final class Fetches implements FetchHandler, CacheSpace.User {
     }
 
     private PendingFetch add(String key, String name, long bytes) {
-        CopyListener listener = new CopyListener(key);
-        PendingFetch pending = new PendingFetch(name, new IncomingCopy(store(), key, bytes, listener));
-        listener.pending = pending;
+        PendingFetch pending = new PendingFetch(name, new IncomingCopy(store(), key, bytes, this::laterIfTracked));
         pendingByName.put(StoredName.of(key), pending);
         queries.found(key, pending.copy);
         bundles.arriving(key, pending.copy);
@@ -460,8 +457,11 @@ public final class Fetches implements FetchHandler, CacheSpace.User {
     }
 
     /** Drops the input if the core has forgotten the content, whose key may belong to a new request by now. */
-    private void laterIfTracked(String key, @Nullable PendingFetch pending, Supplier<List<FetchEffect>> input) {
-        later(() -> Objects.equals(find(key), pending) ? input.get() : List.of());
+    private void laterIfTracked(IncomingCopy copy, IncomingCopy.Input input) {
+        later(() -> {
+            PendingFetch pending = find(copy.key());
+            return pending != null && pending.copy.equals(copy) ? input.on(core, wiring.nowNanos()) : List.of();
+        });
     }
 
     private void apply(List<FetchEffect> effects) {
@@ -475,34 +475,6 @@ public final class Fetches implements FetchHandler, CacheSpace.User {
         runner.calls.forEach(wiring::tell);
     }
 
-    private final class CopyListener implements IncomingCopy.Owner {
-        private final String key;
-        private @Nullable PendingFetch pending;
-
-        CopyListener(String key) {
-            this.key = key;
-        }
-
-        private void tell(Supplier<List<FetchEffect>> input) {
-            laterIfTracked(key, pending, input);
-        }
-
-        @Override
-        public void completed() {
-            tell(() -> core.completed(key));
-        }
-
-        @Override
-        public void damaged() {
-            tell(() -> core.damaged(key));
-        }
-
-        @Override
-        public void receivedWrongContent(String reason) {
-            tell(() -> core.receivedWrongContent(wiring.nowNanos(), key, reason));
-        }
-    }
-
     private final class EffectRunner implements FetchEffect.Visitor {
         final Deque<TransferCoordinator.Call> calls = new ArrayDeque<>();
         private final @Nullable IOException cause;
@@ -512,7 +484,7 @@ public final class Fetches implements FetchHandler, CacheSpace.User {
         }
 
         @Override
-        public void tellDirectory(FetchEffect.TellDirectory effect) {
+        public void tellCoordinator(FetchEffect.TellCoordinator effect) {
             calls.add(effect.call());
         }
 
@@ -605,7 +577,7 @@ public final class Fetches implements FetchHandler, CacheSpace.User {
             file = open(store, key);
         } catch (StoreException e) {
             LOG.debug("{} is no longer cached", key, e);
-            group.later(() -> wiring.tell((coordinator, now) -> coordinator.declined(now, key, effect.grant())));
+            wiring.tellLater((coordinator, now) -> coordinator.declined(now, key, effect.grant()));
             return;
         }
         TransferHeader header = header(

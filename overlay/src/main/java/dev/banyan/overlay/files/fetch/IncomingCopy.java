@@ -8,29 +8,30 @@ import dev.banyan.overlay.engine.bulk.disk.StoreException;
 import dev.banyan.overlay.engine.bulk.disk.VerifiedFile;
 import dev.banyan.overlay.files.fetch.cache.ContentCache;
 import dev.banyan.overlay.files.fetch.core.Fallback;
+import dev.banyan.overlay.files.fetch.core.FetchCore;
+import dev.banyan.overlay.files.fetch.core.FetchEffect;
 import dev.banyan.overlay.files.fetch.origin.Retries;
 import dev.banyan.overlay.files.fetch.origin.core.CacheKeys;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.channels.ClosedChannelException;
 import java.security.MessageDigest;
+import java.util.List;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** Content while transfers write it into the cache, and its readers. Any thread. */
 final class IncomingCopy implements ContentSink, SharedCopy {
-    /** Forwards the findings of other threads to the group's event loop. */
-    interface Owner {
-        void completed();
 
-        void damaged();
-
-        void receivedWrongContent(String reason);
+    /** An event of this copy, which the owner applies to the core on the group's event loop. */
+    interface Input {
+        List<FetchEffect> on(FetchCore core, long nowNanos);
     }
 
     private final ContentCache store;
     private final String key;
     private final long bytes;
-    private final Owner owner;
+    private final BiConsumer<IncomingCopy, Input> owner;
     /** Shared by this node's downloads of the content, between which other members may have tried. */
     private final Retries retries = Retries.ofNode();
 
@@ -42,7 +43,7 @@ final class IncomingCopy implements ContentSink, SharedCopy {
     private @Nullable Failure failure;
     private int readers;
 
-    IncomingCopy(ContentCache store, String key, long bytes, Owner owner) {
+    IncomingCopy(ContentCache store, String key, long bytes, BiConsumer<IncomingCopy, Input> owner) {
         this.store = store;
         this.key = key;
         this.bytes = bytes;
@@ -65,7 +66,7 @@ final class IncomingCopy implements ContentSink, SharedCopy {
     @Override
     public synchronized void readable(VerifiedFile source, long count) {
         if (count > 0) {
-            retries.came(count, System.nanoTime());
+            retries.advanced(count, System.nanoTime());
         }
         if (!complete) {
             readableBytes = source.equals(file) ? Math.max(readableBytes, count) : count;
@@ -88,7 +89,7 @@ final class IncomingCopy implements ContentSink, SharedCopy {
             complete = true;
             notifyAll();
         }
-        owner.completed();
+        owner.accept(this, (core, now) -> core.completed(key));
     }
 
     /** Chunk digests prove only that the copy equals the sender's, which may be damaged. */
@@ -98,7 +99,8 @@ final class IncomingCopy implements ContentSink, SharedCopy {
         try {
             Digests.requireKey(digest, whole);
         } catch (StoreException e) {
-            owner.receivedWrongContent("another member sent a damaged copy: " + e.getMessage());
+            String reason = "another member sent a damaged copy: " + e.getMessage();
+            owner.accept(this, (core, now) -> core.receivedWrongContent(now, key, reason));
             throw e;
         }
     }
@@ -109,7 +111,7 @@ final class IncomingCopy implements ContentSink, SharedCopy {
         notifyAll();
     }
 
-    /** No more will arrive. Readers of complete content are not affected while they can read it. */
+    /** Fails the waiting readers. Readers of complete content continue while its file is readable. */
     synchronized void fail(Failure reason) {
         failure = failure == null ? reason : failure;
         notifyAll();
@@ -140,9 +142,13 @@ final class IncomingCopy implements ContentSink, SharedCopy {
             cause = failure;
         }
         if (store.find(key).isEmpty()) {
-            owner.damaged();
+            reportDamage();
             throw new Failure("the cached copy is missing", Fallback.REJOIN, cause);
         }
+    }
+
+    private void reportDamage() {
+        owner.accept(this, (core, now) -> core.damaged(key));
     }
 
     /** Call with this object's lock. */
@@ -184,7 +190,7 @@ final class IncomingCopy implements ContentSink, SharedCopy {
     private final class Reader implements Cursor {
         /** The file of a transfer that has ended. */
         private @Nullable VerifiedFile unreadable;
-        /** Takes over when the content is complete and its transfer has ended. */
+        /** Reads the committed file, once the content is complete and its transfer has ended. */
         private volatile @Nullable Cursor cached;
 
         private volatile boolean closed;
@@ -198,7 +204,7 @@ final class IncomingCopy implements ContentSink, SharedCopy {
                     return growing;
                 }
                 awaitCommit();
-                committed = new CachedCopy(store, key, bytes, owner::damaged).open();
+                committed = new CachedCopy(store, key, bytes, IncomingCopy.this::reportDamage).open();
                 cached = committed;
             }
             if (closed) {
@@ -233,7 +239,7 @@ final class IncomingCopy implements ContentSink, SharedCopy {
             if (committed != null) {
                 committed.failed(source, cause);
             } else if (cause.kind() == StoreException.Kind.SOURCE_CHANGED && !isComplete()) {
-                owner.damaged();
+                reportDamage();
                 throw new Failure(String.valueOf(cause.getMessage()), Fallback.REJOIN, cause);
             } else {
                 // If complete content is damaged, reading the committed file finds that and evicts it.

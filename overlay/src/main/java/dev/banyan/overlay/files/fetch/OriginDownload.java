@@ -39,8 +39,8 @@ public final class OriginDownload {
     private volatile long position;
     private volatile boolean cancelled;
     private volatile long lastDataNanos;
-    /** Whether another member would fare no better now: the origin has not failed yet, has asked to wait, or the disk is busy. */
-    private volatile boolean isExcused = true;
+    /** Whether silence is expected: the origin has not failed yet or has asked to wait, or the disk is busy. */
+    private volatile boolean expectsSilence = true;
 
     public OriginDownload(FetchWiring wiring, OriginContent content, Retries retries) {
         this.wiring = wiring;
@@ -68,7 +68,7 @@ public final class OriginDownload {
                 if (cancelled || wait.isEmpty()) {
                     throw e;
                 }
-                isExcused = e.retryAfter().isPresent();
+                expectsSilence = e.retryAfter().isPresent();
                 LOG.info("{}; retrying from byte {}", e.getMessage(), position);
                 wiring.pause().sleep(wait.get());
             }
@@ -100,7 +100,7 @@ public final class OriginDownload {
             LOG.info(
                     "{}; continuing from byte {}{}", e.getMessage(), position, triesRanges ? "" : " on one connection");
             if (position > start) {
-                isExcused = false;
+                expectsSilence = false;
                 wiring.pause().sleep(FALLBACK_PAUSE);
             }
         }
@@ -122,7 +122,7 @@ public final class OriginDownload {
                 long end = position + length;
                 position = end;
                 // The last append syncs the file.
-                isExcused = expectsPauses || end == content.bytes();
+                expectsSilence = expectsPauses || end == content.bytes();
                 lastDataNanos = wiring.nanoClock().getAsLong();
                 sink.append(part, length);
             }
@@ -140,9 +140,9 @@ public final class OriginDownload {
         return position;
     }
 
-    /** Whether data arrived within this time, or waiting for it is in order. */
+    /** Whether data arrived within this time, or the silence is expected. */
     public boolean isAlive(Duration silenceMax) {
-        return isExcused || wiring.nanoClock().getAsLong() - lastDataNanos < silenceMax.toNanos();
+        return expectsSilence || wiring.nanoClock().getAsLong() - lastDataNanos < silenceMax.toNanos();
     }
 
     /** Makes {@link #run} fail before it appends anything more. Never blocks. */

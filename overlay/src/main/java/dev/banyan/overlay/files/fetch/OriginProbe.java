@@ -28,19 +28,15 @@ final class OriginProbe {
         if (wiring.group().host().links().downLimitBitsPerSecond() > 0) {
             return;
         }
+        String name = content.request().name();
         resources.downloads().offer(() -> {
             try (InputStream body = resources.origin().open(content, 0)) {
                 if (delivers(body, offer.probeBytes(), wiring)) {
-                    LOG.info(
-                            "taking over the download of {} from a slower member",
-                            content.request().name());
-                    wiring.group()
-                            .later(() -> wiring.tell(
-                                    (coordinator, now) -> coordinator.takeOver(now, offer.key(), offer.grant())));
+                    LOG.info("taking over the download of {} from a slower member", name);
+                    wiring.tellLater((coordinator, now) -> coordinator.takeOver(now, offer.key(), offer.grant()));
                 }
             } catch (IOException e) {
-                LOG.debug(
-                        "not taking over the download of {}", content.request().name(), e);
+                LOG.debug("not taking over the download of {}", name, e);
             }
         });
     }

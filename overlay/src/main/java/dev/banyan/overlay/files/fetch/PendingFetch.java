@@ -14,14 +14,14 @@ final class PendingFetch {
     /** The request that a download uses, with its client's credentials; null if no client allows one. */
     @Nullable
     OriginContent content;
-    /** What each member may send of a download, in bits per second; 0 for no limit. */
+    /** Each member's upload limit for the download, in bits per second; 0 for no limit. */
     long limit;
     /** The preload that waits for this node's download. */
     @Nullable
     Preload preload;
     /** Completes when the cache has room. */
     CompletableFuture<Void> room = CompletableFuture.completedFuture(null);
-    /** This node's running download. */
+
     @Nullable
     Download download;
 
@@ -33,7 +33,7 @@ final class PendingFetch {
     /**
      * Content that members are to receive without requesting it.
      *
-     * @param limit what each member may send of it, in bits per second; 0 for no limit
+     * @param limit each member's upload limit for it, in bits per second; 0 for no limit
      * @param begun completes when the transfer has started
      */
     record Preload(RecipientSet recipients, long limit, CompletableFuture<Transfer> begun) {}

@@ -12,10 +12,9 @@ public interface SharedCopy {
     /** The length of the whole content. */
     long bytes();
 
-    /** How many bytes from the start can be read without waiting. The last chunk cannot until the whole content is verified. */
+    /** The number of leading bytes that are readable now. The last chunk is withheld until the content is verified. */
     long available();
 
-    /** Where the content comes from, as far as is known. */
     FetchedContent.From from();
 
     /** Starts reading; the copy is not evicted meanwhile. */
@@ -44,7 +43,6 @@ public interface SharedCopy {
             this.fallback = fallback;
         }
 
-        /** What readers do instead. */
         public Fallback fallback() {
             return fallback;
         }

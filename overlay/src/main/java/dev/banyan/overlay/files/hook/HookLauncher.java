@@ -3,15 +3,9 @@ package dev.banyan.overlay.files.hook;
 import dev.banyan.overlay.base.digest.Sha256;
 import dev.banyan.overlay.engine.bulk.transfer.HookRun;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
 import java.nio.file.Files;
-import java.nio.file.Path;
-import java.security.DigestOutputStream;
-import java.security.MessageDigest;
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.HexFormat;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -58,21 +52,15 @@ final class HookLauncher {
         Map<String, String> variables = new HashMap<>();
         variables.put("BANYAN_NAME", String.valueOf(invocation.target.getFileName()));
         variables.put("BANYAN_PATH", invocation.target.toString());
-        variables.put("BANYAN_DIGEST", invocation.version.isEmpty() ? digest(invocation.target) : invocation.version);
+        variables.put(
+                "BANYAN_DIGEST",
+                invocation.version.isEmpty()
+                        ? Sha256.hex(Files.newInputStream(invocation.target))
+                        : invocation.version);
         variables.put("BANYAN_SOURCE", invocation.source);
         variables.put(HookProcesses.VARIABLE, run);
         variables.putAll(invocation.variables);
         return variables;
-    }
-
-    /** As {@code sha256sum} prints it. */
-    private static String digest(Path file) throws IOException {
-        MessageDigest digest = Sha256.create();
-        try (InputStream in = Files.newInputStream(file);
-                OutputStream out = new DigestOutputStream(OutputStream.nullOutputStream(), digest)) {
-            in.transferTo(out);
-        }
-        return HexFormat.of().formatHex(digest.digest());
     }
 
     /** Terminates the running programs, and prevents further runs. */

@@ -15,9 +15,9 @@ import java.util.stream.Stream;
 
 /** One run of the operator's program, on the thread that waits for it. */
 final class HookProcess {
-    private static final long LOOK_EVERY_MILLIS = 20;
+    private static final long POLL_MILLIS = 20;
     private static final int PART_BYTES = 16 * 1024;
-    /** Of what is there when the program has ended: another one that it has left may go on writing. */
+    /** Bounds the output that is read after the exit, because a child process may keep writing. */
     private static final int REST_PARTS_MAX = 64;
 
     /** The kinds of program, as messages name them. */
@@ -44,7 +44,7 @@ final class HookProcess {
     private volatile boolean stopped;
     private volatile boolean abandoned;
 
-    /** @param environment besides that of the node; has {@link HookProcesses#VARIABLE} */
+    /** @param environment added to the node's; contains {@link HookProcesses#VARIABLE} */
     HookProcess(
             Role role,
             Invocation.Program program,
@@ -58,7 +58,7 @@ final class HookProcess {
         this.cancelled = cancelled;
     }
 
-    /** Ends the program and all that it has started, soon. Any thread. */
+    /** Asks {@link #run} to terminate the program and its children. Any thread. */
     void stop() {
         stopped = true;
     }
@@ -68,7 +68,7 @@ final class HookProcess {
         return output.lines();
     }
 
-    /** Waits for the program no longer, and leaves it alone. Any thread. */
+    /** Makes {@link #run} return while the program continues. Any thread. */
     void abandon() {
         abandoned = true;
     }
@@ -84,7 +84,9 @@ final class HookProcess {
         return builder.start();
     }
 
-    /** Runs it. @return how it has ended; empty if that was not by itself or by the time limit */
+    /**
+     * Runs the program and waits for it. Returns empty if it was stopped or abandoned, or the thread was interrupted.
+     */
     Optional<HookRun> run() {
         if (cancelled.getAsBoolean()) {
             return Optional.of(HookRun.failed("cancelled", List.of()));
@@ -98,9 +100,9 @@ final class HookProcess {
                     HookRun.failed("cannot start " + role.text + ": " + e.getMessage() + advice(e), List.of()));
         }
         long startedNanos = System.nanoTime();
-        try (InputStream written = process.getInputStream()) {
+        try (InputStream stdout = process.getInputStream()) {
             while (true) {
-                boolean wrote = read(written);
+                boolean wrote = read(stdout);
                 if (abandoned) {
                     return Optional.empty();
                 }
@@ -117,8 +119,8 @@ final class HookProcess {
                     return Optional.of(HookRun.failed(
                             "timed out after " + Durations.text(timeout) + role.timeoutSetting, output.lines()));
                 }
-                if (!wrote && process.waitFor(LOOK_EVERY_MILLIS, TimeUnit.MILLISECONDS)) {
-                    readRest(written);
+                if (!wrote && process.waitFor(POLL_MILLIS, TimeUnit.MILLISECONDS)) {
+                    readRest(stdout);
                     return Optional.of(HookRun.ended(process.exitValue(), output.lines()));
                 }
             }
@@ -141,18 +143,18 @@ final class HookProcess {
     }
 
     /** Never waits: a program that the hook has left behind may hold the other end open. */
-    private boolean read(InputStream written) throws IOException {
-        int there = Math.min(PART_BYTES, written.available());
-        if (there > 0) {
-            byte[] part = written.readNBytes(there);
+    private boolean read(InputStream stdout) throws IOException {
+        int available = Math.min(PART_BYTES, stdout.available());
+        if (available > 0) {
+            byte[] part = stdout.readNBytes(available);
             output.add(part, part.length);
         }
-        return there > 0;
+        return available > 0;
     }
 
-    private void readRest(InputStream written) throws IOException {
-        for (int part = 0; part < REST_PARTS_MAX && read(written); part++) {
-            // It is kept by then.
+    private void readRest(InputStream stdout) throws IOException {
+        for (int part = 0; part < REST_PARTS_MAX && read(stdout); part++) {
+            // Each read appends to the output.
         }
     }
 

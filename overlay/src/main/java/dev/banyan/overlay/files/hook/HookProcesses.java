@@ -11,34 +11,33 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The processes of one run: the hook's own, and all that it has started. They have a variable of their environment in common, which also a later
- * life of the node finds them by. Where the system does not show environments, the hook's own process and its descendants are known, and only as long
- * as that process lives. Blocking.
+ * Terminates the processes of one run: the hook and all that it has started. They share an environment variable, by
+ * which a later incarnation of the node finds them too. Without {@code /proc}, only the hook's process and its
+ * descendants are found, and only while that process lives. Blocking.
  */
 final class HookProcesses {
-    /** The variable. */
     static final String VARIABLE = "BANYAN_HOOK_RUN";
 
     private static final Logger LOG = LoggerFactory.getLogger(HookProcesses.class);
     private static final boolean SHOWS_ENVIRONMENTS =
             ProcFiles.read("self/environ").isPresent();
-    /** From the friendly signal to the last one. */
+    /** The time between SIGTERM and SIGKILL. */
     private static final Duration GRACE = Duration.ofSeconds(5);
 
-    /** The same time for a hook that delays a rollback. */
+    /** The shorter time for a hook that delays a rollback. */
     private static final Duration CANCEL_GRACE = Duration.ofSeconds(1);
 
-    private static final long LOOK_EVERY_MILLIS = 20;
+    private static final long POLL_MILLIS = 20;
     /** How long to look for processes that were started while others were killed. */
     private static final Duration KILL_TIME = Duration.ofSeconds(2);
 
     private HookProcesses() {}
 
     /**
-     * Ends all of a run: those that have not ended some seconds after SIGTERM get SIGKILL.
+     * Sends SIGTERM to the processes of a run, and SIGKILL after {@link #GRACE}.
      *
-     * @param run value of the variable
-     * @param own the hook's process, if this life of the node has started it
+     * @param run the value of {@link #VARIABLE}
+     * @param own the hook's process, if this incarnation of the node has started it
      */
     static void end(String run, Stream<ProcessHandle> own) {
         Set<ProcessHandle> started = own.flatMap(process -> SHOWS_ENVIRONMENTS
@@ -65,14 +64,18 @@ final class HookProcesses {
     }
 
     private static boolean endsAfter(
-            Consumer<ProcessHandle> signal, String run, Set<ProcessHandle> started, Duration time, boolean again) {
+            Consumer<ProcessHandle> signal,
+            String run,
+            Set<ProcessHandle> started,
+            Duration time,
+            boolean repeatsSignal) {
         Set<ProcessHandle> living = living(run, started);
         living.forEach(signal);
         long startedNanos = System.nanoTime();
         while (!living.isEmpty() && System.nanoTime() - startedNanos < time.toNanos()) {
             pause();
             living = living(run, started);
-            if (again) {
+            if (repeatsSignal) {
                 living.forEach(signal);
             }
         }
@@ -81,7 +84,7 @@ final class HookProcesses {
 
     private static void pause() {
         try {
-            TimeUnit.MILLISECONDS.sleep(LOOK_EVERY_MILLIS);
+            TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 /** Checks that the hooks and the health check are executable, without starting them. */
 public final class HookProgram {
 
-    /** Beyond that the system reads no first line either. */
+    /** Linux reads no more of a script's first line. */
     private static final int FIRST_LINE_MAX = 255;
 
     private HookProgram() {}
@@ -33,26 +33,26 @@ public final class HookProgram {
     private static void check(Section receive, String key, List<String> command) {
         if (!command.isEmpty()) {
             String name = command.get(0);
-            whyNot(name).ifPresent(why -> {
+            problem(name).ifPresent(reason -> {
                 throw receive.unavailable(
-                        key, "must begin with a program that this user can execute, was '" + name + "': " + why);
+                        key, "must begin with a program that this user can execute, was '" + name + "': " + reason);
             });
         }
     }
 
-    private static Optional<String> whyNot(String name) {
+    private static Optional<String> problem(String name) {
         try {
             Optional<Path> found = Programs.find(name);
             if (found.isEmpty() && !Programs.isPath(name)) {
                 return Optional.of("not found on PATH; use an absolute path");
             }
-            return whyNot(found.orElse(Path.of(name)));
+            return problem(found.orElse(Path.of(name)));
         } catch (InvalidPathException e) {
             return Optional.of("it is not a valid path");
         }
     }
 
-    private static Optional<String> whyNot(Path program) {
+    private static Optional<String> problem(Path program) {
         if (!Files.isRegularFile(program)) {
             return Optional.of(Files.exists(program) ? "it is not a regular file" : "no such file");
         }
@@ -66,11 +66,11 @@ public final class HookProgram {
                         + (interpreter.endsWith("\r") ? "; save it with Unix line endings" : ""));
     }
 
-    /** Of a script; one that cannot be read may be a program all the same. */
+    /** The interpreter of a script. Empty for an unreadable file, which may still be executable. */
     private static Optional<String> interpreter(Path program) {
         try (InputStream in = Files.newInputStream(program)) {
-            String begin = new String(in.readNBytes(FIRST_LINE_MAX), StandardCharsets.ISO_8859_1);
-            return Optional.of(begin)
+            String head = new String(in.readNBytes(FIRST_LINE_MAX), StandardCharsets.ISO_8859_1);
+            return Optional.of(head)
                     .filter(text -> text.startsWith("#!"))
                     .map(text -> text.substring(2).stripLeading().split("[ \t\n]", 2)[0])
                     .filter(name -> !name.isEmpty());

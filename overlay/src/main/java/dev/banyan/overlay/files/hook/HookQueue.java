@@ -90,14 +90,14 @@ final class HookQueue {
             if (record.transfer().startsWith(HookRecord.DEPLOYMENT)) {
                 // The deployment runs it again, unless it has been aborted meanwhile.
                 records.remove(record);
-            } else if (record.hasItsName() && settings.isStartedBy(record.source())) {
+            } else if (record.hasSameInode() && settings.isStartedBy(record.source())) {
                 submit(new Job(record, result -> {}));
             } else {
                 LOG.warn(
                         "dropping the unfinished hook for {} from {}: {}",
                         record.target(),
                         record.source(),
-                        record.hasItsName()
+                        record.hasSameInode()
                                 ? "banyan.receive no longer enables it for this source"
                                 : "the path has since been replaced");
                 records.remove(record);

@@ -34,8 +34,9 @@ record HookRecord(
     /** Precedes the ID of a deployment's run in {@link #transfer}. No node name contains a colon. */
     static final String DEPLOYMENT = "deployment:";
 
-    /** @param what is about to get the name */
-    static HookRecord owed(String transfer, String source, Path target, Path what, String version, boolean wasThere)
+    /** @param staged the current location of the content */
+    static HookRecord pending(
+            String transfer, String source, Path target, Path staged, String version, boolean wasThere)
             throws IOException {
         return new HookRecord(
                 FORMAT,
@@ -43,7 +44,7 @@ record HookRecord(
                 transfer,
                 source,
                 version,
-                UnixAttributes.inode(what),
+                UnixAttributes.inode(staged),
                 wasThere,
                 "",
                 Optional.empty());
@@ -53,8 +54,8 @@ record HookRecord(
         return new HookRecord(format, target, transfer, source, version, inode, wasThere, newRun, Optional.empty());
     }
 
-    HookRecord ended(HookRun how) {
-        return new HookRecord(format, target, transfer, source, version, inode, wasThere, run, Optional.of(how));
+    HookRecord ended(HookRun outcome) {
+        return new HookRecord(format, target, transfer, source, version, inode, wasThere, run, Optional.of(outcome));
     }
 
     Path path() {
@@ -63,11 +64,11 @@ record HookRecord(
 
     /** Whether this is a version of a directory that another one has replaced since. */
     boolean isReplacedVersion() {
-        return !version.isEmpty() && !hasItsName();
+        return !version.isEmpty() && !hasSameInode();
     }
 
-    /** Whether what arrived has the name now. */
-    boolean hasItsName() {
+    /** Whether the target still is the file or directory that arrived. */
+    boolean hasSameInode() {
         try {
             return UnixAttributes.inode(path()) == inode;
         } catch (IOException e) {

@@ -28,7 +28,7 @@ final class HookRecords {
 
     private final Path directory;
 
-    /** @param directory made when the first note is written */
+    /** @param directory created with the first record */
     HookRecords(Path directory) {
         this.directory = directory;
     }
@@ -37,10 +37,10 @@ final class HookRecords {
         return directory.resolve(Digests.token(target) + "-" + Digests.token(transfer) + SUFFIX);
     }
 
-    /** Waits until the note is on disk. */
-    void write(HookRecord note) throws IOException {
+    /** Writes a record durably. */
+    void write(HookRecord record) throws IOException {
         AtomicFile.at(directory).createDirectories();
-        JsonFile.write(fileOf(note.target(), note.transfer()), note);
+        JsonFile.write(fileOf(record.target(), record.transfer()), record);
     }
 
     /** Only logs a failure. A deployment repeats an unfinished run on its own, and its rollback must work on a full disk. */
@@ -52,11 +52,11 @@ final class HookRecords {
         }
     }
 
-    void remove(HookRecord note) {
+    void remove(HookRecord record) {
         try {
-            AtomicFile.at(fileOf(note.target(), note.transfer())).delete();
+            AtomicFile.at(fileOf(record.target(), record.transfer())).delete();
         } catch (IOException e) {
-            LOG.warn("cannot delete the hook record for {}: {}", note.target(), e.toString());
+            LOG.warn("cannot delete the hook record for {}: {}", record.target(), e.toString());
         }
     }
 
@@ -64,7 +64,6 @@ final class HookRecords {
         return read(fileOf(target, transfer));
     }
 
-    /** Those of a name. */
     List<HookRecord> of(String target) {
         return all(Digests.token(target) + "-*" + SUFFIX);
     }
@@ -74,15 +73,15 @@ final class HookRecords {
     }
 
     private List<HookRecord> all(String pattern) {
-        List<HookRecord> notes = new ArrayList<>();
+        List<HookRecord> records = new ArrayList<>();
         try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, pattern)) {
-            files.forEach(file -> read(file).ifPresent(notes::add));
+            files.forEach(file -> read(file).ifPresent(records::add));
         } catch (NoSuchFileException e) {
             return List.of();
         } catch (IOException | DirectoryIteratorException e) {
             LOG.error("pending hooks will not run: cannot read {}: {}", directory, e.toString());
         }
-        return notes;
+        return records;
     }
 
     private static void discard(Path file) {

@@ -10,7 +10,7 @@ import java.util.List;
  *
  * @param command program and arguments; empty for none
  * @param from names of the nodes whose files start it
- * @param timeout longest time that it may run
+ * @param timeout the time limit of one run
  */
 public record HookSettings(List<String> command, List<String> from, Duration timeout) {
     /** The keys of the hooks that only deployments run. */
@@ -21,7 +21,6 @@ public record HookSettings(List<String> command, List<String> from, Duration tim
         from = List.copyOf(from);
     }
 
-    /** Reads the section {@code banyan.receive}. */
     public static HookSettings from(Section receive) {
         List<String> command = command(receive, "hook");
         List<String> from = receive.texts("hook-from");
@@ -34,12 +33,12 @@ public record HookSettings(List<String> command, List<String> from, Duration tim
         return new HookSettings(command, from, receive.positiveDuration("hook-timeout"));
     }
 
-    /** Whether what a node sends starts it. */
+    /** Whether the transfers of this node start the hook. */
     public boolean isStartedBy(String source) {
         return !command.isEmpty() && from.contains(source);
     }
 
-    /** Whether anything starts it. */
+    /** Whether any source can start the hook. */
     public boolean isUsed() {
         return !command.isEmpty() && !from.isEmpty();
     }

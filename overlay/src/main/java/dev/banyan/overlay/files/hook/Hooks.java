@@ -27,15 +27,15 @@ public final class Hooks implements AutoCloseable {
     private final HookQueue queue;
     private final DeploymentPrograms programs;
     /** The commits whose transfers have yet to report, oldest first; one per running transfer. Confined to the scheduler thread. */
-    private final List<Owed> unreported = new ArrayList<>();
+    private final List<PendingRun> unreported = new ArrayList<>();
 
-    /** A pending run for content that is about to be committed; see {@link Hooks#owe}. */
-    public static final class Owed {
+    /** A pending run for content that is about to be committed; see {@link Hooks#prepare}. */
+    public static final class PendingRun {
         private final HookRecord record;
         /** Whether a later send of the name has reported first. Confined to the scheduler thread. */
         private boolean overtaken;
 
-        private Owed(HookRecord record) {
+        private PendingRun(HookRecord record) {
             this.record = record;
         }
     }
@@ -67,7 +67,6 @@ public final class Hooks implements AutoCloseable {
         threads.schedule(() -> queue.resume(stored));
     }
 
-    /** Whether the hook runs for this transfer. */
     public boolean areStartedBy(TransferHeader header) {
         return header.kind().runsHooks() && areStartedBy(header.source().name());
     }
@@ -77,7 +76,6 @@ public final class Hooks implements AutoCloseable {
         return header.kind().runsHooks() && !settings.command().isEmpty() && !areStartedBy(header);
     }
 
-    /** Whether the hook runs for content from this sender. */
     public boolean areStartedBy(String sender) {
         return settings.isStartedBy(sender);
     }
@@ -85,27 +83,27 @@ public final class Hooks implements AutoCloseable {
     /**
      * Records a pending run for content that is about to be committed. Blocking.
      *
-     * @param what the current location of the content
+     * @param staged the current location of the content
      * @param version ID of a directory's version; empty for a file
      * @param wasThere whether the target already had this content; if so, a hook that succeeded for it is not repeated
      * @throws StoreException if the record cannot be written
      */
-    public Owed owe(TransferHeader header, Path target, Path what, String version, boolean wasThere)
+    public PendingRun prepare(TransferHeader header, Path target, Path staged, String version, boolean wasThere)
             throws StoreException {
         try {
-            HookRecord record =
-                    HookRecord.owed(header.id().toString(), header.source().name(), target, what, version, wasThere);
+            HookRecord record = HookRecord.pending(
+                    header.id().toString(), header.source().name(), target, staged, version, wasThere);
             Optional<HookRecord> known = recorded(record);
             if (known.isEmpty()) {
                 records.write(record);
             }
-            Owed owed = new Owed(known.orElse(record));
+            PendingRun pending = new PendingRun(known.orElse(record));
             threads.schedule(() -> {
                 unreported.removeIf(other -> other.record.transfer().equals(record.transfer())
                         && other.record.target().equals(record.target()));
-                unreported.add(owed);
+                unreported.add(pending);
             });
-            return owed;
+            return pending;
         } catch (IOException e) {
             throw StoreException.of("record the pending hook for", target, e);
         }
@@ -119,25 +117,25 @@ public final class Hooks implements AutoCloseable {
      * Runs the hook for a deployed version that is current, unless that run has a recorded result. Blocks briefly.
      *
      * @param run identifies the run across restarts
-     * @param what the directory or file to which the name points
+     * @param content the directory or file to which the name points
      * @param listener as for {@link #run}
      */
-    public void runDeployed(String run, Invocation invocation, Path what, Consumer<HookRun> listener)
+    public void runDeployed(String run, Invocation invocation, Path content, Consumer<HookRun> listener)
             throws IOException {
-        HookRecord record = HookRecord.owed(
-                HookRecord.DEPLOYMENT + run, invocation.source, invocation.target, what, invocation.version, false);
+        HookRecord record = HookRecord.pending(
+                HookRecord.DEPLOYMENT + run, invocation.source, invocation.target, content, invocation.version, false);
         Job job = new Job(recorded(record).orElse(record), listener, Optional.of(invocation));
         threads.schedule(() -> queue.submit(job));
     }
 
     /** Discards a pending run whose content was not committed. */
-    public void forget(Owed owed) {
-        threads.schedule(() -> drop(owed));
+    public void forget(PendingRun pending) {
+        threads.schedule(() -> drop(pending));
     }
 
-    private void drop(Owed owed) {
-        unreported.remove(owed);
-        records.remove(owed.record);
+    private void drop(PendingRun pending) {
+        unreported.remove(pending);
+        records.remove(pending.record);
     }
 
     /**
@@ -145,29 +143,29 @@ public final class Hooks implements AutoCloseable {
      *
      * @param listener receives the result on the scheduler thread; must not block
      */
-    public void run(Owed owed, Consumer<HookRun> listener) {
-        threads.schedule(() -> committed(owed, listener));
+    public void run(PendingRun pending, Consumer<HookRun> listener) {
+        threads.schedule(() -> committed(pending, listener));
     }
 
     /** As {@link #run} if the content was committed, and otherwise as {@link #forget}. While the node stops, the run stays pending. */
-    public void runIfCommitted(Owed owed, Consumer<HookRun> listener) {
+    public void runIfCommitted(PendingRun pending, Consumer<HookRun> listener) {
         threads.schedule(() -> {
-            if (owed.record.hasItsName()) {
-                committed(owed, listener);
+            if (pending.record.hasSameInode()) {
+                committed(pending, listener);
             } else {
-                drop(owed);
+                drop(pending);
             }
         });
     }
 
     /** The inode does not show every later send: one with the same content keeps it, and the file system reuses it. */
-    private void committed(Owed owed, Consumer<HookRun> listener) {
-        unreported.subList(0, Math.max(0, unreported.indexOf(owed))).stream()
-                .filter(earlier -> earlier.record.target().equals(owed.record.target()))
+    private void committed(PendingRun pending, Consumer<HookRun> listener) {
+        unreported.subList(0, Math.max(0, unreported.indexOf(pending))).stream()
+                .filter(earlier -> earlier.record.target().equals(pending.record.target()))
                 .forEach(earlier -> earlier.overtaken = true);
-        unreported.remove(owed);
-        Job job = new Job(owed.record, listener);
-        if (owed.overtaken) {
+        unreported.remove(pending);
+        Job job = new Job(pending.record, listener);
+        if (pending.overtaken) {
             queue.skip(job);
         } else {
             queue.submit(job);
@@ -177,7 +175,7 @@ public final class Hooks implements AutoCloseable {
     /**
      * Reports the run for a transfer that was finished earlier, without starting another one.
      *
-     * @param last what is otherwise known of that run
+     * @param last the state to report if the run has no record
      * @param listener as for {@link #run}
      */
     public void report(String target, String transfer, HookRun last, Consumer<HookRun> listener) {

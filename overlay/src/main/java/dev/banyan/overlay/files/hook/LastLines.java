@@ -5,10 +5,10 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/** Keeps the end of what a program writes, however much that is. */
+/** Keeps the last 4 KiB of a program's output. */
 final class LastLines {
     private static final int BYTES_MAX = 4096;
-    /** Colours and the like, which many programs write to everybody. */
+    /** ANSI escape sequences, which many programs write even to a pipe. */
     private static final Pattern TERMINAL_CONTROL = Pattern.compile("\u001B\\[[0-?]*[ -/]*[@-~]");
 
     private byte[] end = new byte[0];
@@ -23,14 +23,14 @@ final class LastLines {
         end = next;
     }
 
-    /** Without empty ones; whatever is no text in UTF-8 has a sign in its place. */
+    /** Returns the non-empty lines. Invalid UTF-8 becomes the replacement character. */
     List<String> lines() {
         String text = TERMINAL_CONTROL
                 .matcher(new String(end, StandardCharsets.UTF_8))
                 .replaceAll("");
         List<String> lines =
                 text.lines().map(String::strip).filter(line -> !line.isEmpty()).toList();
-        // The first is the rest of a line, unless there is no other.
+        // The first line is truncated; it is kept only if there is no other.
         return isCut && lines.size() > 1 ? lines.subList(1, lines.size()) : lines;
     }
 }

@@ -1,6 +1,6 @@
 /**
- * Runs the operator's hook for received files and directories. In: notice before and after each commit. Out: the result of the hook.
- * Records on disk list the runs that are still pending after a restart. The package knows members and transfers only by name.
+ * Runs the operator's hook for received files and directories, and the programs of deployments. A record on disk is
+ * written before each commit, so that pending runs survive a restart. Members and transfers are known only by name.
  */
 @NullMarked
 package dev.banyan.overlay.files.hook;

@@ -1,8 +1,8 @@
 package dev.banyan.overlay.files.patch;
 
+import dev.banyan.overlay.base.BoundedMap;
 import dev.banyan.overlay.engine.bulk.transfer.TransferId;
 import dev.banyan.overlay.files.transfers.TransferWiring;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -27,7 +27,7 @@ final class HeardOffers {
     private final Patches.Wiring wiring;
     private final Bases stored;
     private final PatchPolicy policy;
-    private final Map<TransferId, Heard> offers = new LinkedHashMap<>();
+    private final Map<TransferId, Heard> offers = new BoundedMap<>(OFFERS_MAX);
 
     HeardOffers(Patches.Wiring wiring, Bases stored, PatchPolicy policy) {
         this.wiring = wiring;
@@ -46,9 +46,6 @@ final class HeardOffers {
                 .map(Heard::decision)
                 .orElseGet(() -> decide(offer));
         offers.put(offer.transfer(), new Heard(offer, wiring.transfers().nowNanos(), decision));
-        if (offers.size() > OFFERS_MAX) {
-            offers.remove(offers.keySet().iterator().next());
-        }
         return decision;
     }
 

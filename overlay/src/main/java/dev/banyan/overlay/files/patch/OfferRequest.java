@@ -15,7 +15,7 @@ import java.util.function.Consumer;
  * Asks the source of a transfer for an offer, if this member has a base. It may have joined after the offer, or the source of a download may have no base of its
  * own. On the group's event loop.
  *
- * @param decline is told why no offer will come
+ * @param decline receives the reason why no offer will come
  */
 record OfferRequest(Patches.Wiring wiring, HeardOffers offers, TransferHeader header, Consumer<String> decline) {
     private static final Duration TIMEOUT = Duration.ofSeconds(3);

@@ -1,5 +1,6 @@
 package dev.banyan.overlay.files.patch;
 
+import dev.banyan.overlay.base.BlockInputStream;
 import dev.banyan.overlay.engine.bulk.disk.SourceContent;
 import dev.banyan.overlay.engine.bulk.disk.SourceFile;
 import dev.banyan.overlay.engine.bulk.disk.VerifiedFile;
@@ -10,7 +11,6 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
@@ -88,7 +88,7 @@ record PatchFiles(PatchResources resources, BooleanSupplier cancelled) {
     }
 
     /** Reads whole chunks, so that each is verified once. */
-    private static final class Chunks extends InputStream {
+    private static final class Chunks extends BlockInputStream {
         private final VerifiedFile file;
         private final ByteBuf chunk;
         private long position;
@@ -104,11 +104,6 @@ record PatchFiles(PatchResources resources, BooleanSupplier cancelled) {
                 position += chunk.readableBytes();
             }
             return chunk.isReadable();
-        }
-
-        @Override
-        public int read() throws IOException {
-            return fill() ? chunk.readUnsignedByte() : -1;
         }
 
         @Override

@@ -133,7 +133,7 @@ final class PatchMaker {
     }
 
     /**
-     * Repeats an offer for a member that has heard none. Returns whether there is one.
+     * Repeats an offer for a member that has received none. Returns whether there is one.
      *
      * @param proposed the cache keys of that member's bases, which count if this node has none
      */

@@ -24,7 +24,7 @@ final class PatchReceiver {
     static final String NO_OFFER = "the source offered no previous version";
     private static final String AWAITED_BASE = "it is needed as a base";
 
-    /** Without a heartbeat or a part of the patch. */
+    /** The longest wait without a heartbeat or a part of the patch. */
     private static final Duration SILENCE_MAX = Offer.HEARTBEAT.multipliedBy(4);
 
     private static final long UNREQUESTED_BYTES_MAX = 2 << 20;
@@ -108,14 +108,14 @@ final class PatchReceiver {
         arrivals.values().removeIf(arrival -> arrival.header.id().equals(id));
     }
 
-    /** Lets every request act on what has arrived. */
+    /** Advances every request. */
     void advance() {
         List.copyOf(requests).forEach(Request::advance);
     }
 
     private final class Request implements PatchSupplier {
         private final TransferHeader header;
-        /** Null once it has been told the outcome. */
+        /** Null once the listener has received the outcome. */
         private @Nullable Listener waiting;
         /** The patch that this request has asked the coordinator for. */
         private @Nullable String key;

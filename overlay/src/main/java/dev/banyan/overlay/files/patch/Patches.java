@@ -1,5 +1,6 @@
 package dev.banyan.overlay.files.patch;
 
+import dev.banyan.overlay.base.BoundedMap;
 import dev.banyan.overlay.base.digest.FieldReader;
 import dev.banyan.overlay.base.threads.Lazy;
 import dev.banyan.overlay.engine.bulk.ContentSink;
@@ -18,7 +19,6 @@ import dev.banyan.overlay.files.transfers.Announcer;
 import dev.banyan.overlay.files.transfers.PatchHandler;
 import dev.banyan.overlay.files.transfers.TransferWiring;
 import java.nio.file.Path;
-import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -72,7 +72,7 @@ public final class Patches implements PatchHandler {
     private final PatchMode mode;
     private final PatchPolicy policy;
     private final Lazy<Workers> workers;
-    private final Set<TransferId> missed = new LinkedHashSet<>();
+    private final Set<TransferId> missed = BoundedMap.newSet(MISSED_MAX);
 
     /** Calls {@code wiring} when this node first offers a patch, or may receive one. */
     public Patches(TransferWiring transfers, PatchMode mode, Supplier<Wiring> wiring) {
@@ -109,9 +109,7 @@ public final class Patches implements PatchHandler {
 
     @Override
     public void missedOffer(TransferHeader header) {
-        if (missed.add(header.id()) && missed.size() > MISSED_MAX) {
-            missed.remove(missed.iterator().next());
-        }
+        missed.add(header.id());
     }
 
     @Override

@@ -125,7 +125,7 @@ final class SentVersions implements StorageArea {
         return directory.resolve(AtomicFile.TEMPORARY_SUFFIX);
     }
 
-    /** Removes what a crash has left, and applies the limits. On the writer. */
+    /** Removes the temporary file of a crash, and applies the limits. On the writer. */
     void sweep() {
         try {
             Files.deleteIfExists(temporary());
@@ -135,7 +135,7 @@ final class SentVersions implements StorageArea {
         }
     }
 
-    /** Keeps the newest copy of every family before the second newest of any, and that of the family being sent before all. */
+    /** Keeps the newest copy of every family before the second newest of any. The family being sent ranks first. */
     private void prune(long roomBytes, String sentPrefix) throws IOException {
         Map<String, Integer> counts = new HashMap<>();
         List<List<Copy>> byRank = new ArrayList<>();

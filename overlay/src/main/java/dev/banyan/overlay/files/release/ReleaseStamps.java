@@ -17,8 +17,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.ToLongFunction;
 
 /**
- * Issues the clock readings that order releases, rollbacks and single files. For a directory it first asks the recipients for the latest reading they know, so a command
- * comes after every earlier one even if this node has just started or its wall clock is behind. Any thread.
+ * Issues the stamps of releases, rollbacks and single files. For a directory it first queries the recipients' clocks, so
+ * a command follows every earlier one even if this node has just started or its wall clock is behind. Any thread.
  */
 public final class ReleaseStamps {
     private static final String TOPIC = Tables.RESERVED + "release-clock";
@@ -29,13 +29,13 @@ public final class ReleaseStamps {
     private final StoredClock stored;
     private final ReleaseClock clock = new ReleaseClock();
 
-    /** Completes when a tree neighbour has announced what is on offer, or when a send has waited for that in vain. */
+    /** Completes when a tree neighbour has announced the current offers, or a send has timed out waiting for that. */
     private final AtomicReference<CompletableFuture<Boolean>> offersKnown =
             new AtomicReference<>(new CompletableFuture<>());
 
     /** @param applied reads the stored reading of a name's last release or rollback on this node; may block */
-    public ReleaseStamps(QueryService desk, ToLongFunction<String> applied, StoredClock stored) {
-        this.questions = desk.reserved(TOPIC, TopicCodec.text(), TopicCodec.cbor(Long.class));
+    public ReleaseStamps(QueryService queries, ToLongFunction<String> applied, StoredClock stored) {
+        this.questions = queries.reserved(TOPIC, TopicCodec.text(), TopicCodec.cbor(Long.class));
         this.applied = applied;
         this.stored = stored;
         clock.observe(stored.resumeMillis(), System.currentTimeMillis());
@@ -53,7 +53,7 @@ public final class ReleaseStamps {
         stored.raiseLater(millis);
     }
 
-    /** Whether a tree neighbour is connected and has announced what is on offer. */
+    /** Records whether a tree neighbour is connected and has announced the current offers. */
     public void knowsOffers(boolean knows) {
         if (knows) {
             offersKnown.get().complete(true);

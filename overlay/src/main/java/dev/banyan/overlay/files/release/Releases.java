@@ -46,10 +46,10 @@ import org.slf4j.LoggerFactory;
 public final class Releases {
     private static final Logger LOG = LoggerFactory.getLogger(Releases.class);
     private static final String TOPIC = Tables.RESERVED + "releases";
-    private static final Duration WITHIN = Duration.ofSeconds(2);
+    private static final Duration TIMEOUT = Duration.ofSeconds(2);
     /** Length of a version in an answer, without the names of its directory, transfer and source. */
     private static final int VERSION_BYTES = 456;
-    /** Members that one note lists. */
+    /** The maximum number of members that one note lists. */
     private static final int LISTED_MAX = 20;
 
     private final Questions<String, List<HeldVersion>> questions;
@@ -71,21 +71,21 @@ public final class Releases {
      */
     public Releases(
             String self,
-            QueryService desk,
+            QueryService queries,
             int answerBytesMax,
             ReceiveStorage storage,
             Supplier<? extends ReleaseSender> sender,
             UnaryOperator<List<String>> resolver) {
         this.questions =
-                desk.reserved(TOPIC, TopicCodec.text(), TopicCodec.cbor(new TypeReference<List<HeldVersion>>() {}));
+                queries.reserved(TOPIC, TopicCodec.text(), TopicCodec.cbor(new TypeReference<List<HeldVersion>>() {}));
         this.answerBytesMax = answerBytesMax;
         this.storage = storage;
         this.sender = sender;
         this.resolver = resolver;
         this.retention = new Retention(self, questions);
         this.stamps =
-                new ReleaseStamps(desk, this::appliedMillis, storage.files().clock());
-        this.supply = new VersionSupply(self, desk, storage, sender);
+                new ReleaseStamps(queries, this::appliedMillis, storage.files().clock());
+        this.supply = new VersionSupply(self, queries, storage, sender);
         questions.answer(this::held);
     }
 
@@ -111,7 +111,7 @@ public final class Releases {
         }
     }
 
-    /** @param directory name, or nothing for all */
+    /** @param directory a name; empty for all */
     private List<HeldVersion> held(String directory) {
         Optional<Path> in = storage.directory();
         if (in.isEmpty()) {
@@ -124,7 +124,7 @@ public final class Releases {
         }
     }
 
-    /** Current versions first, then the newest. */
+    /** Returns the versions that fit into a response: current ones first, then the newest. */
     private List<HeldVersion> fitting(List<HeldVersion> all) {
         List<HeldVersion> ordered = new ArrayList<>(all);
         ordered.sort(Comparator.comparing((HeldVersion version) -> !version.present())
@@ -143,15 +143,15 @@ public final class Releases {
     }
 
     public CompletionStage<GatheredAnswers<List<ReleaseVersion>>> ask(Optional<String> directory) {
-        return questions.ask(directory.orElse(""), WITHIN).thenApply(answers -> {
+        return questions.ask(directory.orElse(""), TIMEOUT).thenApply(answers -> {
             SortedMap<String, VersionSurvey> surveys = new TreeMap<>();
             SortedMap<String, List<ReleaseVersion>> byMember = new TreeMap<>();
             answers.byMember().forEach((member, held) -> {
                 List<ReleaseVersion> versions = new ArrayList<>();
                 for (HeldVersion one : held) {
                     VersionSurvey survey = surveys.computeIfAbsent(one.name(), name -> survey(answers, name));
-                    versions.add(
-                            told(one, survey.of(member), named(held, one.name()).indexOf(one)));
+                    versions.add(toReleaseVersion(
+                            one, survey.of(member), named(held, one.name()).indexOf(one)));
                 }
                 byMember.put(member, List.copyOf(versions));
             });
@@ -169,8 +169,7 @@ public final class Releases {
         return new VersionSurvey(histories);
     }
 
-    /** @param index of the version in the history */
-    private static ReleaseVersion told(HeldVersion held, History history, int index) {
+    private static ReleaseVersion toReleaseVersion(HeldVersion held, History history, int index) {
         Version version = history.versions().get(index);
         Optional<VersionId> before = held.present()
                 ? history.predecessor()
@@ -190,7 +189,7 @@ public final class Releases {
 
     public CompletionStage<Transfer> rollback(String directory, Optional<String> version, SendOptions options) {
         return questions
-                .ask(directory, WITHIN)
+                .ask(directory, TIMEOUT)
                 .thenApplyAsync(answers -> rollback(directory, version, options, answers), Callbacks.POOL);
     }
 
@@ -235,7 +234,7 @@ public final class Releases {
     /**
      * Applies a rollback of this node, which does not receive its own transfers. Does not block.
      *
-     * @param result is told this node's state, and again when its hook has ended; must not block
+     * @param result receives this node's state, and again when its hook has ended; must not block
      */
     public void rollBackHere(TransferHeader rollback, Consumer<MemberState> result) {
         Path directory = storage.directory().orElse(null);

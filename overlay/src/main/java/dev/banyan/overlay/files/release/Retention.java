@@ -27,7 +27,6 @@ public final class Retention {
     private final String self;
     private final Questions<String, List<HeldVersion>> versions;
 
-    /** @param self the name of this node */
     Retention(String self, Questions<String, List<HeldVersion>> versions) {
         this.self = self;
         this.versions = versions;

@@ -15,7 +15,7 @@ import java.util.Optional;
  * @param includesSelf whether the sender is among the selected members
  */
 public record Rollback(RollbackPlan plan, NodeId self, boolean includesSelf) {
-    /** The results that count, from those of the other members and the sender's own state. */
+    /** Combines the results of the other members with the sender's own state, and omits those that do not count. */
     public TransferOutcome results(TransferOutcome others, MemberState own) {
         List<ResultEntry> entries = new ArrayList<>(others.entries());
         if (includesSelf) {

@@ -33,21 +33,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Gets the version of a rollback to a member that lacks it, such as one that has just joined. The member asks a holder, which sends it a
- * {@link TransferKind.Supply}. The rollback itself then activates the version, so its order and its sender's right to start hooks apply. Any thread.
+ * Obtains the version of a rollback for a member that lacks it, by requesting a supply from a member that has it. The
+ * rollback itself activates the version, so its order and its sender's right to start hooks apply. Any thread.
  */
 public final class VersionSupply {
     private static final Logger LOG = LoggerFactory.getLogger(VersionSupply.class);
     private static final String TOPIC = Tables.RESERVED + "release-supply";
-    /** For a holder to answer, and then for its transfer to be announced. */
+    /** The wait for a holder's response, and then for the announcement of its transfer. */
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
-    /** Between attempts. A member that has just joined may not know the holder yet, or the holder not know it. */
+    /** A member that has just joined may not know the holder yet, or be known to it. */
     private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
 
     private static final int ATTEMPTS_MAX = 10;
 
-    /** Asks a holder to send a version of a directory to a member. */
     record Request(String member, String name, String manifest, String content) {
         VersionId version() {
             return new VersionId(manifest, content);
@@ -80,8 +79,8 @@ public final class VersionSupply {
     private volatile Function<TransferHeader, Optional<Arrival>> deployments = header -> Optional.empty();
 
     public VersionSupply(
-            String self, QueryService desk, ReceiveStorage storage, Supplier<? extends ReleaseSender> sender) {
-        this.questions = desk.reserved(TOPIC, TopicCodec.cbor(Request.class), TopicCodec.cbor(Boolean.class));
+            String self, QueryService queries, ReceiveStorage storage, Supplier<? extends ReleaseSender> sender) {
+        this.questions = queries.reserved(TOPIC, TopicCodec.cbor(Request.class), TopicCodec.cbor(Boolean.class));
         this.self = self;
         this.storage = storage;
         this.sender = sender;

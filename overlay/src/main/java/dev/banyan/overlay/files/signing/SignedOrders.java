@@ -1,5 +1,6 @@
 package dev.banyan.overlay.files.signing;
 
+import dev.banyan.overlay.base.BoundedMap;
 import dev.banyan.overlay.base.digest.Checksum;
 import dev.banyan.overlay.base.digest.FieldWriter;
 import dev.banyan.overlay.base.digest.Sha256;
@@ -24,7 +25,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -46,7 +46,7 @@ final class SignedOrders {
     private static final String REPLAY_RISK = "a replay of an earlier transfer may be accepted";
     private static final int NAME_LOCKS = 64;
     private static final int SOURCES_MAX = 100_000;
-    private static final Duration SWEEP_EVERY = Duration.ofDays(1);
+    private static final Duration SWEEP_INTERVAL = Duration.ofDays(1);
 
     /** For a node without a state directory. */
     private static final int NAMES_IN_MEMORY_MAX = 10_000;
@@ -55,7 +55,7 @@ final class SignedOrders {
      * The position of one transfer.
      *
      * @param done whether it has taken effect
-     * @param until when neither its signature nor that of an earlier transfer is accepted any more
+     * @param until when its signature and those of all earlier transfers have expired
      * @param certified when the validity of the signer's certificate starts
      */
     private record Position(
@@ -112,7 +112,7 @@ final class SignedOrders {
             Stream.generate(Object::new).limit(NAME_LOCKS).toList();
 
     /** Least recently written first; guarded by itself. */
-    private final Map<String, List<Position>> inMemory = new LinkedHashMap<>();
+    private final Map<String, List<Position>> inMemory = new BoundedMap<>(NAMES_IN_MEMORY_MAX);
 
     private final AtomicReference<Instant> swept;
 
@@ -225,9 +225,6 @@ final class SignedOrders {
             synchronized (inMemory) {
                 inMemory.remove(key);
                 inMemory.put(key, List.copyOf(positions));
-                if (inMemory.size() > NAMES_IN_MEMORY_MAX) {
-                    inMemory.remove(inMemory.keySet().iterator().next());
-                }
             }
             return;
         }
@@ -248,7 +245,7 @@ final class SignedOrders {
         Instant now = clock.instant();
         Instant last = swept.get();
         if (directory.filter(Files::isDirectory).isEmpty()
-                || now.isBefore(last.plus(SWEEP_EVERY))
+                || now.isBefore(last.plus(SWEEP_INTERVAL))
                 || !swept.compareAndSet(last, now)) {
             return;
         }

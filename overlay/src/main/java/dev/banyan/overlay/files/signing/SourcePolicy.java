@@ -6,7 +6,6 @@ import dev.banyan.overlay.engine.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.engine.bulk.transfer.TransferSignature;
 import dev.banyan.overlay.group.Callbacks;
 import dev.banyan.overlay.net.security.CertificateNames;
-import dev.banyan.overlay.net.security.NodeNames;
 import dev.banyan.overlay.net.security.NodeTls;
 import dev.banyan.overlay.net.security.PeerTrust;
 import dev.banyan.overlay.net.security.Proof;
@@ -34,13 +33,6 @@ import org.slf4j.LoggerFactory;
 
 /** Signs a node's transfers, and decides which transfers of others may take effect on it. Thread-safe. */
 public final class SourcePolicy {
-    /** Signs nothing and accepts everything. */
-    public static final SourcePolicy NONE = new SourcePolicy(
-            new SourceSettings(new NodeNames(List.of("*")), List.of(), Duration.ZERO),
-            "",
-            Optional.empty(),
-            Optional.empty(),
-            InstantSource.system());
 
     private static final Logger LOG = LoggerFactory.getLogger(SourcePolicy.class);
 

@@ -43,7 +43,9 @@ public record SourceSettings(NodeNames from, List<String> hookFrom, Duration sig
                 receive.positiveDuration("signature-timeout", Duration.ofSeconds(30)));
     }
 
-    /** Whether a version that this node has sent or signed may be stored for a rollback, which then starts the hook. */
+    /**
+     * Whether a version that the source has sent or signed may be stored for a rollback, which then starts the hook.
+     */
     boolean allowsVersionsOf(String source) {
         return from.containsAll() ? hookFrom.isEmpty() || hookFrom.contains(source) : from.contains(source);
     }

@@ -23,7 +23,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * What a source signs: everything that decides the effect of a transfer on a recipient.
+ * The signed description of a transfer: everything that decides the effect of a transfer on a recipient.
  *
  * @param kind a tag for the kind, followed by its own fields
  * @param digest the digest of all chunk digests, in hexadecimal digits; empty if there is no content
@@ -166,7 +166,6 @@ record Statement(
         return hashes;
     }
 
-    /** Whether this is a release. */
     boolean isRelease() {
         return kind.indexOf(RELEASE) == 0;
     }
@@ -177,17 +176,14 @@ record Statement(
                 && cluster.equals(supply.cluster)
                 && supply.name.lastIndexOf('@') == name.length()
                 && supply.name.startsWith(name)
-                && kind.stream()
-                        .skip(1)
-                        .limit(KindFields.CONTENT_FIELDS)
-                        .toList()
-                        .equals(supply.kind.stream()
-                                .skip(1)
-                                .limit(KindFields.CONTENT_FIELDS)
-                                .toList())
+                && contentFields().equals(supply.contentFields())
                 // A holder may have stored the version without its owners, but must not add them.
                 && (kind.contains(KindFields.OWNERS) || !supply.kind.contains(KindFields.OWNERS))
                 && hasContentOf(supply);
+    }
+
+    private List<String> contentFields() {
+        return kind.stream().skip(1).limit(KindFields.CONTENT_FIELDS).toList();
     }
 
     private static final class KindFields implements TransferKind.Visitor<List<String>> {

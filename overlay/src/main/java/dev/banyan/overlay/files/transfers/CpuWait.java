@@ -8,7 +8,7 @@ final class CpuWait {
     /** The time on a CPU, the time on a run queue, and the number of time slices. */
     private static final String STATISTICS = "thread-self/schedstat";
 
-    /** A thread is busy if it waits for more than one part in this many of the time. */
+    /** A thread is busy if it waits for more than the elapsed time divided by this. */
     private static final int BUSY_PARTS = 8;
 
     private final LongSupplier nanoClock;

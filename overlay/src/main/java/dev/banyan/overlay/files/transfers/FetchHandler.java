@@ -25,18 +25,15 @@ public interface FetchHandler {
      */
     ContentSink started(TransferHeader header, CompletionStage<Void> closed);
 
-    /** Creates the runner of a transfer. */
     TransferRunner run(TransferRunner.Wiring runner, TransferCore transfer);
 
     /** The coordinator has refused a transfer of this node, which may or may not carry downloaded content. */
     void refused(TransferId id, String reason);
 
-    /** This node's state in a transfer has changed. */
     void stateChanged(TransferHeader header, MemberState state);
 
     /** The coordinator has ended a transfer; its runner may still be writing. */
     void ended(TransferHeader header, CoordinatorEffect.End end);
 
-    /** The session is over. */
     void close(String reason);
 }

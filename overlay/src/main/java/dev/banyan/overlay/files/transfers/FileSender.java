@@ -7,6 +7,7 @@ import dev.banyan.overlay.SendOptions;
 import dev.banyan.overlay.SendOptions.Allow;
 import dev.banyan.overlay.Transfer;
 import dev.banyan.overlay.TransferTracer;
+import dev.banyan.overlay.base.BoundedMap;
 import dev.banyan.overlay.base.platform.NameRules;
 import dev.banyan.overlay.base.text.UnreachableNote;
 import dev.banyan.overlay.engine.bulk.coordinator.InlineContent;
@@ -41,7 +42,6 @@ import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -78,7 +78,6 @@ public final class FileSender implements ReleaseSender {
         /** Whether this node has no site label, and has links only to its own LAN. */
         boolean areOnLan();
 
-        /** See {@link Recipients#resolve}. */
         List<String> resolve(List<String> recipients);
 
         /** The sorted names of the members that failed in the last 24 hours, and that the recipients would select. */
@@ -96,7 +95,7 @@ public final class FileSender implements ReleaseSender {
     private final Spool spool;
     private final PatchHandler.Offers patches;
     /** The names that this node has sent, least recent first. Their recipients probably have a previous version. */
-    private final Set<String> sentNames = new LinkedHashSet<>();
+    private final Set<String> sentNames = BoundedMap.newSet(NAMES_MAX);
 
     public FileSender(
             TransferWiring wiring,
@@ -132,19 +131,15 @@ public final class FileSender implements ReleaseSender {
         requireMember(file.toString());
         RecipientSet recipients = recipients(file.toString(), options);
         requireName(fileName, NameRules.current().garbled(fileName));
-        try {
-            TransferHeader.requireFileName(fileName);
-        } catch (IllegalArgumentException e) {
-            throw new OverlayException("cannot send " + file + ": " + e.getMessage(), e);
-        }
+        requireFileName(fileName, file.toString());
         try {
             if (Files.isDirectory(file)) {
                 return sendDirectory(file, fileName, recipients, options);
             }
-            long stamp = options.rehearsal() ? 0 : fileStamp();
+            TransferKind kind = fileKind(options);
             SentFile sent = SentFile.open(file, options.directory().executable());
             OutgoingTransfer transfer =
-                    beginFile(fileName, sent.content(), sent.content().metadata(), stamp, recipients, options);
+                    begin(fileName, sent.content(), sent.content().metadata(), kind, recipients, options);
             transfer.note(sent.notes());
             return transfer;
         } catch (StoreException e) {
@@ -180,25 +175,25 @@ public final class FileSender implements ReleaseSender {
             SendOptions options) {
         requireMember(fileName);
         RecipientSet recipients = recipients(fileName, options);
-        OutgoingTransfer transfer;
+        TransferKind kind;
         if (directory.isPresent()) {
             IntSupplier check = retention.startCheck(fileName, recipients.members(), options);
             long stamp = options.rehearsal() ? 0 : stamps.next(fileName, recipients.members());
             int kept = check.getAsInt();
             DirectoryHeader read = directory.get();
             DirectoryHeader header = DirectoryHeader.of(read.version(), read.manifestBytes(), kept, read.withOwners());
-            transfer = beginDirectory(fileName, content, new TransferKind.Release(header, stamp), recipients, options);
+            kind = new TransferKind.Release(header, stamp);
         } else {
-            long stamp = options.rehearsal() ? 0 : fileStamp();
-            transfer = beginFile(fileName, content, content.metadata(), stamp, recipients, options);
+            kind = fileKind(options);
         }
+
+        OutgoingTransfer transfer = begin(fileName, content, content.metadata(), kind, recipients, options);
         transfer.note(notes);
-        // It shortens the next upload on any network, and no application can overwrite it.
+        // A retained copy shortens the next upload on any network, and no application can overwrite an upload.
         transfer.retain();
         return transfer;
     }
 
-    /** See {@link PatchHandler.Offers#lastSent}. */
     public Optional<SourceContent> lastSent(String fileName) throws IOException {
         return patches.lastSent(fileName);
     }
@@ -211,9 +206,13 @@ public final class FileSender implements ReleaseSender {
         }
     }
 
-    /** An edge node learns of the other members only over its tree link. */
+    /** A node counts as alone only if it is a core node: an edge node learns of members over its tree link. */
     private long fileStamp() {
         return stamps.nextForFile(members.count() <= 1 && !wiring.self().isEdge());
+    }
+
+    private TransferKind fileKind(SendOptions options) {
+        return new TransferKind.File(options.rehearsal() ? 0 : fileStamp());
     }
 
     private Transfer sendDirectory(Path directory, String name, RecipientSet recipients, SendOptions options)
@@ -221,17 +220,17 @@ public final class FileSender implements ReleaseSender {
         IntSupplier kept = retention.startCheck(name, recipients.members(), options);
         // Before the scan, so that a large release does not overtake one that begins while it is read.
         long stamp = options.rehearsal() ? 0 : stamps.next(name, recipients.members());
-        DirectoryOptions how = options.directory();
+        DirectoryOptions selection = options.directory();
         SentDirectory sent = SentDirectory.open(
                 directory,
-                how.exclude(),
-                how.reincluded(),
-                how.executable(),
-                how.withOwners(),
+                selection.exclude(),
+                selection.reincluded(),
+                selection.executable(),
+                selection.withOwners(),
                 kept.getAsInt(),
                 spool.file(name));
-        OutgoingTransfer transfer = beginDirectory(
-                name, sent.content(), new TransferKind.Release(sent.header(), stamp), recipients, options);
+        TransferKind kind = new TransferKind.Release(sent.header(), stamp);
+        OutgoingTransfer transfer = begin(name, sent.content(), FileMetadata.UNKNOWN, kind, recipients, options);
         transfer.note(sent.notes());
         return transfer;
     }
@@ -247,10 +246,9 @@ public final class FileSender implements ReleaseSender {
         TransferKind kind =
                 TransferKind.Rollback.to(plan.version().manifest(), plan.offer(), stamps.next(name, selection));
         SourceFile nothing = SourceFile.nameless(Path.of(name), spool.file(name), 0);
-        TransferHeader header =
-                header(name, nothing, FileMetadata.UNKNOWN, kind, recipients, options, Optional.empty());
+        TransferHeader header = header(name, nothing, FileMetadata.UNKNOWN, kind, recipients, options);
         OutgoingTransfer transfer = new OutgoingTransfer(header, wiring);
-        transfer.isRollback(new Rollback(plan, self, selection.isEmpty() || selection.contains(self.name())));
+        transfer.markAsRollback(new Rollback(plan, self, selection.isEmpty() || selection.contains(self.name())));
         transfer.note(notes);
         return begin(new GroupTransfers.Sending(nothing, transfer), Optional.empty(), options);
     }
@@ -258,7 +256,7 @@ public final class FileSender implements ReleaseSender {
     @Override
     public Transfer supply(String fileName, SentDirectory version, Path name, List<String> to) {
         requireMember(fileName, version.content());
-        // The recipients probably have another version, so small chunks are worthwhile.
+        // Marks the name as sent, which selects small chunks: the recipients probably have another version.
         isSentAgain(fileName, false);
         TransferHeader header = header(
                 fileName,
@@ -266,8 +264,7 @@ public final class FileSender implements ReleaseSender {
                 FileMetadata.UNKNOWN,
                 new TransferKind.Supply(version.header()),
                 fitting(to, String.join(",", to)),
-                SendOptions.defaults(),
-                Optional.empty());
+                SendOptions.defaults());
         OutgoingTransfer transfer = new OutgoingTransfer(
                 version.signature()
                         .map(signed -> header.withChunkBytes(signed.chunkBytes()))
@@ -309,11 +306,7 @@ public final class FileSender implements ReleaseSender {
         if (options.rehearsal()) {
             throw new OverlayException("a dry run is not possible with piped input; send a file instead");
         }
-        try {
-            TransferHeader.requireFileName(fileName);
-        } catch (IllegalArgumentException e) {
-            throw new OverlayException("cannot send piped input: " + e.getMessage(), e);
-        }
+        requireFileName(fileName, "piped input");
         requireName(fileName, NameRules.current().violation(fileName));
         RecipientSet recipients = recipients(fileName, options);
         // Now, so that slow input does not overtake a send that begins before its first chunk is complete.
@@ -337,8 +330,8 @@ public final class FileSender implements ReleaseSender {
             @Override
             public OutgoingTransfer begin(SourceFile whole) {
                 requireMember(fileName, whole);
-                OutgoingTransfer transfer =
-                        caller.call(() -> beginFile(fileName, whole, metadata, stamp, recipients, options));
+                OutgoingTransfer transfer = caller.call(() -> FileSender.this.begin(
+                        fileName, whole, metadata, new TransferKind.File(stamp), recipients, options));
                 begun.accept(transfer);
                 return transfer;
             }
@@ -354,18 +347,31 @@ public final class FileSender implements ReleaseSender {
 
     private OutgoingTransfer transfer(
             String fileName, StreamedFile stream, FileMetadata metadata, RecipientSet recipients, long stamp) {
-        long most = spool.bytesMax();
+        long bytesMax = spool.bytesMax();
         TransferHeader header = new TransferHeader(
                 wiring.nextId(),
                 wiring.self(),
                 fileName,
-                most,
+                bytesMax,
                 metadata,
                 spool.chunkBytes(),
-                stripes(most, recipients),
+                stripes(bytesMax, recipients),
                 recipients,
-                new TransferKind.Piped(most, stamp));
+                new TransferKind.Piped(bytesMax, stamp));
         return new OutgoingTransfer(header, stream::sizeBytes, wiring);
+    }
+
+    private OverlayException abandon(SourceContent source, String message, Exception cause) {
+        wiring.factory().abandon(source);
+        return new OverlayException(message, cause);
+    }
+
+    private static void requireFileName(String fileName, String subject) {
+        try {
+            TransferHeader.requireFileName(fileName);
+        } catch (IllegalArgumentException e) {
+            throw new OverlayException("cannot send " + subject + ": " + e.getMessage(), e);
+        }
     }
 
     private static void requireName(String fileName, Optional<String> violation) {
@@ -396,63 +402,32 @@ public final class FileSender implements ReleaseSender {
                                 + ", or add --allow-empty");
             }
         } catch (IOException e) {
-            wiring.factory().abandon(source);
-            throw new OverlayException(String.valueOf(e.getMessage()), e);
+            throw abandon(source, String.valueOf(e.getMessage()), e);
         }
     }
 
     /** A secret that comes through a pipe or a browser has lost its mode, and must not get the public default. */
-    private FileMetadata withSecretMode(SourceContent source, FileMetadata traits) {
+    private FileMetadata withSecretMode(SourceContent source, FileMetadata metadata) {
         try {
-            return !traits.hasMode() && SecretCheck.isSecret(source)
-                    ? new FileMetadata(OWNER_ONLY, traits.modifiedNanos())
-                    : traits;
+            return !metadata.hasMode() && SecretCheck.isSecret(source)
+                    ? new FileMetadata(OWNER_ONLY, metadata.modifiedNanos())
+                    : metadata;
         } catch (StoreException e) {
-            wiring.factory().abandon(source);
-            throw new OverlayException(String.valueOf(e.getMessage()), e);
+            throw abandon(source, String.valueOf(e.getMessage()), e);
         }
     }
 
-    private OutgoingTransfer beginFile(
+    private OutgoingTransfer begin(
             String fileName,
             SourceContent source,
-            FileMetadata traits,
-            long stamp,
+            FileMetadata metadata,
+            TransferKind kind,
             RecipientSet recipients,
             SendOptions options) {
-        requireContent(fileName, source, Optional.empty(), options);
-        TransferHeader header = header(
-                fileName,
-                source,
-                withSecretMode(source, traits),
-                new TransferKind.File(stamp),
-                recipients,
-                options,
-                dryRun(options, Optional.empty()));
-        return begin(header, source, options);
-    }
+        requireContent(fileName, source, directoryOf(kind), options);
+        FileMetadata announced = kind.isDirectory() ? FileMetadata.UNKNOWN : withSecretMode(source, metadata);
+        TransferHeader header = header(fileName, source, announced, kind, recipients, options);
 
-    private OutgoingTransfer beginDirectory(
-            String fileName,
-            SourceContent source,
-            TransferKind.Directory kind,
-            RecipientSet recipients,
-            SendOptions options) {
-        requireContent(fileName, source, Optional.of(kind.directory()), options);
-        return begin(
-                header(
-                        fileName,
-                        source,
-                        FileMetadata.UNKNOWN,
-                        kind,
-                        recipients,
-                        options,
-                        dryRun(options, Optional.of(kind.directory()))),
-                source,
-                options);
-    }
-
-    private OutgoingTransfer begin(TransferHeader header, SourceContent source, SendOptions options) {
         Optional<InlineContent> content = options.rehearsal() ? Optional.empty() : inline(source);
         OutgoingTransfer transfer = new OutgoingTransfer(header, wiring);
         patches.sending(transfer, source, options.limitBitsPerSecond());
@@ -496,8 +471,7 @@ public final class FileSender implements ReleaseSender {
         try {
             return Optional.of(new InlineContent(source.readAll()));
         } catch (StoreException e) {
-            wiring.factory().abandon(source);
-            throw new OverlayException(String.valueOf(e.getMessage()), e);
+            throw abandon(source, String.valueOf(e.getMessage()), e);
         }
     }
 
@@ -554,7 +528,6 @@ public final class FileSender implements ReleaseSender {
                 : settings.stripesForSome(fileBytes, recipients.size());
     }
 
-    /** See {@link SmallFiles}. */
     private boolean isSmall(long fileBytes, RecipientSet recipients, SendOptions options) {
         return recipients.areAll()
                 && isFastLan(options)
@@ -583,37 +556,33 @@ public final class FileSender implements ReleaseSender {
     }
 
     /** Whether this node has sent a file of that name before. Records the name, except in a dry run. */
-    private boolean isSentAgain(String fileName, boolean rehearsal) {
+    private boolean isSentAgain(String fileName, boolean isDryRun) {
         synchronized (sentNames) {
-            if (rehearsal) {
+            if (isDryRun) {
                 return sentNames.contains(fileName);
             }
             boolean again = sentNames.remove(fileName);
             sentNames.add(fileName);
-            if (sentNames.size() > NAMES_MAX) {
-                sentNames.remove(sentNames.iterator().next());
-            }
             return again;
         }
     }
 
-    private static Optional<TransferKind.DryRun> dryRun(SendOptions options, Optional<DirectoryHeader> directory) {
-        return options.rehearsal() ? Optional.of(new TransferKind.DryRun(directory)) : Optional.empty();
+    private static Optional<DirectoryHeader> directoryOf(TransferKind kind) {
+        return kind instanceof TransferKind.Directory directory ? Optional.of(directory.directory()) : Optional.empty();
     }
 
     private TransferHeader header(
             String fileName,
             SourceContent source,
-            FileMetadata traits,
+            FileMetadata metadata,
             TransferKind kind,
             RecipientSet recipients,
-            SendOptions options,
-            Optional<TransferKind.DryRun> dryRun) {
+            SendOptions options) {
         TransferId id = wiring.nextId();
         try {
             boolean isSmall = isSmall(source.sizeBytes(), recipients, options);
             int stripes = isSmall ? 1 : stripes(source.sizeBytes(), recipients);
-            boolean isAgain = isSentAgain(fileName, dryRun.isPresent())
+            boolean isAgain = isSentAgain(fileName, options.rehearsal())
                     || (source.sizeBytes() >= TransferHeader.REUSE_BYTES_MIN && patches.hasSent(fileName));
             int preferred = isAgain
                     ? settings.preferredChunkBytesAgain(source.sizeBytes(), stripes, isFastLan(options))
@@ -625,11 +594,10 @@ public final class FileSender implements ReleaseSender {
             int chunk = TransferHeader.chunkBytesFor(
                     source.sizeBytes(), isCapped ? Math.min(preferred, DIRECTORY_CHUNK_BYTES_MAX) : preferred);
             TransferHeader header = new TransferHeader(
-                    id, wiring.self(), fileName, source.sizeBytes(), traits, chunk, stripes, recipients, kind);
-            return dryRun.map(run -> run.headerFor(header)).orElse(header);
+                    id, wiring.self(), fileName, source.sizeBytes(), metadata, chunk, stripes, recipients, kind);
+            return options.rehearsal() ? new TransferKind.DryRun(directoryOf(kind)).headerFor(header) : header;
         } catch (IllegalArgumentException e) {
-            wiring.factory().abandon(source);
-            throw new OverlayException("cannot send " + source.path() + ": " + e.getMessage(), e);
+            throw abandon(source, "cannot send " + source.path() + ": " + e.getMessage(), e);
         }
     }
 }

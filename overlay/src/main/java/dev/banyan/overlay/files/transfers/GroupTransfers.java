@@ -50,6 +50,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -82,13 +83,7 @@ public final class GroupTransfers implements TransferFeature, TransferActions, A
         }
     }
 
-    /** @param number distinguishes it from an earlier run of the same transfer, which may still be closing */
-    private record Run(
-            long number,
-            TransferRunner runner,
-            KindHandler handler,
-            ReceiveCompletion completion,
-            Optional<SourcePolicy.Verification> verification) {}
+    private record Run(TransferRunner runner, RunListener listener) {}
 
     private final TransferWiring wiring;
     private final NodeId self;
@@ -100,7 +95,7 @@ public final class GroupTransfers implements TransferFeature, TransferActions, A
     private final PatchHandler patches;
     private final Map<TransferId, Run> running = new HashMap<>();
     private final Map<TransferId, Sending> sending = new HashMap<>();
-    private long runs;
+
     private boolean knowsOffers;
     /** Called when the last transfer has closed; null until {@link #close}. */
     private @Nullable Runnable afterLast;
@@ -133,6 +128,10 @@ public final class GroupTransfers implements TransferFeature, TransferActions, A
         TransferHeader header = send.transfer().header();
         sending.put(header.id(), send);
         wiring.tell((coordinator, now) -> coordinator.send(now, header, limitBitsPerSecond, content));
+    }
+
+    private void ifRunning(TransferId id, Consumer<Run> action) {
+        Optional.ofNullable(running.get(id)).ifPresent(action);
     }
 
     private void abandon(Sending send, String reason) {
@@ -207,8 +206,8 @@ public final class GroupTransfers implements TransferFeature, TransferActions, A
                 .orElseGet(() -> run.runner().linkListener(peer, role));
     }
 
-    private static void refuse(OfferedLink offered, String why) {
-        offered.refuse(LinkReason.UNKNOWN_TRANSFER, why + "; try again later", List.of());
+    private static void refuse(OfferedLink offered, String reason) {
+        offered.refuse(LinkReason.UNKNOWN_TRANSFER, reason + "; try again later", List.of());
     }
 
     private static Optional<TransferId> idOf(String text) {
@@ -250,10 +249,7 @@ public final class GroupTransfers implements TransferFeature, TransferActions, A
 
     @Override
     public void closeBulkLinks(CoordinatorEffect.CloseBulkLinks effect) {
-        Run run = running.get(effect.id());
-        if (run != null) {
-            run.runner().closeLinks(effect.peer(), "no longer needed");
-        }
+        ifRunning(effect.id(), run -> run.runner().closeLinks(effect.peer(), "no longer needed"));
     }
 
     // ---- effects of the core
@@ -268,15 +264,15 @@ public final class GroupTransfers implements TransferFeature, TransferActions, A
             history.traces().receives(header, effect.trace());
         }
         Sending send = sending.get(header.id());
-        KindHandler handler = KindHandlers.select(header, wiring, storage, releases, fetches, patches);
-        RunListener listener = new RunListener(header, ++runs, handler);
+        KindHandler handler = new KindHandlers(header, wiring, storage, releases, fetches, patches).select();
+        RunListener listener = new RunListener(header, handler);
         TransferRunner runner = wiring.factory()
                 .start(
                         listener,
                         storage.directories().reportingTo(listener.completion),
                         listener.closed,
                         parts -> createRunner(parts, core, effect.content(), listener));
-        running.put(header.id(), new Run(listener.number, runner, handler, listener.completion, listener.verification));
+        running.put(header.id(), new Run(runner, listener));
         handler.record(send != null);
         if (send != null && send.transfer().includesSelf()) {
             rollBackHere(send.transfer());
@@ -324,10 +320,7 @@ public final class GroupTransfers implements TransferFeature, TransferActions, A
 
     @Override
     public void planned(CoordinatorEffect.Planned effect) {
-        Run run = running.get(effect.id());
-        if (run != null) {
-            run.runner().planned(effect.parents());
-        }
+        ifRunning(effect.id(), run -> run.runner().planned(effect.parents()));
     }
 
     @Override
@@ -342,26 +335,17 @@ public final class GroupTransfers implements TransferFeature, TransferActions, A
 
     @Override
     public void crossSiteLimited(CoordinatorEffect.CrossSiteLimited effect) {
-        Run run = running.get(effect.id());
-        if (run != null) {
-            run.runner().crossSiteLimited(effect.bitsPerSecond());
-        }
+        ifRunning(effect.id(), run -> run.runner().crossSiteLimited(effect.bitsPerSecond()));
     }
 
     @Override
     public void slotGranted(CoordinatorEffect.SlotGranted effect) {
-        Run run = running.get(effect.id());
-        if (run != null) {
-            run.runner().slotGranted(effect.inbound(), effect.slot());
-        }
+        ifRunning(effect.id(), run -> run.runner().slotGranted(effect.inbound(), effect.slot()));
     }
 
     @Override
     public void signed(CoordinatorEffect.Signed effect) {
-        Run run = running.get(effect.id());
-        if (run != null) {
-            run.verification().ifPresent(check -> check.signed(effect.signature()));
-        }
+        ifRunning(effect.id(), run -> run.listener().verification.ifPresent(check -> check.signed(effect.signature())));
     }
 
     @Override
@@ -380,8 +364,8 @@ public final class GroupTransfers implements TransferFeature, TransferActions, A
         if (run == null) {
             return;
         }
-        run.completion().offerEnded();
-        if (run.handler().ended(effect)) {
+        run.listener().completion.offerEnded();
+        if (run.listener().handler.ended(effect)) {
             run.runner().suspend(effect.reason());
         } else {
             run.runner().cancel(effect.reason());
@@ -472,7 +456,7 @@ public final class GroupTransfers implements TransferFeature, TransferActions, A
         private final KindHandler handler;
         private final TransferHeader header;
         private final TransferId id;
-        private final long number;
+
         private final ContentSink sink;
         private final CpuWait cpuWait = new CpuWait();
         private final ReceiveCompletion completion;
@@ -483,11 +467,11 @@ public final class GroupTransfers implements TransferFeature, TransferActions, A
         /** Completes when the runner has released its resources. */
         private final CompletableFuture<Void> closed = new CompletableFuture<>();
 
-        RunListener(TransferHeader header, long number, KindHandler handler) {
+        RunListener(TransferHeader header, KindHandler handler) {
             this.handler = handler;
             this.header = header;
             this.id = header.id();
-            this.number = number;
+
             this.sink = handler.openSink(closed);
             this.completion = new ReceiveCompletion(storage, header, this::isAuthentic);
             this.verification = header.isRelayedOnlyBy(self) || handler.isAuthorised()
@@ -509,7 +493,9 @@ public final class GroupTransfers implements TransferFeature, TransferActions, A
         @Override
         public void digested(TransferHeader exact, byte[] digest) {
             SourcePolicy.Outgoing outgoing = new SourcePolicy.Outgoing(
-                    presigned, signature -> pass((coordinator, now) -> coordinator.signed(now, id, signature)), closed);
+                    presigned,
+                    signature -> wiring.tellLater((coordinator, now) -> coordinator.signed(now, id, signature)),
+                    closed);
             wiring.sources().keepSigned(group.name(), exact, digest, outgoing);
         }
 
@@ -523,21 +509,17 @@ public final class GroupTransfers implements TransferFeature, TransferActions, A
             return patches.supplier(header);
         }
 
-        private void pass(TransferCoordinator.Call call) {
-            group.later(() -> wiring.tell(call));
-        }
-
         @Override
         public void measured(AccessRate rate) {
             boolean busy = cpuWait.wasBusy();
             wiring.factory().smallFiles().measured(rate, busy);
-            pass((coordinator, now) -> coordinator.measured(now, id, rate, busy));
+            wiring.tellLater((coordinator, now) -> coordinator.measured(now, id, rate, busy));
             group.later(() -> patches.measured(rate));
         }
 
         @Override
         public void slotWanted(SiteSlot.Request request) {
-            pass((coordinator, now) -> coordinator.slotWanted(now, id, request));
+            wiring.tellLater((coordinator, now) -> coordinator.slotWanted(now, id, request));
         }
 
         @Override
@@ -546,11 +528,11 @@ public final class GroupTransfers implements TransferFeature, TransferActions, A
         }
 
         @Override
-        public void naming(Path target, Path what, boolean wasThere) throws StoreException {
+        public void naming(Path target, Path staged, boolean wasThere) throws StoreException {
             verification
                     .flatMap(SourcePolicy.Verification::release)
-                    .ifPresent(signature -> ReleaseSignature.write(what, signature));
-            completion.naming(target, what, wasThere);
+                    .ifPresent(signature -> ReleaseSignature.write(staged, signature));
+            completion.naming(target, staged, wasThere);
         }
 
         @Override
@@ -592,17 +574,17 @@ public final class GroupTransfers implements TransferFeature, TransferActions, A
 
         @Override
         public void streamEnded() {
-            pass((coordinator, now) -> coordinator.streamEnded(now, id));
+            wiring.tellLater((coordinator, now) -> coordinator.streamEnded(now, id));
         }
 
         @Override
         public void linkOpened(NodeId peer) {
-            pass((coordinator, now) -> coordinator.bulkLinkOpened(now, id, peer));
+            wiring.tellLater((coordinator, now) -> coordinator.bulkLinkOpened(now, id, peer));
         }
 
         @Override
         public void linkClosed(NodeId peer, LinkEnd end, boolean wasOpen) {
-            pass((coordinator, now) -> coordinator.bulkLinkClosed(now, id, peer, closing(end, wasOpen)));
+            wiring.tellLater((coordinator, now) -> coordinator.bulkLinkClosed(now, id, peer, closing(end, wasOpen)));
         }
 
         private static TransferCoordinator.Closing closing(LinkEnd end, boolean wasOpen) {
@@ -617,22 +599,22 @@ public final class GroupTransfers implements TransferFeature, TransferActions, A
 
         @Override
         public void linkDone(NodeId peer) {
-            pass((coordinator, now) -> coordinator.bulkLinkDone(now, id, peer));
+            wiring.tellLater((coordinator, now) -> coordinator.bulkLinkDone(now, id, peer));
         }
 
         @Override
         public void linksWanted() {
-            pass((coordinator, now) -> coordinator.bulkLinksWanted(now, id));
+            wiring.tellLater((coordinator, now) -> coordinator.bulkLinksWanted(now, id));
         }
 
         @Override
         public void peersWanted() {
-            pass((coordinator, now) -> coordinator.peersWanted(now, id));
+            wiring.tellLater((coordinator, now) -> coordinator.peersWanted(now, id));
         }
 
         @Override
         public void parallelLinksWanted(NodeId peer) {
-            pass((coordinator, now) -> coordinator.parallelLinksWanted(now, id, peer));
+            wiring.tellLater((coordinator, now) -> coordinator.parallelLinksWanted(now, id, peer));
         }
 
         @Override
@@ -644,7 +626,8 @@ public final class GroupTransfers implements TransferFeature, TransferActions, A
             settled.complete(Optional.of("the transfer from " + id.source() + " ended early"));
             group.later(() -> {
                 Run run = running.get(id);
-                if (run != null && run.number() == number) {
+                // A later run of the same transfer may have replaced this one.
+                if (run != null && run.listener().equals(this)) {
                     running.remove(id);
                     sending.remove(id);
                     finishIfClosed();

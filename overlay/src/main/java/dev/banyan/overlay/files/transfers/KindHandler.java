@@ -45,7 +45,6 @@ interface KindHandler {
         return ContentSink.NONE;
     }
 
-    /** Called when the state of this node changes. */
     default void stateChanged(MemberState state) {}
 
     /** Called when the transfer ends. Returns whether a partial copy is kept. */

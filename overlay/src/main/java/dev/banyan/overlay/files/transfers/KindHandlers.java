@@ -19,39 +19,18 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /** Selects the {@link KindHandler} of one transfer. This is where the kinds are connected to their features. */
-final class KindHandlers implements TransferKind.Visitor<KindHandler> {
-    private final TransferHeader header;
-    private final TransferWiring wiring;
-    private final ReceiveStorage storage;
-    private final Releases releases;
-    private final Supplier<? extends FetchHandler> fetches;
-    private final PatchHandler patches;
-
-    private KindHandlers(
-            TransferHeader header,
-            TransferWiring wiring,
-            ReceiveStorage storage,
-            Releases releases,
-            Supplier<? extends FetchHandler> fetches,
-            PatchHandler patches) {
-        this.header = header;
-        this.wiring = wiring;
-        this.storage = storage;
-        this.releases = releases;
-        this.fetches = fetches;
-        this.patches = patches;
-    }
-
-    static KindHandler select(
-            TransferHeader header,
-            TransferWiring wiring,
-            ReceiveStorage storage,
-            Releases releases,
-            Supplier<? extends FetchHandler> fetches,
-            PatchHandler patches) {
+record KindHandlers(
+        TransferHeader header,
+        TransferWiring wiring,
+        ReceiveStorage storage,
+        Releases releases,
+        Supplier<? extends FetchHandler> fetches,
+        PatchHandler patches)
+        implements TransferKind.Visitor<KindHandler> {
+    KindHandler select() {
         return header.isRelayedOnlyBy(wiring.self())
                 ? new RelayHandler(header.id(), wiring.settings().spool(), wiring.history())
-                : header.kind().accept(new KindHandlers(header, wiring, storage, releases, fetches, patches));
+                : header.kind().accept(this);
     }
 
     /** Whether this node, in any incarnation, has sent the content. A download is excluded, because its source may request it again. */
@@ -272,7 +251,6 @@ final class KindHandlers implements TransferKind.Visitor<KindHandler> {
         }
     }
 
-    /** Delegates to the cache. */
     private final class FetchedHandler implements KindHandler {
         @Override
         public TransferRunner createRunner(Start start) {

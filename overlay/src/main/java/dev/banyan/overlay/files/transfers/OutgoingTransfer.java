@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The source's handle of a transfer. Updated on the group's event loop; any thread may read it. */
 public final class OutgoingTransfer implements Transfer {
-    private static final Duration PROGRESS_EVERY = Duration.ofMillis(200);
+    private static final Duration PROGRESS_INTERVAL = Duration.ofMillis(200);
 
     private final TransferHeader header;
     /** The size of the file, or the length of piped input so far. */
@@ -75,7 +75,6 @@ public final class OutgoingTransfer implements Transfer {
         this.progress = new TransferProgress(fileBytes.getAsLong(), 0, 0, 0, 0, 0, false);
     }
 
-    /** See {@link RelayOnlyMembers#ahead}. */
     Set<NodeId> membersAhead() {
         return membersAhead;
     }
@@ -146,35 +145,17 @@ public final class OutgoingTransfer implements Transfer {
 
     @Override
     public Source<TransferProgress, NotUsed> progress() {
-        return Source.tick(Duration.ZERO, PROGRESS_EVERY, NotUsed.getInstance())
+        return Source.tick(Duration.ZERO, PROGRESS_INTERVAL, NotUsed.getInstance())
                 .mapMaterializedValue(cancellable -> NotUsed.getInstance())
                 .map(tick -> progress)
-                .statefulMapConcat(Changes::new)
+                .dropRepeated()
                 .takeWhile(p -> !p.done(), true);
     }
 
     @Override
     public Subscription onProgress(Consumer<? super TransferProgress> listener) {
         return FeedSubscription.<TransferProgress>start(
-                "the progress of transfer " + id(), wake -> new ProgressFeed(this, PROGRESS_EVERY, wake), listener);
-    }
-
-    /** Drops consecutive duplicates. */
-    private static final class Changes
-            implements org.apache.pekko.japi.function.Function<TransferProgress, Iterable<TransferProgress>> {
-        private static final long serialVersionUID = 1;
-
-        @SuppressWarnings("serial")
-        private List<TransferProgress> last = List.of();
-
-        @Override
-        public Iterable<TransferProgress> apply(TransferProgress now) {
-            if (last.equals(List.of(now))) {
-                return List.of();
-            }
-            last = List.of(now);
-            return last;
-        }
+                "the progress of transfer " + id(), wake -> new ProgressFeed(this, PROGRESS_INTERVAL, wake), listener);
     }
 
     @Override
@@ -205,16 +186,7 @@ public final class OutgoingTransfer implements Transfer {
 
     void sent(long bytes) {
         bytesSent = Math.max(bytesSent, bytes);
-        TransferProgress p = progress;
-        progress = new TransferProgress(
-                fileBytes.getAsLong(),
-                p.members(),
-                p.verified(),
-                p.failed(),
-                p.verifiedBytes(),
-                bytesSent,
-                p.done(),
-                p.hooks());
+        updateProgress(fileBytes.getAsLong(), bytesSent, progress.done());
     }
 
     /** Counts these members as recipients, although they are not in the group. Call before the transfer begins. */
@@ -228,8 +200,8 @@ public final class OutgoingTransfer implements Transfer {
     }
 
     /** Call before the transfer begins. */
-    void isRollback(Rollback what) {
-        rollback = Optional.of(what);
+    void markAsRollback(Rollback known) {
+        rollback = Optional.of(known);
     }
 
     /** Sends the signature of the content's original source instead of this node's. Call before the transfer begins. */
@@ -248,7 +220,7 @@ public final class OutgoingTransfer implements Transfer {
 
     @Override
     public Optional<String> rollbackVersion() {
-        return rollback.map(what -> what.plan().version().text());
+        return rollback.map(known -> known.plan().version().text());
     }
 
     /** This node's own part in a rollback has advanced. Returns the last results of the others, to be passed to {@link #update} again. */
@@ -259,7 +231,7 @@ public final class OutgoingTransfer implements Transfer {
 
     /** The results as they count for the command that started the transfer. */
     synchronized TransferOutcome counted(TransferOutcome others) {
-        TransferOutcome all = rollback.map(what -> what.results(others, ownState))
+        TransferOutcome all = rollback.map(known -> known.results(others, ownState))
                 .orElse(others)
                 .expecting(expected);
         return allowsSkippedHooks ? all.withoutSkippedHooks() : all;
@@ -296,7 +268,7 @@ public final class OutgoingTransfer implements Transfer {
             // The root's roster has not arrived, so the recipients that lack the file cannot be named.
             fail(reason);
         } else {
-            progress = over(progress);
+            updateProgress(progress.fileBytes(), progress.bytesSent(), true);
             complete(known, reason);
         }
     }
@@ -308,22 +280,16 @@ public final class OutgoingTransfer implements Transfer {
                 && outcome.hooks().values().stream().allMatch(HookRun::worked);
     }
 
-    private static TransferProgress over(TransferProgress p) {
-        return new TransferProgress(
-                p.fileBytes(),
-                p.members(),
-                p.verified(),
-                p.failed(),
-                p.verifiedBytes(),
-                p.bytesSent(),
-                true,
-                p.hooks());
+    private void updateProgress(long bytes, long sentBytes, boolean isDone) {
+        TransferProgress p = progress;
+        progress = new TransferProgress(
+                bytes, p.members(), p.verified(), p.failed(), p.verifiedBytes(), sentBytes, isDone, p.hooks());
     }
 
     void fail(String reason) {
         endNanos = wiring.nowNanos();
         endReason = reason;
-        progress = over(progress);
+        updateProgress(progress.fileBytes(), progress.bytesSent(), true);
         result.completeExceptionally(
                 new OverlayException("sending " + header.fileName() + " (" + header.id() + ") failed: " + reason));
     }

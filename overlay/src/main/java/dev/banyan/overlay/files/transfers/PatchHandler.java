@@ -21,34 +21,28 @@ public interface PatchHandler {
 
     /** Offers patches for this node's transfers, before they are announced. Any thread; blocks, and never fails. */
     interface Offers {
-        /** Offers nothing. */
-        Offers NONE = new Offers() {};
 
         /** Whether this node retains a sent version of the name. */
-        default boolean hasSent(String name) {
-            return false;
-        }
+        boolean hasSent(String name);
 
         /** Opens the newest retained version that was sent under this name or its family. The caller closes it. Blocks. */
-        default Optional<SourceContent> lastSent(String name) throws IOException {
-            return Optional.empty();
-        }
+        Optional<SourceContent> lastSent(String name) throws IOException;
 
         /** Offers patches for a file or a release, and retains it as a base if that can pay. The content stays open until its transfer ends. */
-        default void sending(OutgoingTransfer transfer, SourceContent content, long limitBitsPerSecond) {}
+        void sending(OutgoingTransfer transfer, SourceContent content, long limitBitsPerSecond);
 
         /** Offers patches for one of the stored versions of the directory {@code name}. */
-        default void supplying(TransferHeader header, SourceContent content, Path name) {}
+        void supplying(TransferHeader header, SourceContent content, Path name);
 
         /**
          * Offers patches for downloaded content.
          *
          * @param bases the cache keys of its earlier versions
          */
-        default void sharing(TransferHeader header, List<String> bases, long limitBitsPerSecond) {}
+        void sharing(TransferHeader header, List<String> bases, long limitBitsPerSecond);
 
         /** Withdraws the offer for a transfer that will not be announced. Does not block. */
-        default void withdraw(TransferId id) {}
+        void withdraw(TransferId id);
     }
 
     /** Whether the transfer carries a patch. Any thread. */
@@ -59,16 +53,13 @@ public interface PatchHandler {
                 .isPresent();
     }
 
-    /** A transfer was announced before this node joined the tree, so it has not heard the offer. */
+    /** A transfer was announced before this node joined the tree, so it has missed the offer. */
     void missedOffer(TransferHeader header);
 
-    /** Returns the supplier for a transfer that starts on this node. */
     PatchSupplier supplier(TransferHeader header);
 
-    /** Returns the sink of a transfer that carries a patch. */
     ContentSink openSink(TransferHeader header);
 
-    /** Creates the runner that receives a patch. */
     TransferRunner receive(TransferRunner.Wiring parts, TransferCore core);
 
     /** The rate limit of any transfer has changed. */

@@ -93,7 +93,7 @@ final class RecipientResults {
      * @param over whether the transfer has ended
      * @param end why it ended
      */
-    static List<RecipientStatus> stands(long fileBytes, TransferOutcome outcome, boolean over, String end) {
+    static List<RecipientStatus> statuses(long fileBytes, TransferOutcome outcome, boolean over, String end) {
         List<RecipientStatus> statuses = new ArrayList<>();
         outcome.verified()
                 .forEach(node -> statuses.add(new RecipientStatus(

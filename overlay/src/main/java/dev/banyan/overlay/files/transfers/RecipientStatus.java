@@ -12,12 +12,10 @@ import java.util.Optional;
  */
 public record RecipientStatus(
         String member, State state, long verifiedBytes, String detail, Optional<HookResult> hook) {
-    /** A recipient without a hook. */
     RecipientStatus(String member, State state, long verifiedBytes, String detail) {
         this(member, state, verifiedBytes, detail, Optional.empty());
     }
 
-    /** The state of a recipient. */
     public enum State {
         /** It has not reported on the transfer yet. */
         WAITING,

@@ -66,7 +66,7 @@ final class RelayOnlyMembers {
         return header.isForAll() && names.size() < outcome.membersCount() ? names : List.of();
     }
 
-    /** A node that started after the transfer may have heard of it before its application could set a directory. */
+    /** A node that started after the transfer may have received it before its application could set a directory. */
     private static boolean isRelayOnly(TransferHeader header, Set<NodeId> ahead, ResultEntry entry) {
         boolean startedLater = header.stamp().isKnown()
                 && entry.node().incarnation() > header.stamp().millis()

@@ -16,7 +16,7 @@ public final class SavingsSum {
 
     private SavingsSum() {}
 
-    /** Over the recipients that have the file. */
+    /** Sums over the recipients that have the file. */
     static Savings of(TransferHeader header, TransferOutcome outcome) {
         if (!TransferEntry.hasContent(header)) {
             return Savings.NONE;

@@ -6,7 +6,7 @@ import dev.banyan.overlay.engine.bulk.transfer.TransferHeader;
 import dev.banyan.tree.config.Section;
 
 /**
- * How a source divides its transfers into chunks and stripes.
+ * The settings of a source, and its choice of chunk sizes and stripes.
  *
  * @param spool where piped input is buffered
  * @param chunkBytesMax maximum chunk size; a power of two
@@ -41,7 +41,6 @@ public record SendSettings(SpoolSettings spool, int chunkBytesMax, int stripes, 
     /** The smallest file that has several stripes. Smaller files follow the group's tree, which needs no plan. */
     private static final long STRIPED_BYTES_MIN = 1024 * 1024;
 
-    /** Reads {@code banyan.bulk}. */
     public static SendSettings from(Section bulk, int fanOut) {
         return new SendSettings(
                 SpoolSettings.from(bulk.section("spool")),
@@ -77,7 +76,8 @@ public record SendSettings(SpoolSettings spool, int chunkBytesMax, int stripes, 
         return fileBytes / (stripes == 1 ? 10L * 4 * Math.max(1, fanOut) : 40L * 4 * stripes);
     }
 
-    private static int powerOfTwo(long bytes, int bytesMax) {
+    /** Rounds down to a chunk size of at most {@code bytesMax}. */
+    static int powerOfTwo(long bytes, int bytesMax) {
         return (int) Long.highestOneBit(Math.max(TransferHeader.CHUNK_BYTES_MIN, Math.min(bytesMax, bytes)));
     }
 

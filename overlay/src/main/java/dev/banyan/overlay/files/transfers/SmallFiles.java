@@ -1,7 +1,6 @@
 package dev.banyan.overlay.files.transfers;
 
 import dev.banyan.overlay.engine.bulk.transfer.AccessRate;
-import dev.banyan.overlay.engine.bulk.transfer.TransferHeader;
 import java.time.Duration;
 import java.util.function.LongSupplier;
 
@@ -59,7 +58,6 @@ final class SmallFiles {
 
     /** The chunk size of a small file: a power of two from 16 to 256 KiB. */
     static int chunkBytes(long fileBytes) {
-        return (int) Long.highestOneBit(
-                Math.max(TransferHeader.CHUNK_BYTES_MIN, Math.min(CHUNK_BYTES_MAX, fileBytes / CHUNKS_MIN)));
+        return SendSettings.powerOfTwo(fileBytes / CHUNKS_MIN, CHUNK_BYTES_MAX);
     }
 }

@@ -76,7 +76,6 @@ final class Spool {
         OutgoingTransfer begin(SourceFile whole);
     }
 
-    /** @param chunkBytesMax largest chunk that this node sends */
     Spool(SpoolSettings settings, int chunkBytesMax, DiskBudget budget) {
         this.budget = budget;
         this.settings = settings;
@@ -84,7 +83,6 @@ final class Spool {
         this.chunkBytes = TransferHeader.chunkBytesFor(bytesMax, Math.min(CHUNK_BYTES, chunkBytesMax));
     }
 
-    /** The maximum length of the input. */
     long bytesMax() {
         return bytesMax;
     }
@@ -281,7 +279,7 @@ final class Spool {
                 close(failure);
                 return CompletableFuture.failedStage(refusal != null ? refusal : cannot(name, reason, failure));
             }
-            // Asked first: the failure itself ends the transfer, on another thread and maybe at once.
+            // Read first, because the failure ends the transfer on another thread, possibly at once.
             boolean transferRan = file.isOpen() && !begun.isDone();
             file.fail(reason);
             if (transferRan) {

@@ -12,7 +12,6 @@ import java.util.Optional;
  * @param bytesMax the maximum size of one transfer
  */
 public record SpoolSettings(Optional<Path> directory, long bytesMax) {
-    /** Reads the section {@code banyan.bulk.spool}. */
     public static SpoolSettings from(Section section) {
         return new SpoolSettings(
                 section.optionalPath("directory"), section.bytesBetween(1, TransferHeader.FILE_BYTES_MAX, "limit"));

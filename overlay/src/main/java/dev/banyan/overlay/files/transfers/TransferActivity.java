@@ -53,13 +53,13 @@ public final class TransferActivity {
         this.nanoClock = nanoClock;
     }
 
-    /** A transfer has started or made progress. */
-    void begun(TransferId id) {
+    /** A transfer has started, or has made progress. */
+    void advanced(TransferId id) {
         advancedNanos.put(id, nanoClock.getAsLong());
     }
 
     /** A recipient has reported on a transfer of this node. */
-    void heard(TransferId id) {
+    void reported(TransferId id) {
         advancedNanos.computeIfPresent(id, (same, before) -> nanoClock.getAsLong());
     }
 
@@ -68,7 +68,7 @@ public final class TransferActivity {
         if (after.state() != State.SENDING && after.state() != State.RECEIVING) {
             advancedNanos.remove(id);
         } else if (verified(after) > verified(before)) {
-            begun(id);
+            advanced(id);
         }
         TransferStats old = before.snapshot().map(TransferSnapshot::stats).orElse(NOTHING);
         TransferStats now = after.snapshot().map(TransferSnapshot::stats).orElse(NOTHING);
@@ -109,7 +109,7 @@ public final class TransferActivity {
     Metrics metrics() {
         long now = nanoClock.getAsLong();
         long idleNanos = advancedNanos.values().stream()
-                .mapToLong(advanced -> now - advanced)
+                .mapToLong(nanos -> now - nanos)
                 .max()
                 .orElse(0);
         return new Metrics(

@@ -19,7 +19,6 @@ import java.util.function.ToLongFunction;
  * The status of one transfer; immutable.
  *
  * @param directory where the file is stored; empty on the source and on a node that only relays
- * @param ended the outcome on this node, unless it follows from the recipients' results
  * @param snapshot the runner's latest; empty before the first
  * @param results the recipients' results, on the source; empty before the first
  * @param hook the result of this node's hook; empty if none runs for the file
@@ -28,72 +27,41 @@ record TransferEntry(
         TransferHeader header,
         boolean source,
         Optional<Path> directory,
-        State state,
-        String detail,
-        Optional<Outcome> ended,
+        Stage stage,
         Optional<TransferSnapshot> snapshot,
         Optional<TransferOutcome> results,
         long limitBitsPerSecond,
         Optional<HookRun> hook) {
+    /** @param ended the outcome on this node, unless it follows from the recipients' results */
+    record Stage(State state, String detail, Optional<Outcome> ended) {}
+
     static TransferEntry begun(TransferHeader header, boolean source, Optional<Path> directory) {
+        Stage first = new Stage(source ? State.SENDING : State.RECEIVING, "", Optional.empty());
         return new TransferEntry(
-                header,
-                source,
-                directory,
-                source ? State.SENDING : State.RECEIVING,
-                "",
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty(),
-                0,
-                Optional.empty());
+                header, source, directory, first, Optional.empty(), Optional.empty(), 0, Optional.empty());
+    }
+
+    State state() {
+        return stage.state;
     }
 
     TransferEntry with(TransferSnapshot newest) {
         return new TransferEntry(
-                header,
-                source,
-                directory,
-                state,
-                detail,
-                ended,
-                Optional.of(newest),
-                results,
-                limitBitsPerSecond,
-                hook);
+                header, source, directory, stage, Optional.of(newest), results, limitBitsPerSecond, hook);
     }
 
     TransferEntry with(TransferOutcome newest) {
         return new TransferEntry(
-                header,
-                source,
-                directory,
-                state,
-                detail,
-                ended,
-                snapshot,
-                Optional.of(newest),
-                limitBitsPerSecond,
-                hook);
+                header, source, directory, stage, snapshot, Optional.of(newest), limitBitsPerSecond, hook);
     }
 
     TransferEntry with(HookRun newest) {
         return new TransferEntry(
-                header,
-                source,
-                directory,
-                state,
-                detail,
-                ended,
-                snapshot,
-                results,
-                limitBitsPerSecond,
-                Optional.of(newest));
+                header, source, directory, stage, snapshot, results, limitBitsPerSecond, Optional.of(newest));
     }
 
     TransferEntry withLimit(long bitsPerSecond) {
-        return new TransferEntry(
-                header, source, directory, state, detail, ended, snapshot, results, bitsPerSecond, hook);
+        return new TransferEntry(header, source, directory, stage, snapshot, results, bitsPerSecond, hook);
     }
 
     /** This node has the whole file or, as the source, the results of all recipients. */
@@ -109,25 +77,25 @@ record TransferEntry(
 
     /** The transfer is no longer on offer. */
     TransferEntry over(String reason) {
-        return switch (state) {
+        return switch (state()) {
             case SENDING, RECEIVING -> in(State.ENDED, reason, Optional.of(Outcome.CANCELLED));
-            case COMPLETE, FAILED, ENDED -> in(State.ENDED, detail, ended);
+            case COMPLETE, FAILED, ENDED -> in(State.ENDED, stage.detail, stage.ended);
         };
     }
 
-    private TransferEntry in(State newState, String newDetail, Optional<Outcome> newEnd) {
-        return new TransferEntry(
-                header, source, directory, newState, newDetail, newEnd, snapshot, results, limitBitsPerSecond, hook);
+    private TransferEntry in(State state, String detail, Optional<Outcome> ended) {
+        Stage next = new Stage(state, detail, ended);
+        return new TransferEntry(header, source, directory, next, snapshot, results, limitBitsPerSecond, hook);
     }
 
     boolean isOver() {
-        return state == State.ENDED;
+        return state() == State.ENDED;
     }
 
     /** The outcome, once it is known. */
     Optional<Outcome> outcome() {
-        boolean counted = ended.isEmpty() && (state == State.COMPLETE || isOver());
-        return counted ? results.map(this::counted) : ended;
+        boolean counted = stage.ended.isEmpty() && (state() == State.COMPLETE || isOver());
+        return counted ? results.map(this::counted) : stage.ended;
     }
 
     /** A member that joined late and is still receiving has not failed. */
@@ -143,8 +111,8 @@ record TransferEntry(
 
     /** The status of each recipient; empty unless this node is the source. */
     List<RecipientStatus> recipients() {
-        return results.map(known ->
-                        RecipientResults.stands(fileBytes(), known, isOver(), detail.isEmpty() ? "finished" : detail))
+        return results.map(known -> RecipientResults.statuses(
+                        fileBytes(), known, isOver(), stage.detail.isEmpty() ? "finished" : stage.detail))
                 .orElse(List.of());
     }
 
@@ -159,14 +127,14 @@ record TransferEntry(
         return header.kind().sendsChunks() && header.fileBytes() > 0;
     }
 
-    /** Those of all recipients on the source, and otherwise those of this node. */
+    /** The savings of all recipients on the source, and otherwise those of this node. */
     Savings savings() {
         return results.map(known -> SavingsSum.of(header, known))
                 .orElseGet(() -> SavingsSum.of(saved().stream().toList(), 0));
     }
 
     TransferStatus status() {
-        boolean whole = source || ended.equals(Optional.of(Outcome.COMPLETE));
+        boolean whole = source || stage.ended.equals(Optional.of(Outcome.COMPLETE));
         long sent = counter(TransferSnapshot::sentBytes);
         return new TransferStatus(
                 header.id().toString(),
@@ -175,7 +143,7 @@ record TransferEntry(
                 fileBytes(),
                 whole ? fileBytes() : counter(TransferSnapshot::verifiedBytes),
                 counter(TransferSnapshot::resumedBytes),
-                state,
+                state(),
                 counter(s -> s.stats().receivedBytes()),
                 counter(s -> s.stats().duplicateBytes()),
                 counter(s -> s.stats().rejectedChunks()),
@@ -183,7 +151,7 @@ record TransferEntry(
                 limitBitsPerSecond,
                 (int) counter(TransferSnapshot::links),
                 snapshot.map(TransferSnapshot::longestGap).orElse(Duration.ZERO),
-                detail,
+                stage.detail,
                 outcome(),
                 results.map(known -> RecipientResults.progress(fileBytes(), known, sent)),
                 header.kind().isDirectory(),

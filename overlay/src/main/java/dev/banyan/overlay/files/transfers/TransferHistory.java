@@ -5,6 +5,7 @@ import dev.banyan.overlay.Savings;
 import dev.banyan.overlay.Subscription;
 import dev.banyan.overlay.TransferStatus;
 import dev.banyan.overlay.TransferTracer;
+import dev.banyan.overlay.base.BoundedMap;
 import dev.banyan.overlay.engine.bulk.TransferSnapshot;
 import dev.banyan.overlay.engine.bulk.coordinator.TransferOutcome;
 import dev.banyan.overlay.engine.bulk.transfer.MemberState;
@@ -53,7 +54,7 @@ public final class TransferHistory {
     private final Map<TransferId, Supplier<TransferStatus>> unannounced = new LinkedHashMap<>();
 
     /** The transfers of which this node is only an extra relay, oldest first; at most {@link #endedMax}. They are not listed. */
-    private final Map<TransferId, Optional<TransferSnapshot>> relayed = new LinkedHashMap<>();
+    private final Map<TransferId, Optional<TransferSnapshot>> relayed;
 
     private final OutcomeCounter outcomes = new OutcomeCounter();
     private final TransferActivity activity;
@@ -67,6 +68,7 @@ public final class TransferHistory {
         this.activity = new TransferActivity(nanoClock);
         this.traces = new TransferTraces(self, group);
         this.endedMax = settings.directory().endedMax();
+        this.relayed = new BoundedMap<>(endedMax);
         this.received = new EventHub<>(
                 settings.eventBuffer(),
                 null,
@@ -77,7 +79,6 @@ public final class TransferHistory {
         return traces;
     }
 
-    /** Traces the transfers that start from now on. */
     public void traceWith(TransferTracer tracer) {
         traces.use(tracer);
     }
@@ -125,7 +126,6 @@ public final class TransferHistory {
         unannounced.put(id, status);
     }
 
-    /** Removes a download that {@link #list} added. */
     public synchronized void unlist(TransferId id) {
         unannounced.remove(id);
     }
@@ -169,7 +169,6 @@ public final class TransferHistory {
         return Optional.ofNullable(entries.get(id)).map(TransferEntry::savings);
     }
 
-    /** This node's savings as a recipient. */
     synchronized Optional<SavedBytes> saved(TransferId id) {
         return Optional.ofNullable(entries.get(id)).flatMap(TransferEntry::saved);
     }
@@ -178,7 +177,7 @@ public final class TransferHistory {
     public synchronized Optional<SavedBytes> lastSaved(String fileName) {
         return entries.values().stream()
                 .filter(entry -> entry.header().fileName().equals(fileName)
-                        && entry.ended().equals(Optional.of(TransferStatus.Outcome.COMPLETE)))
+                        && entry.stage().ended().equals(Optional.of(TransferStatus.Outcome.COMPLETE)))
                 .flatMap(entry -> entry.saved().stream())
                 .reduce((earlier, later) -> later);
     }
@@ -188,7 +187,6 @@ public final class TransferHistory {
         return outcomes.counts();
     }
 
-    /** The progress of the running transfers, and the counters of all. */
     public synchronized TransferActivity.Metrics activity() {
         return activity.metrics();
     }
@@ -202,16 +200,13 @@ public final class TransferHistory {
             return;
         }
         entries.put(header.id(), TransferEntry.begun(header, source, directory));
-        activity.begun(header.id());
+        activity.advanced(header.id());
         forgetEnded();
     }
 
     /** This node has become an extra relay of a transfer. Only its traffic is recorded. */
     synchronized void relayStarted(TransferId id) {
         relayed.putIfAbsent(id, Optional.empty());
-        if (relayed.size() > endedMax) {
-            relayed.remove(relayed.keySet().iterator().next());
-        }
     }
 
     private void forgetEnded() {
@@ -276,7 +271,7 @@ public final class TransferHistory {
 
     /** Records new results of the recipients of a transfer of this node. */
     synchronized void results(TransferId id, TransferOutcome known) {
-        activity.heard(id);
+        activity.reported(id);
         Set<NodeId> ahead = membersAhead.getOrDefault(id, Set.of());
         change(id, entry -> {
             TransferEntry next = entry.with(RelayOnlyMembers.omit(entry.header(), ahead, known));
@@ -313,12 +308,12 @@ public final class TransferHistory {
         interrupted.clear();
     }
 
-    private void change(TransferId id, UnaryOperator<TransferEntry> how) {
+    private void change(TransferId id, UnaryOperator<TransferEntry> update) {
         TransferEntry before = entries.get(id);
         if (before == null) {
             return;
         }
-        TransferEntry after = how.apply(before);
+        TransferEntry after = update.apply(before);
         entries.put(id, after);
         activity.changed(before, after);
         if (before.outcome().isEmpty() && after.outcome().isPresent()) {

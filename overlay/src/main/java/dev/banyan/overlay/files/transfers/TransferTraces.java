@@ -7,7 +7,6 @@ import dev.banyan.overlay.engine.bulk.TransferSnapshot;
 import dev.banyan.overlay.engine.bulk.coordinator.TransferMessage;
 import dev.banyan.overlay.engine.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.engine.bulk.transfer.TransferId;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -19,14 +18,14 @@ import org.jspecify.annotations.Nullable;
  */
 final class TransferTraces {
     /** A span. It is retained after its end, for members that join late. */
-    private static final class Own {
+    private static final class Span {
         final TransferTracer.Part part;
         final Optional<String> context;
         boolean receives;
         boolean ended;
         Repairs repairs = Repairs.NONE;
 
-        Own(TransferTracer.Part part) {
+        Span(TransferTracer.Part part) {
             this.part = part;
             this.context = part.context();
         }
@@ -34,7 +33,7 @@ final class TransferTraces {
 
     private final String node;
     private final String group;
-    private final Map<TransferId, Own> parts = new HashMap<>();
+    private final Map<TransferId, Span> spans = new HashMap<>();
     /** Null while tracing is off. */
     private volatile @Nullable TransferTracer tracer;
 
@@ -43,12 +42,10 @@ final class TransferTraces {
         this.group = group;
     }
 
-    /** Traces the transfers that start from now on. */
-    void use(TransferTracer how) {
-        tracer = how;
+    void use(TransferTracer replacement) {
+        tracer = replacement;
     }
 
-    /** The trace context of the calling thread. */
     TransferTracer.Caller caller() {
         TransferTracer present = tracer;
         return present == null ? TransferTracer.Caller.NOBODY : present.caller();
@@ -74,7 +71,7 @@ final class TransferTraces {
         TransferTracer.Beginning beginning = new TransferTracer.Beginning(
                 node, group, header.id().toString(), header.source().name(), header.fileName(), header.bytesMin());
         synchronized (this) {
-            parts.computeIfAbsent(header.id(), id -> new Own(present.begin(beginning, parentContext)));
+            spans.computeIfAbsent(header.id(), id -> new Span(present.begin(beginning, parentContext)));
         }
     }
 
@@ -83,79 +80,56 @@ final class TransferTraces {
         if (tracer == null || !(message instanceof TransferMessage.Announce announce)) {
             return message;
         }
-        Own own;
+        Span span;
         synchronized (this) {
-            own = parts.get(announce.header().id());
+            span = spans.get(announce.header().id());
         }
-        return own == null ? message : announce.tracedAs(own.context);
+        return span == null ? message : announce.tracedAs(span.context);
     }
 
     /** Records the first received byte and repairs. */
     synchronized void advanced(TransferId id, TransferSnapshot now) {
-        Own own = parts.get(id);
-        if (own == null || own.ended) {
+        Span span = spans.get(id);
+        if (span == null || span.ended) {
             return;
         }
-        if (!own.receives && now.stats().receivedBytes() > 0) {
-            own.receives = true;
-            own.part.receives();
+        if (!span.receives && now.stats().receivedBytes() > 0) {
+            span.receives = true;
+            span.part.receives();
         }
-        Repairs before = own.repairs;
-        own.repairs = new Repairs(
+        Repairs before = span.repairs;
+        span.repairs = new Repairs(
                 now.stats().requestedChunks(),
                 now.stats().expiredRequests(),
                 now.stats().upstreamChanges());
         // The first choice of upstreams is not a repair.
-        boolean movedOn = before.upstreamChanges() > 0 && own.repairs.upstreamChanges() > before.upstreamChanges();
-        if (movedOn || own.repairs.lateChunks() > before.lateChunks()) {
-            own.part.repairs(own.repairs);
+        boolean hasNewUpstream =
+                before.upstreamChanges() > 0 && span.repairs.upstreamChanges() > before.upstreamChanges();
+        if (hasNewUpstream || span.repairs.lateChunks() > before.lateChunks()) {
+            span.part.repairs(span.repairs);
         }
     }
 
-    /** Ends the span. */
     synchronized void ended(TransferId id, TransferStatus status) {
-        Own own = parts.get(id);
-        if (own != null && !own.ended) {
-            own.ended = true;
-            own.part.end(status, own.repairs);
+        Span span = spans.get(id);
+        if (span != null && !span.ended) {
+            span.ended = true;
+            span.part.end(status, span.repairs);
         }
     }
 
     /** Ends the span of a send that never started; does nothing if the span has ended. */
     synchronized void refused(TransferHeader header, String reason) {
-        Own own = parts.get(header.id());
-        if (own != null && !own.ended) {
-            ended(header.id(), failed(header, reason));
+        Span span = spans.get(header.id());
+        if (span != null && !span.ended) {
+            TransferEntry unstarted = TransferEntry.begun(header, false, Optional.empty());
+            ended(header.id(), unstarted.failed(reason).over(reason).status());
             forget(header.id());
         }
     }
 
-    private static TransferStatus failed(TransferHeader header, String reason) {
-        return new TransferStatus(
-                header.id().toString(),
-                header.source().name(),
-                header.fileName(),
-                header.bytesMin(),
-                0,
-                0,
-                TransferStatus.State.ENDED,
-                0,
-                0,
-                0,
-                0,
-                0,
-                0,
-                Duration.ZERO,
-                reason,
-                Optional.of(TransferStatus.Outcome.FAILED),
-                Optional.empty(),
-                header.kind().isDirectory(),
-                false,
-                Optional.empty());
-    }
-
     /** The transfer is no longer announced by this node. */
     synchronized void forget(TransferId id) {
-        parts.remove(id);
+        spans.remove(id);
     }
 }

@@ -29,7 +29,6 @@ public record TransferWiring(
         SourcePolicy sources,
         Supplier<List<NodeId>> members) {
 
-    /** This node. */
     public NodeId self() {
         return group.host().self();
     }
@@ -39,7 +38,6 @@ public record TransferWiring(
         return group.host().nanoClock().getAsLong();
     }
 
-    /** The ID for a new transfer of this node. */
     public TransferId nextId() {
         return new TransferId(self().name(), self().incarnation(), numbers.incrementAndGet());
     }
@@ -69,6 +67,11 @@ public record TransferWiring(
     /** Passes a call to the transfer coordinator. On the group's event loop. */
     public void tell(TransferCoordinator.Call call) {
         group.tell((core, now) -> core.transfer(now, call));
+    }
+
+    /** Like {@link #tell}, from any thread. */
+    public void tellLater(TransferCoordinator.Call call) {
+        group.later(() -> tell(call));
     }
 
     /** Passes an application's command to the transfer coordinator; see {@link GroupContext#enqueue}. */

@@ -1,5 +1,6 @@
 package dev.banyan.overlay.net.baseline;
 
+import dev.banyan.overlay.base.BoundedMap;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -28,7 +29,7 @@ public final class ProbeScreen<M> {
     private final Map<String, List<M>> held = new LinkedHashMap<>();
 
     /** Earliest first. */
-    private final Map<String, Result> results = new LinkedHashMap<>();
+    private final Map<String, Result> results = new BoundedMap<>(RESULTS_MAX);
 
     /** Whether the node has recently passed. Only then may it learn of this node's cluster, which it would try to join. */
     public boolean hasPassed(long nowNanos, String address) {
@@ -62,9 +63,6 @@ public final class ProbeScreen<M> {
     public List<M> tested(long nowNanos, String address, boolean older) {
         results.remove(address);
         results.put(address, new Result(older, nowNanos));
-        if (results.size() > RESULTS_MAX) {
-            results.remove(results.keySet().iterator().next());
-        }
         List<M> messages = held.remove(address);
         return messages == null ? List.of() : messages;
     }

@@ -1,7 +1,7 @@
 package dev.banyan.overlay.net.link;
 
+import dev.banyan.overlay.base.BoundedMap;
 import dev.banyan.tree.protocol.NodeId;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 
@@ -13,13 +13,10 @@ final class RefusedPeers {
     private static final int PEERS_MAX = 1024;
 
     /** Earliest first. */
-    private final Map<NodeId, String> reasons = new LinkedHashMap<>();
+    private final Map<NodeId, String> reasons = new BoundedMap<>(PEERS_MAX);
 
     synchronized void add(NodeId peer, String reason) {
         reasons.put(peer, reason);
-        if (reasons.size() > PEERS_MAX) {
-            reasons.remove(reasons.keySet().iterator().next());
-        }
     }
 
     synchronized Optional<String> reasonFor(NodeId peer) {

@@ -24,7 +24,7 @@ import dev.banyan.overlay.files.fetch.cache.CacheSpace;
 import dev.banyan.overlay.files.fetch.core.Fallback;
 import dev.banyan.overlay.files.fetch.origin.OriginSettings;
 import dev.banyan.overlay.files.transfers.FakeGroup;
-import dev.banyan.overlay.files.transfers.PatchHandler;
+import dev.banyan.overlay.files.transfers.NoOffers;
 import dev.banyan.tree.protocol.NodeId;
 import io.netty.buffer.ByteBuf;
 import java.io.IOException;
@@ -76,7 +76,7 @@ class FetchesTest {
                         OriginSettings.defaults().tls()),
                 "a",
                 DiskBudget.plain());
-        fetches = new Fetches(group.wiring(null), (send, content, limit) -> {}, resources, PatchHandler.Offers.NONE);
+        fetches = new Fetches(group.wiring(null), (send, content, limit) -> {}, resources, new NoOffers());
     }
 
     @AfterEach

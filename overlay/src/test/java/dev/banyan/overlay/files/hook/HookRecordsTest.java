@@ -23,7 +23,7 @@ class HookRecordsTest {
     @BeforeEach
     void recordAFailure() throws IOException {
         records = new HookRecords(directory);
-        failed = HookRecord.owed("a/1/1", "a", Path.of("/app"), directory, "", false)
+        failed = HookRecord.pending("a/1/1", "a", Path.of("/app"), directory, "", false)
                 .ended(HookRun.ended(1, List.of()));
         records.write(failed);
         file = FileDamage.onlyFile(directory);

@@ -64,7 +64,7 @@ class HooksTest {
         return directory.resolve(name);
     }
 
-    private Hooks.Owed arrives(String name, String content) throws IOException {
+    private Hooks.PendingRun arrives(String name, String content) throws IOException {
         TransferHeader header = new TransferHeader(
                 new TransferId("build", 7, ++transfers),
                 BUILD,
@@ -77,17 +77,17 @@ class HooksTest {
                 TransferKind.File.UNORDERED);
         assertThat(hooks.areStartedBy(header)).isTrue();
         Path fresh = Files.writeString(directory.resolve("fresh"), content);
-        Hooks.Owed owed = hooks.owe(header, target(name), fresh, "", false);
+        Hooks.PendingRun owed = hooks.prepare(header, target(name), fresh, "", false);
         Files.deleteIfExists(target(name));
         Files.move(fresh, target(name));
         return owed;
     }
 
-    private HookRun result(Hooks.Owed owed) throws Exception {
+    private HookRun result(Hooks.PendingRun owed) throws Exception {
         return running(owed).get(SOON.toSeconds(), TimeUnit.SECONDS);
     }
 
-    private CompletableFuture<HookRun> running(Hooks.Owed owed) {
+    private CompletableFuture<HookRun> running(Hooks.PendingRun owed) {
         CompletableFuture<HookRun> end = new CompletableFuture<>();
         hooks.run(owed, end::complete);
         return end;
@@ -183,7 +183,7 @@ class HooksTest {
         assertThat(read("log")).isEqualTo("x\nx\nx\n");
     }
 
-    private Hooks.Owed sameAgain(String name) throws IOException {
+    private Hooks.PendingRun sameAgain(String name) throws IOException {
         TransferHeader header = new TransferHeader(
                 new TransferId("build", 7, ++transfers),
                 BUILD,
@@ -194,7 +194,7 @@ class HooksTest {
                 1,
                 RecipientSet.ALL,
                 TransferKind.File.UNORDERED);
-        return hooks.owe(header, target(name), target(name), "", true);
+        return hooks.prepare(header, target(name), target(name), "", true);
     }
 
     @Test
@@ -253,7 +253,7 @@ class HooksTest {
                 .contains("cannot start the hook", "/no/such/program");
     }
 
-    private Hooks.Owed versionArrives(String version) throws IOException {
+    private Hooks.PendingRun versionArrives(String version) throws IOException {
         TransferHeader header = new TransferHeader(
                 new TransferId("build", 7, ++transfers),
                 BUILD,
@@ -265,7 +265,7 @@ class HooksTest {
                 RecipientSet.ALL,
                 TransferKind.File.UNORDERED);
         Path files = Files.createDirectory(target(version));
-        Hooks.Owed owed = hooks.owe(header, target("app"), files, version, false);
+        Hooks.PendingRun owed = hooks.prepare(header, target("app"), files, version, false);
         Files.deleteIfExists(target("app"));
         Files.createSymbolicLink(target("app"), files);
         return owed;
@@ -288,8 +288,8 @@ class HooksTest {
     @Test
     void theHookDoesNotRunForAVersionThatIsReportedAfterItsSuccessor() throws Exception {
         begin(SOON, "true");
-        Hooks.Owed first = versionArrives("first");
-        Hooks.Owed second = versionArrives("second");
+        Hooks.PendingRun first = versionArrives("first");
+        Hooks.PendingRun second = versionArrives("second");
 
         assertThat(result(second).worked()).isTrue();
         assertThat(result(first).output()).containsExactly("another version arrived before the hook could run");

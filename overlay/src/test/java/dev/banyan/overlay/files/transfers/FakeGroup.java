@@ -2,16 +2,20 @@ package dev.banyan.overlay.files.transfers;
 
 import com.typesafe.config.ConfigFactory;
 import dev.banyan.overlay.files.signing.SourcePolicy;
+import dev.banyan.overlay.files.signing.SourceSettings;
 import dev.banyan.overlay.group.GroupContext;
 import dev.banyan.overlay.group.GroupHost;
 import dev.banyan.overlay.group.GroupSettings;
 import dev.banyan.overlay.group.core.GroupCore;
 import dev.banyan.overlay.net.security.MessageSignatures;
+import dev.banyan.overlay.net.security.NodeNames;
 import dev.banyan.tree.config.Section;
 import dev.banyan.tree.protocol.NodeId;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -51,7 +55,12 @@ public final class FakeGroup implements GroupContext {
                 SendSettings.from(BANYAN.section("bulk"), 4),
                 new AtomicLong(),
                 new TransferHistory("a", "g", host.settings(), System::nanoTime),
-                SourcePolicy.NONE,
+                new SourcePolicy(
+                        new SourceSettings(new NodeNames(List.of("*")), List.of(), Duration.ZERO),
+                        "",
+                        Optional.empty(),
+                        Optional.empty(),
+                        InstantSource.system()),
                 List::of);
     }
 

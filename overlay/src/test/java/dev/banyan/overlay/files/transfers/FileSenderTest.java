@@ -43,12 +43,7 @@ class FileSenderTest {
                 new StoredClock(Optional.empty(), Runnable::run, InstantSource.system()));
         stamps.knowsOffers(true);
         FileSender sender = new FileSender(
-                wiring,
-                (send, content, limit) -> submitted.add(send),
-                new TwoMembers(),
-                stamps,
-                null,
-                PatchHandler.Offers.NONE);
+                wiring, (send, content, limit) -> submitted.add(send), new TwoMembers(), stamps, null, new NoOffers());
 
         Transfer transfer =
                 sender.send(Files.writeString(directory.resolve("file"), "content"), SendOptions.defaults());

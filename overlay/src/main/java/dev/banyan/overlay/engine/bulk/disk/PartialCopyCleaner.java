@@ -1,5 +1,6 @@
 package dev.banyan.overlay.engine.bulk.disk;
 
+import dev.banyan.overlay.base.BoundedMap;
 import dev.banyan.overlay.base.platform.PrivateFile;
 import dev.banyan.overlay.base.storage.StorageKind;
 import dev.banyan.overlay.base.storage.StoredItem;
@@ -15,8 +16,8 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -50,7 +51,7 @@ public final class PartialCopyCleaner {
 
     private final Duration keep;
     private final InstantSource clock;
-    private final LinkedHashMap<Path, Instant> seen = new LinkedHashMap<>();
+    private final Map<Path, Instant> seen = new BoundedMap<>(DIRECTORIES_MAX);
 
     /**
      * Creates a cleaner.
@@ -81,9 +82,6 @@ public final class PartialCopyCleaner {
             return;
         }
         seen.put(real, now);
-        if (seen.size() > DIRECTORIES_MAX) {
-            seen.remove(seen.keySet().iterator().next());
-        }
         Set<String> stems = new TreeSet<>();
         try (DirectoryStream<Path> files = Files.newDirectoryStream(real, PartialCopyCleaner::isTemporary)) {
             files.forEach(file -> stems.add(stem(file)));

@@ -10,8 +10,8 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * Says what a cache entry is, whose file name is a hash of its key. The label is {@code .NAME.label} beside the entry. Its lines are the key
- * and a display name; format 2 adds the line {@code format 2}. Blocking; any thread.
+ * Describes a cache entry, whose file name is only a hash of its key. The label is {@code .NAME.label} beside the
+ * entry. Its lines are the key and a display name; format 2 adds the line {@code format 2}. Blocking; any thread.
  */
 final class CacheLabels {
     private static final Pattern LINE_BREAK = Pattern.compile("\\R");

@@ -30,30 +30,28 @@ import java.util.stream.Collectors;
  * Keeps the cache within its size limit by evicting the least recently used content that is not pinned, and claims its disk space from the node's budget. Any thread.
  */
 public final class CacheSpace implements StorageArea {
-    /** Free space for the resume file, the digests and the label, beside a share of the content's length. */
+    /** Disk space for the resume file, the digests and the label, in addition to a fraction of the content's length. */
     private static final long METADATA_BYTES = 64 * 1024;
 
     private static final int METADATA_SHARE = 256;
     /** Metadata is written before its content, so only old metadata without content is left over from a failed download. */
     private static final Duration ORPHAN_AGE = Duration.ofHours(1);
 
-    /** Segments leave this much of the disk free, because their client may be writing its output file to it. */
+    /** Room for this many segments stays free, because their client may be writing its output file to it. */
     private static final int SPARE_SEGMENTS = 8;
 
     /** Small content is admitted without listing the directory, whose cost grows with the number of entries. */
     private static final long SMALL_BYTES = Bundle.BYTES_MAX;
 
-    /** How long the room that a listing found is relied on. Commands and other nodes may change the directory. */
+    /** How long the free space from a listing is trusted. Commands and other nodes may change the directory. */
     private static final Duration LISTING_VALID = Duration.ofSeconds(5);
 
     private static final int PUSHED_KEYS_MAX = 4096;
 
     /** A group's downloads. Neither method blocks. */
     public interface User {
-        /** Whether a file is being written or read. */
         boolean isInUse(Path file);
 
-        /** The entry with this key has been evicted. */
         void evicted(String key);
     }
 
@@ -78,12 +76,11 @@ public final class CacheSpace implements StorageArea {
         this.bytesMax = bytesMax;
     }
 
-    /** Consults a group about evictions, until {@link #remove}. */
+    /** Consults a group about evictions, until it is removed. */
     public void add(User user) {
         users.add(user);
     }
 
-    /** See {@link #add}. */
     public void remove(User user) {
         users.remove(user);
     }
@@ -188,7 +185,7 @@ public final class CacheSpace implements StorageArea {
         return Optional.empty();
     }
 
-    /** The transfer that writes the content continues this claim. */
+    /** Claims disk space. The transfer that writes the content takes the claim over. */
     private Optional<String> claim(String key, String name, long bytes) {
         Path path = store.path(key);
         long writtenBytes = bytes <= SMALL_BYTES

@@ -81,7 +81,7 @@ public final class CachedFile implements SourceContent, AutoCloseable {
 
     /** Cache entries have no mode or time to update. */
     @Override
-    public void keep(FileMetadata traits) {}
+    public void keep(FileMetadata metadata) {}
 
     @Override
     public void close() {

@@ -64,9 +64,8 @@ public final class ContentCache {
      */
     public record Item(Path path, String key, String name, long bytes, Instant used, boolean whole) {}
 
-    /** The result of verifying an entry. */
     public enum Check {
-        /** It has its digests. */
+        /** The content matches its digests. */
         RIGHT,
         /** It is damaged. */
         WRONG,
@@ -74,7 +73,6 @@ public final class ContentCache {
         UNKNOWN
     }
 
-    /** A file of the cache. */
     record StoredFile(Path path, long bytes, FileTime used) {
         boolean isMetadata() {
             return path.equals(CacheLabels.of(path)) || path.equals(DigestFile.of(path));
@@ -125,17 +123,14 @@ public final class ContentCache {
         return directory;
     }
 
-    /** Finds the earlier versions of content. */
     public DownloadHistory history() {
         return history;
     }
 
-    /** Exempts entries from eviction. */
     public Pins pins() {
         return pins;
     }
 
-    /** Reserves room and evicts. */
     public CacheSpace space() {
         return space;
     }
@@ -171,7 +166,6 @@ public final class ContentCache {
         return Permissions.createPrivateFile(file);
     }
 
-    /** Whether the entry is complete. */
     public boolean has(String key) {
         Path path = path(key);
         // A miss is common, and costs an exception in stat.
@@ -273,7 +267,7 @@ public final class ContentCache {
         return stat(file).filter(found -> found.bytes() == 0).isPresent();
     }
 
-    /** Records what an entry is that is about to be written. */
+    /** Writes the label of an entry, before its content. */
     public void label(String key, String name) {
         try {
             CacheLabels.write(path(key), new CacheLabels.Label(key, name, true));
@@ -282,7 +276,7 @@ public final class ContentCache {
         }
     }
 
-    /** Stores the chunk digests of content that is about to get its name, or that a repeated transfer has found in the cache. */
+    /** Stores the chunk digests of content before its commit, or of an entry that a transfer has found again. */
     public void seal(String key, VerifiedFile content) throws StoreException {
         try {
             if (has(key)) {

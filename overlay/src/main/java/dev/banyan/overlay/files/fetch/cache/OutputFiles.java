@@ -45,7 +45,7 @@ public final class OutputFiles implements AutoCloseable {
     private final Map<String, Segment> segments = new LinkedHashMap<>();
     private final Consumer<String> dropped;
 
-    /** The consumer receives the key of each segment that is no longer available, and must not block. */
+    /** @param dropped receives the key of each segment that is no longer available; must not block */
     public OutputFiles(Consumer<String> dropped) {
         this.dropped = dropped;
     }

@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
  * Blocking; any thread.
  */
 public final class Pins {
-    /** Of all pins of a node together. */
+    /** The limit for all pins of a node together. */
     public static final int ENTRIES_MAX = 100_000;
 
     /** These bound the memory that other members can occupy with pins, whose entries may all be the same. */

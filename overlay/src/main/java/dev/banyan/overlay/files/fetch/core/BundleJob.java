@@ -7,8 +7,9 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * One node's attempt to get the parts of a {@link Bundle} together, as a pure state machine. It receives them from a member, or downloads each
- * under the bundle's lease when a client requests it. Parts that are missing at its end become ordinary downloads. Times are monotonic.
+ * One node's attempt to get all parts of a {@link Bundle}, as a pure state machine. It receives them from a member, or
+ * downloads each under the bundle's lease when a client requests it. Missing parts become ordinary downloads. Times are
+ * monotonic.
  */
 public final class BundleJob {
     /** The longest wait for a lease or a transfer, and then for the end of that transfer. */
@@ -20,7 +21,6 @@ public final class BundleJob {
     /** No download starts this long after the grant. Other members wait {@link #TIMEOUT} for the bundle, and get no part until the lease ends. */
     static final Duration LEASE_MAX = Duration.ofSeconds(3);
 
-    /** The progress of a job. */
     public enum Phase {
         /** The group has not responded, or another member holds the lease. */
         CLAIMING,
@@ -46,7 +46,6 @@ public final class BundleJob {
         deadlineNanos = nowNanos + TIMEOUT.toNanos();
     }
 
-    /** Returns the current phase. */
     public Phase phase() {
         return phase;
     }
@@ -61,7 +60,6 @@ public final class BundleJob {
         return (phase == Phase.ENDED || phase == Phase.TIMED_OUT) && downloading.isEmpty();
     }
 
-    /** Returns whether all parts were stored. */
     public boolean isComplete() {
         return missing.isEmpty();
     }

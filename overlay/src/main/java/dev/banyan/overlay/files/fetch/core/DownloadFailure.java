@@ -1,6 +1,5 @@
 package dev.banyan.overlay.files.fetch.core;
 
-/** Why a node gave up downloading content for its group. */
 public enum DownloadFailure {
     /** The origin stayed unreachable or overloaded through all retries. */
     OUTAGE,

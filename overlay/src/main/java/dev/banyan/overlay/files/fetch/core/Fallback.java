@@ -1,6 +1,6 @@
 package dev.banyan.overlay.files.fetch.core;
 
-/** What the readers of a shared copy do when it fails. */
+/** The action of a shared copy's readers when it fails. */
 public enum Fallback {
     /** Fail too: another attempt would be no better now. */
     NONE,

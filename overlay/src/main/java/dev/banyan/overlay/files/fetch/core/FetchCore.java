@@ -17,11 +17,11 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The content that is on its way to one node, or complete and still offered to its group, as a pure state machine. Each input returns what the
- * shell must do, in order. Times are monotonic.
+ * The content that is on its way to one node, or complete and still offered to its group, as a pure state machine. Each
+ * input returns its effects, in order. Times are monotonic.
  */
 public final class FetchCore {
-    /** Most incomplete content that clients wait for at a time. */
+    /** The maximum number of incomplete files that clients wait for. */
     private static final int INCOMPLETE_MAX = 256;
     /** How long content that this node must not download waits for a member to offer it. */
     private static final Duration GROUP_ONLY_TIMEOUT = Duration.ofSeconds(2);
@@ -29,7 +29,7 @@ public final class FetchCore {
     /** How long a file is not read in segments after they failed its digest check. Its client may take a while to retry. */
     private static final Duration WRONG_SEGMENTS_REMEMBERED = Duration.ofHours(1);
 
-    /** What this node does in a transfer of downloaded content. */
+    /** This node's role in a transfer of downloaded content. */
     public enum Role {
         /** It downloads the content from the origin. */
         DOWNLOAD,
@@ -51,7 +51,7 @@ public final class FetchCore {
         boolean requested;
         /** Whether a preload waits for this node's download. */
         boolean preloads;
-        /** The grant of this node's download; 0 if none runs. */
+        /** The lease epoch of this node's download; 0 if none runs. */
         long grant;
         /** The transfer that writes the content here. */
         @Nullable
@@ -92,7 +92,7 @@ public final class FetchCore {
         return entry != null && entry.cached;
     }
 
-    /** Why {@link #request} must not be called; empty if it may. */
+    /** Returns the reason why {@link #request} must not be called; empty if it may. */
     public Optional<Rejection> rejection(long nowNanos, FetchRequest request) {
         Entry entry = entries.get(request.key());
         if (entry != null && entry.bytes != request.bytes()) {
@@ -113,7 +113,7 @@ public final class FetchCore {
         return "the origin reports " + expected + " bytes, and the group's copy has " + found;
     }
 
-    /** A client waits for content from now on. */
+    /** A client starts to wait for content. */
     public List<FetchEffect> request(long nowNanos, FetchRequest request) {
         String key = request.key();
         Entry entry = entries.computeIfAbsent(key, absent -> new Entry(request.bytes()));
@@ -122,7 +122,7 @@ public final class FetchCore {
             return effects.take();
         }
         if (request.mode() == FetchRequest.Mode.GROUP_ONLY) {
-            tell((directory, now) -> directory.want(now, key, false));
+            tell((coordinator, now) -> coordinator.want(now, key, false));
             awaitTransfer(
                     entry,
                     "no member has it in its cache, and the request does not allow a download from the origin",
@@ -133,7 +133,7 @@ public final class FetchCore {
         entry.deadline = null;
         entry.preloads |= request.mode() == FetchRequest.Mode.PRELOAD;
         boolean preloads = entry.preloads;
-        tell((directory, now) -> preloads ? directory.preload(now, key) : directory.want(now, key, true));
+        tell((coordinator, now) -> preloads ? coordinator.preload(now, key) : coordinator.want(now, key, true));
         return effects.take();
     }
 
@@ -155,11 +155,11 @@ public final class FetchCore {
         return effects.take();
     }
 
-    /** An operator ends this node's download. Clients that retry are told the reason. */
+    /** An operator ends this node's download. Clients that retry receive the reason. */
     public List<FetchEffect> cancel(long nowNanos, TransferHeader header, String reason) {
         if (downloadOf(header) != null) {
             rejections.add(keyOf(header), Optional.empty(), new Rejection(reason, Fallback.NONE), nowNanos);
-            tell((directory, now) -> directory.end(now, header.id(), reason));
+            tell((coordinator, now) -> coordinator.end(now, header.id(), reason));
         }
         return effects.take();
     }
@@ -194,7 +194,7 @@ public final class FetchCore {
     }
 
     private void respond(String key, boolean found) {
-        tell((directory, now) -> directory.lookedUp(now, key, found));
+        tell((coordinator, now) -> coordinator.lookedUp(now, key, found));
     }
 
     /** Complete content was evicted, so members must not take it from here. */
@@ -206,7 +206,7 @@ public final class FetchCore {
     /** The node's copy, complete or not, failed verification. */
     public List<FetchEffect> damaged(String key) {
         fail(key, "the cached copy is damaged or was removed", Fallback.REJOIN);
-        tell((directory, now) -> directory.release(now, key));
+        tell((coordinator, now) -> coordinator.release(now, key));
         return effects.take();
     }
 
@@ -232,7 +232,6 @@ public final class FetchCore {
         return entry != null && entry.origin != null && !entry.complete;
     }
 
-    /** Whether the transfer is this node's current download. */
     public boolean isDownload(TransferHeader header) {
         return downloadOf(header) != null;
     }
@@ -266,7 +265,7 @@ public final class FetchCore {
         return effects.take();
     }
 
-    /** What this node does in a transfer that has {@link #started}. */
+    /** Returns this node's role in a transfer that has {@link #started}. */
     public Role role(TransferHeader header) {
         if (entryOf(header) == null) {
             return Role.PASS_ON;
@@ -283,7 +282,7 @@ public final class FetchCore {
     /** This node's download has received data up to this offset, or is waiting for an origin that has not failed. */
     public List<FetchEffect> downloadAlive(TransferHeader header, long offset) {
         if (isDownload(header)) {
-            tell((directory, now) -> directory.fetching(now, keyOf(header), offset));
+            tell((coordinator, now) -> coordinator.fetching(now, keyOf(header), offset));
         }
         return effects.take();
     }
@@ -306,13 +305,13 @@ public final class FetchCore {
             case OUTAGE -> Fallback.NONE;
         };
         if (fallback == Fallback.RETRY_ONCE) {
-            tell((directory, now) -> directory.wrongContent(now, header.id()));
+            tell((coordinator, now) -> coordinator.wrongContent(now, header.id()));
         }
         fail(keyOf(header), reason, fallback);
         return effects.take();
     }
 
-    /** The directory has refused the transfer of this node's download. */
+    /** The coordinator has refused the transfer of this node's download. */
     public List<FetchEffect> downloadRefused(TransferHeader header, String reason) {
         Entry entry = downloadOf(header);
         if (entry != null && entry.transfer != null) {
@@ -348,7 +347,7 @@ public final class FetchCore {
             entry.complete = true;
             entry.deadline = null;
             if (entry.transfer == null) {
-                tell((directory, now) -> directory.unwant(now, key));
+                tell((coordinator, now) -> coordinator.unwant(now, key));
                 forgetIfSettled(key, entry);
             }
         }
@@ -363,7 +362,7 @@ public final class FetchCore {
         if (entry != null && state instanceof MemberState.Verified) {
             entry.complete = true;
             entry.cached = true;
-            tell((directory, now) -> isOwn ? directory.fetched(now, key) : directory.unwant(now, key));
+            tell((coordinator, now) -> isOwn ? coordinator.fetched(now, key) : coordinator.unwant(now, key));
             respondIfSought(key, entry, true);
         } else if (entry != null && state instanceof MemberState.Failed failed) {
             fail(key, failed.reason(), Fallback.BYPASS);
@@ -384,7 +383,7 @@ public final class FetchCore {
             stopDownload(key, entry);
         }
         if (entry.complete) {
-            tell((directory, now) -> directory.unwant(now, key));
+            tell((coordinator, now) -> coordinator.unwant(now, key));
             forgetIfSettled(key, entry);
         } else if (end.isWrongContent()) {
             fail(key, end.reason(), Fallback.RETRY_ONCE);
@@ -419,7 +418,7 @@ public final class FetchCore {
     private void fail(String key, String reason, Fallback fallback) {
         if (entries.containsKey(key)) {
             drop(key, reason, fallback);
-            tell((directory, now) -> directory.unwant(now, key));
+            tell((coordinator, now) -> coordinator.unwant(now, key));
         }
     }
 
@@ -445,14 +444,13 @@ public final class FetchCore {
     }
 
     private void tell(TransferCoordinator.Call call) {
-        effects.add(new FetchEffect.TellDirectory(call));
+        effects.add(new FetchEffect.TellCoordinator(call));
     }
 
     private static OriginFetch fetchOf(TransferHeader header) {
         return TransferKind.Fetched.of(header).fetch();
     }
 
-    /** The cache key of a transfer of downloaded content. */
     public static String keyOf(TransferHeader header) {
         return fetchOf(header).key();
     }

@@ -2,21 +2,20 @@ package dev.banyan.overlay.files.fetch.core;
 
 import dev.banyan.overlay.engine.bulk.coordinator.TransferCoordinator;
 
-/** What {@link FetchCore} has its shell do. */
+/** An effect of {@link FetchCore}. */
 public sealed interface FetchEffect {
-    /** Dispatches on the kind. */
     void accept(Visitor visitor);
 
-    /** Passes a call to the group's transfer directory. */
-    record TellDirectory(TransferCoordinator.Call call) implements FetchEffect {
+    /** Passes a call to the group's transfer coordinator. */
+    record TellCoordinator(TransferCoordinator.Call call) implements FetchEffect {
         @Override
         public void accept(Visitor visitor) {
-            visitor.tellDirectory(this);
+            visitor.tellCoordinator(this);
         }
     }
 
     /**
-     * Announces a transfer under this grant, and downloads the content into it.
+     * Announces a transfer under this lease, and downloads the content into it.
      *
      * @param preloads whether the transfer goes to the recipients of the waiting preload
      */
@@ -27,7 +26,6 @@ public sealed interface FetchEffect {
         }
     }
 
-    /** Stops the download of the content. */
     record StopDownload(String key) implements FetchEffect {
         @Override
         public void accept(Visitor visitor) {
@@ -35,7 +33,7 @@ public sealed interface FetchEffect {
         }
     }
 
-    /** Announces a transfer of the cached copy under this grant, if there is one. */
+    /** Announces a transfer of the cached copy under this lease, if there is one. */
     record ServeCached(String key, long grant) implements FetchEffect {
         @Override
         public void accept(Visitor visitor) {
@@ -51,7 +49,6 @@ public sealed interface FetchEffect {
         }
     }
 
-    /** The core no longer tracks the content. */
     record Forget(String key) implements FetchEffect {
         @Override
         public void accept(Visitor visitor) {
@@ -67,9 +64,8 @@ public sealed interface FetchEffect {
         }
     }
 
-    /** One method per kind. */
     interface Visitor {
-        void tellDirectory(TellDirectory effect);
+        void tellCoordinator(TellCoordinator effect);
 
         void startDownload(StartDownload effect);
 

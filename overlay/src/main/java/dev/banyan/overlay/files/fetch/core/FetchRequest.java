@@ -5,10 +5,10 @@ package dev.banyan.overlay.files.fetch.core;
  *
  * @param key the cache key
  * @param bytes the length that the origin reported to this client
- * @param origin tells apart the URLs under which clients request one digest; holds no secrets
+ * @param origin distinguishes the URLs under which clients request one digest; holds no secrets
  */
 public record FetchRequest(String key, long bytes, String origin, Mode mode) {
-    /** What the client allows. */
+    /** The sources that the client allows. */
     public enum Mode {
         /** Only content that another member has or downloads. */
         GROUP_ONLY,

@@ -120,7 +120,6 @@ final class ApacheTransport implements HttpTransport {
         this(settings, servers, () -> new Socket(Proxy.NO_PROXY));
     }
 
-    /** With a source of unconnected sockets. */
     ApacheTransport(HttpSettings settings, TlsFiles.Source servers, Supplier<Socket> sockets) {
         this.client = HttpClients.custom()
                 .setConnectionManager(pool(new OriginTrust(settings, servers), sockets))

@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
 final class CookieJar {
     private static final Logger LOG = LoggerFactory.getLogger(CookieJar.class);
 
-    /** What RFC 6265, 6.1 requires of clients. */
+    /** The minimum that RFC 6265, 6.1 requires clients to store. */
     private static final int COUNT_MAX = 50;
 
     private static final int LINE_CHARS_MAX = 4096;
@@ -31,7 +31,6 @@ final class CookieJar {
         static final CookieSpec SPEC = new RFC6265LaxSpec();
     }
 
-    /** Stores the cookies of the {@code Set-Cookie} lines that a URL answered with. */
     void store(HttpUrl url, List<String> lines) {
         for (String line : lines) {
             if (line.length() > LINE_CHARS_MAX || cookies.getCookies().size() >= COUNT_MAX) {
@@ -49,7 +48,6 @@ final class CookieJar {
         }
     }
 
-    /** The value of the {@code Cookie} header for a URL; empty if no cookie applies. */
     Optional<String> header(HttpUrl url) {
         String line = cookies.getCookies().stream()
                 .filter(cookie -> !cookie.isExpired(Instant.now()) && Rules.SPEC.match(cookie, origin(url)))

@@ -18,7 +18,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * The settings of {@code banyan.origin} that say how origins are contacted.
+ * The settings of {@code banyan.origin} for connections to origins.
  *
  * @param caFile PEM file of additional CA certificates: the setting, else {@code SSL_CERT_FILE}
  * @param caDirectories directories of additional CA certificates, from {@code SSL_CERT_DIR}

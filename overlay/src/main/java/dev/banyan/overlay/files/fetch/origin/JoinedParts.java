@@ -10,7 +10,6 @@ import java.nio.channels.ClosedChannelException;
  * 9110, 15.3.7). One thread reads; any thread may close it.
  */
 final class JoinedParts extends HttpTransport.Body {
-    /** Supplies the responses. */
     @FunctionalInterface
     interface Requests {
         /** Returns a response whose {@link BodyExtent} contains the offset. */

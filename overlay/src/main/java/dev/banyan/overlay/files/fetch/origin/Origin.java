@@ -75,7 +75,11 @@ public final class Origin implements AutoCloseable {
         return of(settings, host -> Optional.empty());
     }
 
-    /** As the other. {@code logins} gives {@code user:password} for a host without other credentials, also after a redirect. */
+    /**
+     * Like {@link #of(OriginSettings)}, with logins.
+     *
+     * @param logins returns {@code user:password} for a host without other credentials, also after a redirect
+     */
     public static Origin of(OriginSettings settings, Function<String, Optional<String>> logins) {
         HttpSettings http = settings.http();
         return new Origin(
@@ -113,7 +117,6 @@ public final class Origin implements AutoCloseable {
         return HttpUrl.of(one).sharesCredentialsWith(HttpUrl.of(other));
     }
 
-    /** The value of an {@code Authorization} header for {@code user:password}. */
     public static String basicAuthorization(String login) {
         return "Basic " + Base64.getEncoder().encodeToString(login.getBytes(StandardCharsets.UTF_8));
     }
@@ -391,7 +394,7 @@ public final class Origin implements AutoCloseable {
         return chain(request, timeout).follow("GET", Map.of(), routes.toNamed(request.url(), naming.route()));
     }
 
-    /** Returns what a successful response to the request proves about its content. */
+    /** Returns the representation that a successful response to the request describes. */
     public Representation describe(OriginRequest request, OriginAnswer answer) {
         return rules.describe(request, answer.head());
     }

@@ -18,7 +18,6 @@ public final class OriginAnswer implements AutoCloseable {
     private final Routes.Route route;
     private final HttpTransport.Body body;
 
-    /** @param chain see {@link #responses} */
     OriginAnswer(List<ResponseHead> chain, Routes.Route route, HttpTransport.Body body) {
         this.head = chain.get(chain.size() - 1);
         this.chain = List.copyOf(chain);
@@ -64,7 +63,6 @@ public final class OriginAnswer implements AutoCloseable {
                         new OriginContent.Target(new OriginRequest(head.url(), head.sent(), request.digest()), route));
     }
 
-    /** The HTTP status. */
     public int status() {
         return head.status();
     }
@@ -74,12 +72,10 @@ public final class OriginAnswer implements AutoCloseable {
         return head.url().toUri();
     }
 
-    /** The first line of a header. */
     public Optional<String> header(String name) {
         return head.header(name);
     }
 
-    /** All lines of a header. */
     public List<String> headers(String name) {
         return head.lines(name);
     }
@@ -89,7 +85,6 @@ public final class OriginAnswer implements AutoCloseable {
         return head.contentLength();
     }
 
-    /** How long the origin asks clients to wait. */
     public Optional<Duration> retryAfter() {
         return head.retryAfter(Instant.now());
     }

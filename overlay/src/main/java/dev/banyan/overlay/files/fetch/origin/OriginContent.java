@@ -10,7 +10,7 @@ import java.util.Optional;
  * Content that an origin has offered to one client.
  *
  * @param request holds the client's credentials
- * @param representation what the response proved about the content
+ * @param representation as the response described it
  * @param segment the part that is downloaded and cached on its own; empty for the whole content
  * @param target the server that offered it, if the request was redirected
  */
@@ -39,7 +39,6 @@ public record OriginContent(
         this(request, representation, Optional.empty(), Optional.empty());
     }
 
-    /** Returns a segment of the whole content. */
     public OriginContent part(Segment part) {
         return new OriginContent(request, representation, Optional.of(part), target);
     }

@@ -14,7 +14,6 @@ import org.jspecify.annotations.Nullable;
 public final class OriginException extends IOException {
     private static final long serialVersionUID = 2;
 
-    /** Why a request failed. */
     public enum Kind {
         /** The host is unknown, or the connection failed or broke. */
         UNREACHABLE,
@@ -75,13 +74,11 @@ public final class OriginException extends IOException {
                 isElsewhere ? response.url() : null);
     }
 
-    /** The connection failed or broke. */
     public static OriginException disconnected(HttpUrl url, IOException cause) {
         String reason = cause.getMessage() == null ? cause.getClass().getSimpleName() : cause.getMessage();
         return new OriginException(Kind.UNREACHABLE, url + " cannot be downloaded: " + reason, cause);
     }
 
-    /** The origin serves other content than before. */
     public static OriginException changed(HttpUrl url) {
         return new OriginException(Kind.CHANGED, url + " changed at the origin during the download; download it again");
     }
@@ -111,7 +108,6 @@ public final class OriginException extends IOException {
         return response == null ? List.of() : response.lines("WWW-Authenticate");
     }
 
-    /** How long the origin asks clients to wait. */
     public Optional<Duration> retryAfter() {
         return response == null ? Optional.empty() : response.retryAfter(Instant.now());
     }
@@ -126,7 +122,6 @@ public final class OriginException extends IOException {
         return kind == Kind.UNREACHABLE || isTimeout() || (kind == Kind.STATUS && ResponseHead.isTransient(status()));
     }
 
-    /** Whether the origin did not start its response within {@code banyan.origin.first-byte-timeout}. */
     public boolean isTimeout() {
         return kind == Kind.TIMEOUT;
     }
@@ -136,12 +131,10 @@ public final class OriginException extends IOException {
         return isOutage() && !isTimeout();
     }
 
-    /** Whether the server does not speak TLS although the URL starts with https. */
     public boolean isPlainHttp() {
         return kind == Kind.PLAIN_HTTP;
     }
 
-    /** Whether the origin now serves other content than the download began with. */
     public boolean isChanged() {
         return kind == Kind.CHANGED;
     }

@@ -22,7 +22,7 @@ public record OriginSettings(
         Duration reuseAuthorization,
         HttpSettings http,
         TlsFiles.Source tls) {
-    private static final String KEPT_IN_STATE = "content";
+    private static final String DEFAULT_SUBDIRECTORY = "content";
 
     /**
      * Reads and checks the section. Proxy and CA settings default to the environment of this process.
@@ -50,9 +50,9 @@ public record OriginSettings(
                 server -> tls.of(server).and(more.of(server)));
     }
 
-    /** Reads only the cache directory. */
     public static Optional<Path> directory(Section section, Optional<Path> stateDirectory) {
-        return section.optionalPath("directory").or(() -> stateDirectory.map(state -> state.resolve(KEPT_IN_STATE)));
+        return section.optionalPath("directory")
+                .or(() -> stateDirectory.map(state -> state.resolve(DEFAULT_SUBDIRECTORY)));
     }
 
     /** The settings of a command that has no node configuration. */
@@ -62,7 +62,6 @@ public record OriginSettings(
                 Optional.empty());
     }
 
-    /** The PEM file of additional CA certificates: the setting, else {@code SSL_CERT_FILE}. */
     public Optional<Path> caFile() {
         return http.caFile();
     }

@@ -1,5 +1,6 @@
 package dev.banyan.overlay.files.fetch.origin;
 
+import dev.banyan.overlay.base.BoundedMap;
 import dev.banyan.overlay.net.security.PemFile;
 import dev.banyan.overlay.net.security.SecretFiles;
 import dev.banyan.overlay.net.url.HttpUrl;
@@ -12,7 +13,6 @@ import java.security.KeyStore;
 import java.security.cert.Certificate;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -50,7 +50,7 @@ final class OriginTrust {
 
     private final HttpSettings settings;
     private final TlsFiles.Source servers;
-    private final Map<TlsFiles, Loaded> contexts = new LinkedHashMap<>();
+    private final Map<TlsFiles, Loaded> contexts = new BoundedMap<>(CONTEXTS_MAX);
 
     OriginTrust(HttpSettings settings, TlsFiles.Source servers) {
         this.settings = settings;
@@ -69,9 +69,6 @@ final class OriginTrust {
         if (loaded == null || !times.equals(loaded.times())) {
             loaded = new Loaded(times, load(server, own));
             contexts.put(own, loaded);
-            if (contexts.size() > CONTEXTS_MAX) {
-                contexts.remove(contexts.keySet().iterator().next());
-            }
         }
         return loaded.context();
     }

@@ -81,7 +81,6 @@ public final class ProxyRules {
                 });
     }
 
-    /** Whether the URL names this machine's loopback interface. */
     static boolean isLoopback(HttpUrl url) {
         return new HostPatterns(List.of("localhost", "127.0.0.0/8", "::1")).matches(url);
     }

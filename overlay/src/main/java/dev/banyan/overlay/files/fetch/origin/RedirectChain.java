@@ -28,9 +28,11 @@ final class RedirectChain {
     private static final Set<Integer> REDIRECTS = Set.of(301, 302, 303, 307, 308);
     private static final Set<Integer> KEEPING_METHOD = Set.of(307, 308);
     private static final String AUTHORIZATION = "Authorization";
-    /** They hold no secret, and the final server needs them to choose the response. */
+    /**
+     * Headers that follow any redirect. They hold no secret, and the final server needs them to choose the response.
+     */
     private static final List<String> FORWARDED = List.of("Accept", "Range", "If-Range", "User-Agent");
-    /** They belong to the connection, or would address another resource than the URL does. */
+    /** Headers that a client cannot set. They belong to the connection, or would address another resource. */
     private static final Set<String> RESERVED =
             Set.of("host", "content-length", "transfer-encoding", "connection", "upgrade", "keep-alive", "trailer");
 

@@ -34,7 +34,7 @@ final class ResponseBody extends HttpTransport.Body {
 
     private boolean hasStarted;
     private boolean shortensTimeout;
-    /** From then on the connection may serve another request. */
+    /** Once this is set, the connection may serve another request. */
     private volatile boolean ended;
 
     /** @param entity null for a response without a body */

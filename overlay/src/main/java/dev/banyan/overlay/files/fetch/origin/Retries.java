@@ -7,7 +7,10 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
-/** When to retry a download, with exponential back-off. The time limits start again whenever the download advances. Any thread. */
+/**
+ * The retry policy of a download, with exponential back-off. The time limits start again whenever the download
+ * advances. Any thread.
+ */
 public final class Retries {
     /** Before the first byte, a server that cannot be reached is more likely a mistyped URL than an outage. */
     private static final Duration UNREACHABLE_MAX = Duration.ofSeconds(2);
@@ -41,11 +44,11 @@ public final class Retries {
     }
 
     /**
-     * Records how much has arrived, from whatever source.
+     * Records the number of bytes that have arrived, from any source.
      *
      * @param nowNanos monotonic time
      */
-    public synchronized void came(long bytes, long nowNanos) {
+    public synchronized void advanced(long bytes, long nowNanos) {
         if (bytes > position) {
             position = bytes;
             sinceNanos = nowNanos;
@@ -66,13 +69,13 @@ public final class Retries {
     }
 
     /**
-     * As {@link #after}, for a failure that may pass.
+     * As {@link #after}, for a transient failure.
      *
      * @param answered whether the origin sent a status
      */
     public synchronized Optional<Duration> afterOutage(
             boolean answered, Optional<Duration> retryAfter, long bytes, long nowNanos) {
-        came(bytes, nowNanos);
+        advanced(bytes, nowNanos);
         Duration waited = Duration.ofNanos(nowNanos - sinceNanos);
         Duration backOff = Duration.ofNanos(BACKOFF.delayNanos(failures++));
         boolean isEarly = reportsEarly && bytes == 0;

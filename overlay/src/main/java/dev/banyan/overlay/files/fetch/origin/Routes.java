@@ -21,18 +21,15 @@ public final class Routes {
     private static final List<String> METADATA =
             List.of("fd00:ec2:0:0:0:0:0:254", "fd20:ce:0:0:0:0:0:254", "100.100.100.200");
 
-    /** Looks up host names. */
     @FunctionalInterface
     public interface Resolver {
-        /** The JVM's resolver. */
         Resolver SYSTEM = host -> List.of(InetAddress.getAllByName(host));
 
-        /** All addresses of a host. */
         List<InetAddress> addresses(String host) throws UnknownHostException;
     }
 
     /**
-     * How a server is reached.
+     * The proxy and addresses through which a server is reached.
      *
      * @param addresses of the proxy if there is one, else of the server; tried in order
      * @param isPrivate whether the server is known to have private addresses only
@@ -55,7 +52,6 @@ public final class Routes {
         this.settings = settings;
     }
 
-    /** The route to a URL that a client requested. */
     Route toRequested(HttpUrl url) throws OriginException {
         return to(url, true);
     }
@@ -94,13 +90,13 @@ public final class Routes {
         return ProxyRules.isLoopback(url) ? List.of(InetAddress.getLoopbackAddress()) : List.of();
     }
 
-    private List<InetAddress> resolve(HttpUrl url, String what) throws OriginException {
+    private List<InetAddress> resolve(HttpUrl url, String subject) throws OriginException {
         try {
             return (url.hasLiteralHost() ? Resolver.SYSTEM : resolver).addresses(url.bareHost());
         } catch (UnknownHostException e) {
             throw new OriginException(
                     Kind.UNREACHABLE,
-                    what + url.host()
+                    subject + url.host()
                             + " cannot be resolved; check the URL, this machine's DNS and banyan.origin.proxy",
                     e);
         }
@@ -119,13 +115,13 @@ public final class Routes {
         }
     }
 
-    private static boolean isMetadata(InetAddress given) {
-        InetAddress address = translated(given);
+    private static boolean isMetadata(InetAddress original) {
+        InetAddress address = translated(original);
         return address.isLinkLocalAddress() || METADATA.contains(address.getHostAddress());
     }
 
-    static boolean isPrivate(InetAddress given) {
-        InetAddress address = translated(given);
+    static boolean isPrivate(InetAddress original) {
+        InetAddress address = translated(original);
         int first = address.getAddress()[0] & 0xff;
         int second = address.getAddress()[1] & 0xff;
         // fc00::/7; 0.0.0.0/8 and carrier-grade NAT, 100.64.0.0/10. Local NAT64 is 64:ff9b:1::/48.

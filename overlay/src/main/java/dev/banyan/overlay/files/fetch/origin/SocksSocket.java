@@ -21,7 +21,6 @@ import java.util.Optional;
  * JVM-wide authenticator, which belongs to the application.
  */
 final class SocksSocket extends Socket {
-    /** The scheme of a SOCKS5 proxy in a {@link Routes.Route}. */
     static final String SCHEME = ProxyUrls.SOCKS_SCHEME;
 
     private static final int VERSION = 5;

@@ -27,7 +27,6 @@ public record TlsFiles(List<Path> authorities, List<ClientCertificate> clients) 
     /** Finds the current files of a server. Blocking; any thread. */
     @FunctionalInterface
     public interface Source {
-        /** Returns the files for the host and port of a URL. */
         TlsFiles of(HttpUrl server);
     }
 
@@ -69,7 +68,6 @@ public record TlsFiles(List<Path> authorities, List<ClientCertificate> clients) 
         return new TlsFiles(authorities, clients);
     }
 
-    /** Returns the files of both. */
     public TlsFiles and(TlsFiles other) {
         return new TlsFiles(
                 Stream.concat(authorities.stream(), other.authorities.stream())
@@ -80,7 +78,6 @@ public record TlsFiles(List<Path> authorities, List<ClientCertificate> clients) 
                         .toList());
     }
 
-    /** Returns all certificate and key files. */
     public List<Path> paths() {
         return Stream.concat(
                         authorities.stream(),

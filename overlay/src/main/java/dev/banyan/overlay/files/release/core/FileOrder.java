@@ -10,12 +10,12 @@ import java.util.Optional;
 /**
  * Decides which transfers of single files a member applies: each at most once, and none for which a later one of the same name was announced.
  *
- * <p>Clock readings are compared only between transfers that are on offer at the same time. A sender has heard of those and takes a higher
- * reading, whereas it may not know the reading of a transfer that has ended. Not thread-safe.
+ * <p>Stamps are compared only between transfers that are on offer at the same time. A sender knows those and takes a
+ * higher stamp, whereas it may not know that of a transfer that has ended. Not thread-safe.
  */
 public final class FileOrder {
     /**
-     * One transfer into one place.
+     * One transfer to one path.
      *
      * @param transfer text form of its ID
      * @param target path that the file is to have
@@ -29,7 +29,7 @@ public final class FileOrder {
      * @param fingerprint of the finished file, to tell whether it was modified since
      */
     public record Outcome(String supersededBy, String fingerprint) {
-        /** Whether the file got its name. */
+        /** Whether the file was committed. */
         public boolean isFinished() {
             return supersededBy.isEmpty();
         }
@@ -50,7 +50,7 @@ public final class FileOrder {
     /**
      * A transfer that addresses this member is on offer.
      *
-     * @param group only senders in one group hear of each other
+     * @param group only senders in one group see each other's transfers
      * @param millis its clock reading; 0 if it has none, in which case the order of the announcements decides
      * @return the transfers that are superseded from now on, which may include this one
      */
@@ -86,7 +86,7 @@ public final class FileOrder {
         offers.remove(key);
     }
 
-    /** Records that the file got its name, or an outcome from before a restart. */
+    /** Records a commit, or an outcome from before a restart. */
     public void record(Key key, Outcome outcome) {
         outcomes.put(key, outcome);
     }

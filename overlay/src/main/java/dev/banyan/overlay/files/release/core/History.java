@@ -17,7 +17,6 @@ import java.util.stream.Stream;
  * @param goodNumbers the last two versions whose hook succeeded, the latest first
  */
 public record History(List<Version> versions, int currentNumber, ReleaseStamp applied, List<Integer> goodNumbers) {
-    /** The number of no version. */
     public static final int NONE = 0;
 
     /** Of a member that never received the directory. */
@@ -30,7 +29,7 @@ public record History(List<Version> versions, int currentNumber, ReleaseStamp ap
             .thenComparingInt(Version::number)
             .reversed();
 
-    /** What a member does with a release or rollback. */
+    /** The decision about a release or rollback. */
     public enum Verdict {
         /** It takes effect. */
         APPLY,
@@ -107,14 +106,13 @@ public record History(List<Version> versions, int currentNumber, ReleaseStamp ap
                 .orElse(this);
     }
 
-    /** The version that the name points to. */
     public Optional<Version> current() {
         return versions.stream()
                 .filter(version -> version.number() == currentNumber)
                 .findFirst();
     }
 
-    /** The version that a rollback undoes the current one to; it may have been pruned. Never the current version itself. */
+    /** The version that a rollback restores; it may have been pruned. Never the current version itself. */
     public Optional<VersionId> predecessor() {
         Version current = current().orElse(null);
         if (current == null || current.replaced().isEmpty()) {
@@ -154,9 +152,10 @@ public record History(List<Version> versions, int currentNumber, ReleaseStamp ap
     }
 
     /**
-     * The copies that are pruned once their {@link #GRACE} is over. Kept are the current one, one copy of each of the {@code keepVersions}
-     * versions used last, and the last good one. Unless {@code keepVersions} is 0, so is the last good one before the current one, so that
-     * failed releases do not displace every version that is worth a rollback. If the user has removed the name, nothing is kept.
+     * The copies that are pruned once their {@link #GRACE} is over. These are kept: the current copy; one copy of each
+     * of the {@code keepVersions} versions used last; and the last good one. If that is current and
+     * {@code keepVersions} is positive, the previous good one is kept too, so that failed releases cannot displace
+     * every rollback target. If the user has removed the name, nothing is kept.
      */
     public List<Version> surplus() {
         Version current = current().orElse(null);
@@ -180,7 +179,9 @@ public record History(List<Version> versions, int currentNumber, ReleaseStamp ap
         return surplus;
     }
 
-    /** After a release its predecessor comes first whatever the times say, because a restored backup or a cancelled transfer changes them. */
+    /**
+     * After a release its predecessor comes first, because a restored backup or a cancelled transfer changes the times.
+     */
     private List<Version> previousByValue(Version current) {
         Optional<VersionId> first = predecessor()
                 .filter(id -> applied.transfer().equals(current.released().transfer()));
@@ -191,7 +192,6 @@ public record History(List<Version> versions, int currentNumber, ReleaseStamp ap
                 .toList();
     }
 
-    /** The copies to delete now. */
     public List<Version> prunable(long nowMillis) {
         return surplus().stream()
                 .filter(version -> version.lastUseMillis() + GRACE.toMillis() < nowMillis)

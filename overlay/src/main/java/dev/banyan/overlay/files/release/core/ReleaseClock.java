@@ -17,7 +17,7 @@ public final class ReleaseClock {
         return millis >= 0 && millis <= wallMillis + AHEAD_MAX.toMillis();
     }
 
-    /** Takes note of another node's reading, if it is plausible. */
+    /** Records another node's reading, if it is plausible. */
     public synchronized void observe(long millis, long wallMillis) {
         if (isPlausible(millis, wallMillis)) {
             latestMillis = Math.max(latestMillis, millis);

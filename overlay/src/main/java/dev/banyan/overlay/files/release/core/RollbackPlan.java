@@ -13,7 +13,7 @@ import java.util.function.Predicate;
 /**
  * The version that a rollback goes to, and how the members' results are to be read.
  *
- * @param offer what the members are told besides the manifest digest
+ * @param offer is announced with the manifest digest
  * @param unaffected selected members that do not have the directory; their failures do not count
  * @param unchanged selected members on which the version is already current
  */
@@ -31,9 +31,9 @@ public record RollbackPlan(VersionId version, RollbackTarget offer, List<String>
             throw new RollbackRefusedException(
                     "no member has received a directory " + name + "; 'banyan release list' lists the directories");
         }
-        List<String> selected = those(survey.members(), member -> selection.isEmpty() || selection.contains(member));
+        List<String> selected = filter(survey.members(), member -> selection.isEmpty() || selection.contains(member));
         List<String> running =
-                those(selected, member -> survey.of(member).current().isPresent());
+                filter(selected, member -> survey.of(member).current().isPresent());
         VersionId version = digits.isPresent()
                 ? named(name, survey, digits.get())
                 : predecessor(name, survey, running.stream().map(survey::of).toList());
@@ -42,8 +42,8 @@ public record RollbackPlan(VersionId version, RollbackTarget offer, List<String>
                 offer(survey, version, !selection.isEmpty(), running.isEmpty()),
                 running.isEmpty()
                         ? List.of()
-                        : those(selected, member -> survey.of(member).current().isEmpty()),
-                those(running, member -> currentOf(survey.of(member)).id().equals(version)));
+                        : filter(selected, member -> survey.of(member).current().isEmpty()),
+                filter(running, member -> currentOf(survey.of(member)).id().equals(version)));
     }
 
     /** Whether the latest release of the selected members is current on none of them, so that a rollback without a version would undo an earlier one. */
@@ -69,14 +69,14 @@ public record RollbackPlan(VersionId version, RollbackTarget offer, List<String>
      */
     public List<String> bystanders(VersionSurvey survey, boolean isNamed) {
         List<String> running =
-                those(survey.members(), member -> survey.of(member).current().isPresent());
+                filter(survey.members(), member -> survey.of(member).current().isPresent());
         VersionId concerned = isNamed
                 ? version
                 : latest(survey, running.stream().map(survey::of).toList());
         if (survey.versions().anyMatch(one -> one.id().matches(concerned) && one.forAll())) {
             return List.of();
         }
-        return those(
+        return filter(
                 running,
                 member -> !unchanged.contains(member)
                         && (isNamed
@@ -91,7 +91,7 @@ public record RollbackPlan(VersionId version, RollbackTarget offer, List<String>
                 : Optional.empty();
     }
 
-    private static List<String> those(List<String> members, Predicate<String> test) {
+    private static List<String> filter(List<String> members, Predicate<String> test) {
         return members.stream().filter(test).toList();
     }
 
@@ -171,7 +171,7 @@ public record RollbackPlan(VersionId version, RollbackTarget offer, List<String>
      */
     private static RollbackTarget offer(
             VersionSurvey survey, VersionId version, boolean isSelective, boolean isCatchUp) {
-        List<String> holders = those(
+        List<String> holders = filter(
                 survey.members(), member -> survey.of(member).find(version).isPresent());
         List<String> senders = survey.versions()
                 .map(other -> other.released().sender())

@@ -25,7 +25,6 @@ public record Version(
         return new Version(number, id, other, released, forAll, keepVersions, lastUseMillis);
     }
 
-    /** This copy as the release with another stamp. */
     public Version stamped(ReleaseStamp stamp) {
         return new Version(number, id, replaced, stamp, forAll, keepVersions, lastUseMillis);
     }

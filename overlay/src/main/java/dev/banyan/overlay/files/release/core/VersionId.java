@@ -29,7 +29,6 @@ public record VersionId(String manifest, String content) {
         return isExact() ? content : manifest;
     }
 
-    /** The leading digits of {@link #text}, for messages. */
     public String shortText() {
         return abbreviate(text());
     }

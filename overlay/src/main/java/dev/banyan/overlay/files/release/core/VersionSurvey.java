@@ -6,7 +6,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** What the members of a group report about one directory name. Immutable. */
+/** The histories that the members of a group report for one name. Immutable. */
 public final class VersionSurvey {
     private final SortedMap<String, History> members = new TreeMap<>();
     /** Content IDs by the transfer that delivered them. */

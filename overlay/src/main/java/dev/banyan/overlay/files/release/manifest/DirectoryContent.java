@@ -17,15 +17,12 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
-import java.nio.file.OpenOption;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoField;
 import java.util.List;
-import java.util.Set;
 import java.util.function.UnaryOperator;
 
 /**
@@ -36,10 +33,8 @@ public final class DirectoryContent implements SourceContent {
     /** Reading a smaller directory again costs less than syncing the data of all other programs. */
     private static final long SYNCED_BYTES_MIN = 256 << 20;
 
-    private static final Set<OpenOption> READ = Set.of(StandardOpenOption.READ, LinkOption.NOFOLLOW_LINKS);
-
-    /** The steps in which file systems count time: CIFS, exFAT, and ext3. */
-    private static final List<Duration> CLOCKS =
+    /** The timestamp resolutions of CIFS, exFAT and ext3. */
+    private static final List<Duration> TIME_RESOLUTIONS =
             List.of(Duration.ofNanos(100), Duration.ofMillis(10), Duration.ofSeconds(1));
 
     private final Path root;
@@ -49,8 +44,8 @@ public final class DirectoryContent implements SourceContent {
     private final ManifestIndex index;
     private final FileOpener opener;
 
-    /** Runs when a directory that was received before proves to be what was sent again. */
-    private final CommitGuard.Step keeping;
+    /** Runs when a stored version proves identical to one that is sent again. */
+    private final CommitGuard.Step onIdentical;
 
     private final boolean bypassesCache;
 
@@ -66,13 +61,13 @@ public final class DirectoryContent implements SourceContent {
             ManifestIndex index,
             long contentBytes,
             FileOpener opener,
-            CommitGuard.Step keeping) {
+            CommitGuard.Step onIdentical) {
         this.root = root;
         this.manifest = manifest;
         this.manifestBytes = index.manifestBytes();
         this.contentBytes = contentBytes;
         this.opener = opener;
-        this.keeping = keeping;
+        this.onIdentical = onIdentical;
         this.index = index;
         this.bypassesCache = DirectFile.displacesCache(contentBytes);
         this.locator = root::resolve;
@@ -99,11 +94,11 @@ public final class DirectoryContent implements SourceContent {
      * @param contentBytes of all files together
      */
     public static DirectoryContent of(
-            Path root, FileChannel manifest, long contentBytes, FileOpener opener, CommitGuard.Step keeping)
+            Path root, FileChannel manifest, long contentBytes, FileOpener opener, CommitGuard.Step onIdentical)
             throws StoreException {
         try {
             ManifestIndex index = ManifestIndex.of(ManifestReader.Bytes.of(manifest), manifest.size(), contentBytes);
-            return new DirectoryContent(root, manifest, index, contentBytes, opener, keeping);
+            return new DirectoryContent(root, manifest, index, contentBytes, opener, onIdentical);
         } catch (IOException e) {
             StoreException failure = StoreException.of("read the manifest of", root, e);
             try {
@@ -127,7 +122,7 @@ public final class DirectoryContent implements SourceContent {
 
     @Override
     public FileMetadata metadata() {
-        return FileMetadata.UNKNOWN; // The manifest says them.
+        return FileMetadata.UNKNOWN; // The manifest has the metadata.
     }
 
     public long manifestBytes() {
@@ -154,12 +149,12 @@ public final class DirectoryContent implements SourceContent {
 
     private void read(ManifestEntry file, long position, int length, ByteBuf into) throws IOException {
         Path path = locator.apply(RawNames.toPath(file.path()));
-        try (FileChannel channel = opener.open(path, READ);
+        try (FileChannel channel = opener.openNoFollow(path);
                 DirectFile reader = DirectFile.reading(path, channel, bypassesCache ? length : 0, opener)) {
             try {
                 reader.readFully(position, length, into);
             } finally {
-                // After reading: a change meanwhile must not go out as if it were the file.
+                // Checked after the read, so that bytes from a concurrent change are not sent.
                 checkUnchanged(file, path);
             }
         } catch (NoSuchFileException e) {
@@ -217,26 +212,26 @@ public final class DirectoryContent implements SourceContent {
         }
     }
 
-    /** Some file systems cut off what is finer than their clock: a file that came there has an earlier time, and a round one. */
-    public static boolean isTimeOf(Instant told, Instant now) {
-        return now.equals(told)
-                || CLOCKS.stream()
+    /** Whether a file has the expected time, or that time truncated to the resolution of a file system. */
+    public static boolean isTimeOf(Instant expected, Instant now) {
+        return now.equals(expected)
+                || TIME_RESOLUTIONS.stream()
                         .anyMatch(tick -> now.getLong(ChronoField.NANO_OF_SECOND) % tick.toNanos() == 0
-                                && !now.isAfter(told)
-                                && now.plus(tick).isAfter(told));
+                                && !now.isAfter(expected)
+                                && now.plus(tick).isAfter(expected));
     }
 
-    private StoreException changed(ManifestEntry file, String how) {
+    private StoreException changed(ManifestEntry file, String change) {
         return new StoreException(
                 Kind.SOURCE_CHANGED,
-                "the file " + file.text() + " in " + root + " changed while the directory was being sent: " + how
+                "the file " + file.text() + " in " + root + " changed while the directory was being sent: " + change
                         + "; send it again when it is no longer being modified");
     }
 
     @Override
     public void keep(FileMetadata metadata) throws StoreException {
         try {
-            keeping.run();
+            onIdentical.run();
         } catch (IOException e) {
             throw StoreException.of("keep", root, e);
         }

@@ -6,17 +6,15 @@ import java.time.Instant;
 /**
  * One entry of a manifest.
  *
- * @param path below the directory, as {@link RawNames raw} bytes with '/' in between; empty for the directory itself
- * @param mode POSIX bits, 0..07777; -1 where the source has none
- * @param modified when it was last modified
- * @param sizeBytes of a file; 0 for all else
- * @param target of a link, raw: what a symbolic link says; of a hard link the path of the file that comes first
+ * @param path below the directory, as {@link RawNames raw} bytes separated by '/'; empty for the directory itself
+ * @param mode POSIX bits, 0..07777; -1 if the source has none
+ * @param sizeBytes 0 unless it is a file
+ * @param target raw: the text of a symbolic link, or the first path of a hard link's file
  * @param owner name or number of the user; empty if it is not sent
  * @param group name or number of the group; empty if it is not sent
  */
 public record ManifestEntry(
         Kind kind, String path, int mode, Instant modified, long sizeBytes, String target, String owner, String group) {
-    /** The type of an entry. */
     public enum Kind {
         DIRECTORY(0),
         FILE(1),
@@ -31,7 +29,6 @@ public record ManifestEntry(
         }
     }
 
-    /** The path of the directory that it is in. */
     public String parent() {
         return parentOf(path);
     }
@@ -41,7 +38,6 @@ public record ManifestEntry(
         return slash < 0 ? "" : path.substring(0, slash);
     }
 
-    /** Its path for messages. */
     public String text() {
         return path.isEmpty() ? "." : RawNames.text(path);
     }

@@ -4,7 +4,10 @@ import dev.banyan.overlay.engine.bulk.disk.StoreException;
 import java.io.IOException;
 import java.util.Arrays;
 
-/** Finds the files that a range of a directory's contents covers. Holds two numbers for {@value ManifestWriter#BLOCK} entries, and reads the manifest for the rest. Any thread. */
+/**
+ * A sparse index from content positions to files. It holds two offsets for every {@value ManifestWriter#BLOCK} entries,
+ * and reads the manifest for the rest. Any thread.
+ */
 public final class ManifestIndex {
     private final ManifestReader.Bytes manifest;
     private final long manifestBytes;
@@ -12,7 +15,6 @@ public final class ManifestIndex {
     private final long[] contentPositions;
     private final int entries;
 
-    /** Takes a piece of a file. */
     @FunctionalInterface
     public interface Piece {
         /**
@@ -22,7 +24,7 @@ public final class ManifestIndex {
          * @param offset start of the part in the requested range
          * @param length in bytes, above 0
          */
-        void take(ManifestEntry file, long filePosition, int offset, int length) throws IOException;
+        void accept(ManifestEntry file, long filePosition, int offset, int length) throws IOException;
     }
 
     private ManifestIndex(
@@ -38,7 +40,7 @@ public final class ManifestIndex {
         this.entries = entries;
     }
 
-    /** The same for a copy of the manifest. */
+    /** Returns this index for a copy of the manifest. */
     ManifestIndex in(ManifestReader.Bytes copy) {
         return new ManifestIndex(copy, manifestBytes, manifestPositions, contentPositions, entries);
     }
@@ -87,18 +89,17 @@ public final class ManifestIndex {
                 count);
     }
 
-    /** How many entries there are, the directory itself included. */
+    /** The number of entries, including the directory itself. */
     public int entries() {
         return entries;
     }
 
-    /** The entries from the first on. */
     public ManifestReader read() {
         return new ManifestReader(manifest, 0, manifestBytes, 0);
     }
 
     /**
-     * Calls with all that is in a range of the contents, in order.
+     * Visits the parts of the files in a range of the contents, in order.
      *
      * @param position in bytes after the manifest
      */
@@ -116,7 +117,7 @@ public final class ManifestIndex {
             long at = position + done - reader.contentAt();
             if (at < entry.sizeBytes()) {
                 int count = (int) Math.min(length - done, entry.sizeBytes() - at);
-                piece.take(entry, at, done, count);
+                piece.accept(entry, at, done, count);
                 done += count;
             }
         }

@@ -14,10 +14,10 @@ import java.util.Optional;
 public final class ManifestNames {
     private ManifestNames() {}
 
-    /** Asks the file system about two raw names. */
+    /** Tests whether the file system treats two raw names as one. */
     @FunctionalInterface
-    public interface Confusion {
-        boolean areOne(String raw, String otherRaw) throws IOException;
+    public interface Collision {
+        boolean collide(String raw, String otherRaw) throws IOException;
     }
 
     /**
@@ -26,7 +26,7 @@ public final class ManifestNames {
      * @param fileSystem is asked only about names that differ in case or normalization
      * @throws StoreException if a name cannot be stored, or two would be one file
      */
-    public static void require(ManifestReader entries, NameRules rules, Confusion fileSystem) throws IOException {
+    public static void require(ManifestReader entries, NameRules rules, Collision fileSystem) throws IOException {
         if (!rules.mayConfuseNames()) {
             return;
         }
@@ -43,7 +43,7 @@ public final class ManifestNames {
                 throw refused(entry, violation.get());
             }
             String similar = open.element().byFolded().put(NameRules.folded(RawNames.decoded(name)), name);
-            if (similar != null && fileSystem.areOne(similar, name)) {
+            if (similar != null && fileSystem.collide(similar, name)) {
                 throw refused(
                         entry,
                         "the recipient's file system treats it as '" + RawNames.text(similar)

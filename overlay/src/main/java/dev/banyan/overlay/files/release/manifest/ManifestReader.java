@@ -12,7 +12,7 @@ import java.time.Instant;
 
 /** Reads a manifest, starting at any entry that has its full path. {@link ManifestWriter} defines the format. */
 public final class ManifestReader {
-    /** Longest path of an entry, and longest target of a link, as Linux has it. */
+    /** The maximum length of a path or link target, as on Linux. */
     public static final int PATH_BYTES_MAX = 4095;
 
     private static final int OWNER_BYTES_MAX = 255;
@@ -21,7 +21,7 @@ public final class ManifestReader {
 
     private static final ManifestEntry.Kind[] KINDS = ManifestEntry.Kind.values();
 
-    /** Where the manifest is read. */
+    /** Random access to the bytes of a manifest. */
     @FunctionalInterface
     public interface Bytes {
         /** Appends {@code length} bytes from {@code position} on to {@code into}, whose capacity suffices. */
@@ -42,7 +42,7 @@ public final class ManifestReader {
     private String previous = "";
 
     /**
-     * @param from where an entry with its whole path begins
+     * @param from the offset of an entry that has its full path
      * @param end of the manifest
      * @param contentAt where the content of that entry begins, in bytes after the manifest
      */
@@ -62,7 +62,7 @@ public final class ManifestReader {
         return position() < end;
     }
 
-    /** Where the next entry begins in the manifest. */
+    /** The offset of the next entry in the manifest. */
     long position() {
         return filledTo - buffer.readableBytes();
     }
@@ -72,12 +72,12 @@ public final class ManifestReader {
         previous = "";
     }
 
-    /** Where the content of the last entry begins, in bytes after the manifest. */
+    /** The offset of the last entry's content, in bytes after the manifest. */
     public long contentAt() {
         return contentAt;
     }
 
-    /** Where the content of the next entry begins. */
+    /** The offset of the next entry's content, in bytes after the manifest. */
     long nextContentAt() {
         return nextContentAt;
     }
@@ -111,17 +111,17 @@ public final class ManifestReader {
     }
 
     private Instant time() throws IOException {
-        long folded = number(Long.MAX_VALUE, "time");
+        long zigzag = number(Long.MAX_VALUE, "time");
         int nanos = (int) number(999_999_999, "nanoseconds");
         try {
-            return Instant.ofEpochSecond(folded >>> 1 ^ -(folded & 1), nanos);
+            return Instant.ofEpochSecond(zigzag >>> 1 ^ -(zigzag & 1), nanos);
         } catch (DateTimeException e) {
             throw damaged("invalid modification time: " + e.getMessage());
         }
     }
 
-    private String text(int most, String what) throws IOException {
-        int length = (int) number(most, "length of a " + what);
+    private String text(int max, String field) throws IOException {
+        int length = (int) number(max, "length of a " + field);
         StringBuilder text = new StringBuilder(length);
         while (text.length() < length) {
             fill();
@@ -131,19 +131,19 @@ public final class ManifestReader {
         return text.toString();
     }
 
-    private long number(long most, String what) throws IOException {
+    private long number(long max, String field) throws IOException {
         long value = 0;
         for (int shift = 0; shift < NUMBER_BITS_MAX; shift += 7) {
             int next = readByte();
             value |= (next & 0x7FL) << shift;
             if (next < 0x80) {
-                if (value > most) {
-                    throw damaged("the " + what + " " + value + " exceeds " + most);
+                if (value > max) {
+                    throw damaged("the " + field + " " + value + " exceeds " + max);
                 }
                 return value;
             }
         }
-        throw damaged("the " + what + " is not terminated");
+        throw damaged("the " + field + " is not terminated");
     }
 
     private int readByte() throws IOException {
@@ -164,9 +164,9 @@ public final class ManifestReader {
         filledTo += count;
     }
 
-    public static StoreException damaged(String why) {
+    public static StoreException damaged(String reason) {
         return new StoreException(
                 StoreException.Kind.NAME_REFUSED,
-                "rejected the directory: its manifest is corrupt or malicious: " + why);
+                "rejected the directory: its manifest is corrupt or malicious: " + reason);
     }
 }

@@ -12,13 +12,13 @@ import java.util.Deque;
 final class ManifestRules {
     private static final int NAME_BYTES_MAX = 255;
 
-    /** The directories in which the last entry is, the innermost first. */
+    /** The directories that contain the last entry, innermost first. */
     private final Deque<String> open = new ArrayDeque<>();
 
     private String previous = "";
     private boolean begun;
 
-    /** @throws StoreException if the entry must not come now */
+    /** @throws StoreException if the entry is invalid or out of order */
     void check(ManifestEntry entry) throws StoreException {
         if (!begun) {
             if (entry.kind() != ManifestEntry.Kind.DIRECTORY || !entry.path().isEmpty()) {
@@ -68,7 +68,7 @@ final class ManifestRules {
         }
     }
 
-    /** Compares names from the first directory on, so that what is in a directory comes right behind it. */
+    /** Compares paths name by name, so that the contents of a directory directly follow it. */
     private static int compare(String one, String other) {
         int end = Math.min(one.length(), other.length());
         for (int at = 0; at < end; at++) {
@@ -80,7 +80,7 @@ final class ManifestRules {
         return one.length() - other.length();
     }
 
-    /** No name has a byte 0. */
+    /** Sorts the separator first. No name contains a zero byte. */
     private static int rank(char c) {
         return c == '/' ? 0 : c;
     }

@@ -14,9 +14,10 @@ import java.util.HexFormat;
 /**
  * Writes the manifest of a directory.
  *
- * <p>An entry is: its kind (one byte), how many bytes its path shares with the one before, the rest of the path, mode + 1, seconds and nanoseconds of its time, the size
- * of a file or the target of a link, owner and group. Texts have their length in front. Numbers have seven bits in each byte, lowest first;
- * the seconds are folded so that small negative ones are short. Every {@value #BLOCK} entries a path is written in full: reading can begin there.
+ * <p>An entry consists of its kind (one byte), the length of the prefix that its path shares with the previous one, the
+ * rest of the path, mode + 1, the seconds and nanoseconds of its time, a file's size or a link's target, owner and
+ * group. Texts are length-prefixed. Numbers are LEB128, and the seconds are zigzag-coded. Every {@value #BLOCK} entries
+ * a path is written in full, so that reading can begin there.
  */
 public final class ManifestWriter {
     /** Entries from one whole path to the next. */

@@ -10,25 +10,25 @@ import java.nio.file.Path;
 public final class Owners {
     private static final int SPECIAL_BITS = 06000;
 
-    private final boolean areGiven;
+    private final boolean arePreserved;
     private final FileOwners owners = new FileOwners();
 
-    public Owners(boolean areGiven) {
-        this.areGiven = areGiven;
+    public Owners(boolean arePreserved) {
+        this.arePreserved = arePreserved;
     }
 
-    /** Whether this process runs as root, who alone can give files away. */
-    public static boolean canBeGiven() {
+    /** Whether this process runs as root, which changing an owner requires. */
+    public static boolean canPreserve() {
         return "root".equals(System.getProperty("user.name"));
     }
 
     public int modeOf(ManifestEntry entry) {
-        return areGiven ? entry.mode() : entry.mode() & ~SPECIAL_BITS;
+        return arePreserved ? entry.mode() : entry.mode() & ~SPECIAL_BITS;
     }
 
-    public void give(Path file, ManifestEntry entry) throws IOException {
+    public void apply(Path file, ManifestEntry entry) throws IOException {
         try {
-            if (areGiven && !entry.owner().isEmpty()) {
+            if (arePreserved && !entry.owner().isEmpty()) {
                 owners.give(file, entry.owner(), entry.group());
             }
         } catch (FileOwners.UnknownException e) {
@@ -36,11 +36,11 @@ public final class Owners {
         }
     }
 
-    private static StoreException unknown(String what, String name, ManifestEntry entry, IOException cause) {
+    private static StoreException unknown(String kind, String name, ManifestEntry entry, IOException cause) {
         return new StoreException(
                 Kind.IO,
-                what + " '" + name + "', the owner of " + entry.text() + ", does not exist on this node; create the "
-                        + what + ", or send the directory without --owner",
+                kind + " '" + name + "', the owner of " + entry.text() + ", does not exist on this node; create the "
+                        + kind + ", or send the directory without --owner",
                 cause);
     }
 }

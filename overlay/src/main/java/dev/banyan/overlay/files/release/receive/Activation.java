@@ -12,13 +12,11 @@ import java.util.Optional;
  * @param target the name
  * @param files root of the version, wherever it is at this moment
  * @param version its ID in 64 digits
- * @param change what the release or rollback changes
  * @param senders the nodes that released this version and the one that it replaces
  * @param damage in a rollback, how the copy differs from what was sent
  */
 public record Activation(
         Path target, Path files, String version, Change change, List<String> senders, Optional<String> damage) {
-    /** The effect on the name. */
     public enum Change {
         /** The name points to another copy from now on. */
         SWITCH,
@@ -28,13 +26,13 @@ public record Activation(
         REPEAT
     }
 
-    /** Is told before the name changes. Blocking; a thread of the disk pool. */
+    /** Called before the name changes. Blocking; on the disk pool. */
     @FunctionalInterface
     public interface Listener {
-        /** Takes note of the change, or throws to prevent it. */
+        /** Throws to prevent the change. */
         void activating(Activation activation) throws StoreException;
 
-        /** Is told of a copy that is about to be stored without becoming current, and throws to prevent that. */
+        /** Called before a copy is stored without becoming current. Throws to prevent that. */
         default void storing(VersionId version) throws StoreException {}
     }
 }

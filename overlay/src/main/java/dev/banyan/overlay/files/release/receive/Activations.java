@@ -24,7 +24,6 @@ import java.util.stream.Stream;
 
 /** Applies one release or rollback to the versions of its name, as {@link History} decides. Blocking; any thread. */
 record Activations(Versions versions, TransferHeader header, Activation.Listener listener, InstantSource clock) {
-    /** The version that a rollback names. */
     static VersionId targetOf(TransferHeader rollback) {
         TransferKind.Rollback kind = TransferKind.Rollback.of(rollback);
         return new VersionId(kind.directory().version(), kind.target().content());

@@ -44,7 +44,7 @@ final class DirectoryFinisher {
     private final Deque<Open> open = new ArrayDeque<>();
     private final Map<ManifestEntry.Kind, Integer> defaultModes = new EnumMap<>(ManifestEntry.Kind.class);
 
-    /** A directory whose entries come now. */
+    /** A directory whose entries are being processed. */
     private static final class Open {
         private final ManifestEntry entry;
         private final Path path;
@@ -63,7 +63,7 @@ final class DirectoryFinisher {
         this.opener = opener;
     }
 
-    /** Tells of a file whether it has its length and has had {@link #applyMetadataEarly} since its last write. */
+    /** Tests whether a file has its length, and has had {@link #applyMetadataEarly} since its last write. */
     @FunctionalInterface
     interface Finished {
         /** Tests a file whose content starts {@code contentAt} bytes after the manifest. */
@@ -90,8 +90,8 @@ final class DirectoryFinisher {
                 case SYMBOLIC_LINK -> {
                     clear(path, entry);
                     Links.createSymbolic(path, RawNames.toPath(entry.target()));
-                    owners.give(path, entry);
-                    giveTime(entry, path);
+                    owners.apply(path, entry);
+                    applyTime(entry, path);
                 }
                 case HARD_LINK -> {
                     clear(path, entry);
@@ -125,18 +125,18 @@ final class DirectoryFinisher {
         applyMetadata(left.entry, left.path);
     }
 
-    /** Names a file that was finished early and is gone. */
+    /** Throws if a file of the directory was finished early and has disappeared. */
     private void requireFilesOf(ManifestEntry directory) throws IOException {
         ManifestReader entries = index.read();
         while (entries.hasNext()) {
             ManifestEntry entry = entries.next();
             if (entry.parent().equals(directory.path())) {
-                look(entry, root.resolve(RawNames.toPath(entry.path())));
+                statusOf(entry, root.resolve(RawNames.toPath(entry.path())));
             }
         }
     }
 
-    /** An interrupted run may have made the link. A directory is another one of the tree, whose name is the same for the file system. */
+    /** Deletes a link from an interrupted run. A directory at that path means that two names collide. */
     private static void clear(Path path, ManifestEntry entry) throws IOException {
         if (Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {
             throw sameNames(entry.text() + " is both a link and a directory");
@@ -144,25 +144,25 @@ final class DirectoryFinisher {
         Files.deleteIfExists(path);
     }
 
-    private static StoreException sameNames(String which) {
+    private static StoreException sameNames(String detail) {
         return new StoreException(
                 Kind.NAME_REFUSED,
-                "rejected the directory: " + which
+                "rejected the directory: " + detail
                         + "; the recipient's file system does not distinguish some of its names, such as a and A");
     }
 
     /**
-     * Gives a file whose last bytes have come its time and mode, so that little is left to do when the last file has come. The directory above the
-     * tree keeps other users out meanwhile. A later write changes the time, which {@link #finish} notices.
+     * Sets the time and mode of a completely written file, so that little work remains at the end. The parent of the
+     * tree keeps other users out meanwhile. A later write changes the time, which {@link #finish} detects.
      */
     static void applyMetadataEarly(ManifestEntry file, Path path) throws IOException {
-        giveTime(file, path);
+        applyTime(file, path);
         if (isPlain(file, path)) {
             FileModes.set(path, file.mode());
         }
     }
 
-    /** Whether the file's mode lets this node go on to read and write it, and has no special bits. */
+    /** Whether the file's mode lets this node read and write it, and has no special bits. */
     private static boolean isPlain(ManifestEntry file, Path path) {
         return hasMode(file, path) && file.mode() <= PERMISSIONS && (file.mode() & OWNER_WRITES) == OWNER_WRITES;
     }
@@ -171,26 +171,28 @@ final class DirectoryFinisher {
         return entry.mode() != FileModes.NONE && UnixAttributes.exist(path);
     }
 
-    /** A file that is empty or ends with a hole may not be there, or be too short. */
+    /** A file that is empty or ends with a hole may be missing or too short. */
     private void finishFile(ManifestEntry entry, Path path) throws IOException {
-        FileStatus there = look(entry, path);
-        if (there != null && there.type() != FileStatus.Type.FILE) {
+        FileStatus status = statusOf(entry, path);
+        if (status != null && status.type() != FileStatus.Type.FILE) {
             throw sameNames(entry.text() + " is both a file and an entry of another type");
         }
-        if (there == null || there.sizeBytes() != entry.sizeBytes()) {
+        if (status == null || status.sizeBytes() != entry.sizeBytes()) {
             try (FileChannel channel = PrivateFile.open(path, opener)) {
                 new SparseFile(channel, entry.sizeBytes()).complete();
             }
             applyMetadata(entry, path);
-        } else if (isPlain(entry, path) && there.modified().equals(entry.modified()) && there.mode() == entry.mode()) {
-            owners.give(path, entry);
+        } else if (isPlain(entry, path)
+                && status.modified().equals(entry.modified())
+                && status.mode() == entry.mode()) {
+            owners.apply(path, entry);
         } else {
             applyMetadata(entry, path);
         }
     }
 
-    /** @return null for an empty file that is yet to be made */
-    private static @Nullable FileStatus look(ManifestEntry entry, Path path) throws IOException {
+    /** Returns null for an empty file that has not been created yet. */
+    private static @Nullable FileStatus statusOf(ManifestEntry entry, Path path) throws IOException {
         try {
             return FileStatus.of(path);
         } catch (NoSuchFileException e) {
@@ -204,10 +206,10 @@ final class DirectoryFinisher {
         }
     }
 
-    /** The time first: a file that nobody may read cannot get one. */
+    /** Sets the time before the mode, because an unreadable file cannot be given one. */
     private void applyMetadata(ManifestEntry entry, Path path) throws IOException {
-        owners.give(path, entry);
-        giveTime(entry, path);
+        owners.apply(path, entry);
+        applyTime(entry, path);
         FileModes.set(path, entry.mode() == FileModes.NONE ? defaultMode(entry.kind()) : owners.modeOf(entry));
     }
 
@@ -224,13 +226,13 @@ final class DirectoryFinisher {
         return mode;
     }
 
-    private static void giveTime(ManifestEntry entry, Path path) throws IOException {
+    private static void applyTime(ManifestEntry entry, Path path) throws IOException {
         // Without an access time, the JDK would first read the current one.
         Files.getFileAttributeView(path, BasicFileAttributeView.class, LinkOption.NOFOLLOW_LINKS)
                 .setTimes(FileTime.from(entry.modified()), FileTime.fromMillis(System.currentTimeMillis()), null);
     }
 
-    /** A hard link would make a file from elsewhere part of the tree, if a link were on the way to it. */
+    /** Refuses a target behind a symbolic link, which would bring an outside file into the tree. */
     private Path target(ManifestEntry link) throws IOException {
         for (String parent = ManifestEntry.parentOf(link.target());
                 !parent.isEmpty();

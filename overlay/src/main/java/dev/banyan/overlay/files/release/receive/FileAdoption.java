@@ -75,7 +75,7 @@ record FileAdoption(TransferHeader header, Versions versions, ContentIndex store
         return Objects.requireNonNull(versions.target().getParent());
     }
 
-    /** Whether there is any chance, judged without the manifest. */
+    /** Whether any file might be adopted, as far as is known without the manifest. */
     boolean isPromising() throws IOException {
         if (!header.isWorthReusing() || isImage()) {
             return header.isWorthReusing();

@@ -18,7 +18,7 @@ import java.util.concurrent.locks.ReentrantLock;
  * and thread-safe.
  */
 final class IncomingContentId {
-    /** Most chunks hashed for each written one. More than one, so that the digest catches up after a gap is filled. */
+    /** The most chunks hashed per written chunk. More than one, so that the digest catches up after a gap. */
     private static final int CATCH_UP_CHUNKS = 8;
 
     /** Most bytes that wait in memory for an earlier chunk. */
@@ -78,8 +78,8 @@ final class IncomingContentId {
     }
 
     /**
-     * Keeps a chunk in memory if there is room. Returns whether the writer should wait for the digest, which lags although
-     * no chunk is missing. Otherwise, one chunk that is read back would delay it enough to have the next ones read back too.
+     * Keeps a chunk in memory if there is room. Returns whether the writer should wait because hashing lags although no
+     * chunk is missing. Otherwise one read-back would delay hashing enough to cause the next.
      */
     private boolean hold(int chunk, ByteBuf bytes) {
         int countMax = WAITING_BYTES_MAX / header.chunkBytes();

@@ -30,16 +30,13 @@ import java.nio.channels.FileChannel;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
-import java.nio.file.OpenOption;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.BitSet;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.locks.ReadWriteLock;
@@ -53,18 +50,16 @@ import org.jspecify.annotations.Nullable;
  * <p>Links are created only after the last byte, and every subdirectory is created here, so no write can escape the directory.
  */
 final class IncomingDirectory implements DirectoryCopy {
-    /** Contents that are on disk twice while they are moved, or a single chunk. */
+    /** The step in which contents are moved, unless a chunk is larger. This much is on disk twice. */
     private static final int MOVE_BYTES = 1 << 20;
 
     /** The average disk overhead of a file or directory. */
     private static final int ENTRY_BYTES = 4096;
 
-    /** A file of which more chunks are stored keeps them, rather than adopt a candidate. */
+    /** A candidate is not adopted if more chunks of its file are already stored. */
     private static final int CARRIED_CHUNKS_MAX = 4;
 
     private static final String ADOPTED = "adopted";
-
-    private static final Set<OpenOption> READ = Set.of(StandardOpenOption.READ, LinkOption.NOFOLLOW_LINKS);
 
     private final TransferHeader header;
     private final DirectoryHeader release;
@@ -74,17 +69,17 @@ final class IncomingDirectory implements DirectoryCopy {
     private final SparseFile stream;
     private final boolean ownersAllowed;
     private final boolean bypassesCache;
-    private final Landing landing;
+    private final Committer committer;
     private final FileOpener opener;
     private final RecursiveSync sync;
     private final PartialFiles files;
     private final IncomingContentId id;
     private final ReadWriteLock lock = new ReentrantReadWriteLock();
 
-    /** Chunks that came before the manifest was whole. */
+    /** Chunks that arrived before the manifest was complete. */
     private final BitSet inStream;
 
-    /** Chunks that this life of the node has written into their files. */
+    /** Chunks that this incarnation of the node has written into their files. */
     private final BitSet inFiles = new BitSet();
 
     private final Optional<FileAdoption> adoption;
@@ -97,38 +92,38 @@ final class IncomingDirectory implements DirectoryCopy {
     /** Why the contents could not be moved out of the stream file; some are in neither place then. Guarded by the lock. */
     private @Nullable IOException moveFailure;
 
-    private @Nullable ChunkFile landed;
+    private @Nullable ChunkFile committed;
     /** The transfer was aborted, and its files are deleted or being deleted. */
     private boolean removed;
-    /** Its files get the modes that they keep. */
+    /** Whether the files are being given their final modes. */
     private volatile boolean finishing;
 
-    /** What happens with the directory when it is whole. */
+    /** Stores the directory once it is complete. */
     @FunctionalInterface
-    interface Landing {
+    interface Committer {
         /**
-         * Gives the directory its name.
+         * Commits the directory.
          *
-         * @param holder of all that was made, to be moved
-         * @param withOwners whether files have got the owners of the originals
+         * @param holder contains the manifest and the files, and is moved
+         * @param withOwners whether the files have the owners of the originals
          * @param content its {@link ContentId}
-         * @return its stream from now on
+         * @return its stream at the new location
          */
-        ChunkFile land(Path holder, ManifestIndex index, boolean withOwners, String content) throws IOException;
+        ChunkFile commit(Path holder, ManifestIndex index, boolean withOwners, String content) throws IOException;
     }
 
     /**
-     * @param holder for the manifest and the tree
-     * @param there chunks that an earlier life says it has written; they are compared one by one, wherever they are
+     * @param holder will contain the manifest and the files
+     * @param storedChunks those that an earlier incarnation has recorded; each is verified again
      * @param ownersAllowed whether files may get the owners of the originals
      */
     IncomingDirectory(
             TransferHeader header,
             Path holder,
             FileChannel streamFile,
-            BitSet there,
+            BitSet storedChunks,
             boolean ownersAllowed,
-            Landing landing,
+            Committer committer,
             FileOpener opener,
             FileAdoption stored)
             throws IOException {
@@ -140,21 +135,21 @@ final class IncomingDirectory implements DirectoryCopy {
         this.streamFile = streamFile;
         this.ownersAllowed = ownersAllowed;
         this.bypassesCache = DirectFile.displacesCache(header.fileBytes());
-        this.landing = landing;
+        this.committer = committer;
         this.opener = opener;
         this.sync = new RecursiveSync(root, opener);
         this.files = new PartialFiles(opener);
         this.id = new IncomingContentId(header, this::read);
-        this.inStream = (BitSet) there.clone();
+        this.inStream = (BitSet) storedChunks.clone();
         this.stream = new SparseFile(streamFile, header.fileBytes());
         if (streamFile.size() > 0 && isManifestVerified()) {
-            ManifestIndex known = placed();
+            ManifestIndex known = unpack();
             index = known;
             RecursiveDelete.delete(holder.resolve(ADOPTED));
             unlinkBlobs(known);
             manifestKnown.complete(null);
         } else {
-            RecursiveDelete.delete(holder); // Without the manifest nobody knows what it is.
+            RecursiveDelete.delete(holder); // Without the manifest, its files cannot be identified.
         }
     }
 
@@ -285,12 +280,12 @@ final class IncomingDirectory implements DirectoryCopy {
         return inStream.nextClearBit(0) >= (release.manifestBytes() + header.chunkBytes() - 1) / header.chunkBytes();
     }
 
-    /** Once the manifest is right, what has come of the contents goes to its place. */
+    /** Once the manifest is verified, moves the contents that have arrived into their files. */
     private void placeIfPossible() throws IOException {
         requireIntact();
         if (index == null && hasWholeManifest() && isManifestVerified()) {
             try {
-                index = placed();
+                index = unpack();
             } catch (IOException e) {
                 moveFailure = e;
                 throw e;
@@ -304,7 +299,7 @@ final class IncomingDirectory implements DirectoryCopy {
         }
     }
 
-    private ManifestIndex placed() throws IOException {
+    private ManifestIndex unpack() throws IOException {
         ManifestIndex known =
                 ManifestIndex.of(stream::read, release.manifestBytes(), header.fileBytes() - release.manifestBytes());
         boolean isNew = !Files.exists(root, LinkOption.NOFOLLOW_LINKS);
@@ -317,8 +312,8 @@ final class IncomingDirectory implements DirectoryCopy {
     }
 
     /**
-     * Works from the end and shortens the stream file on the way. In an update it holds nearly the whole release by now: the chunks of the
-     * previous version are reused before the manifest, which has changed, arrives.
+     * Works backwards, truncating the stream file. In an update that file holds nearly the whole release by now, because
+     * the chunks of the previous version are reused before the changed manifest arrives.
      */
     private void moveContents(ManifestIndex known) throws IOException {
         int step = Math.max(1, MOVE_BYTES / header.chunkBytes());
@@ -368,7 +363,7 @@ final class IncomingDirectory implements DirectoryCopy {
         }
     }
 
-    /** The paths in the manifest were checked: it must not become another one. */
+    /** The manifest's paths were validated, so it must not be replaced. */
     private void requireSameManifest(long position, ByteBuf bytes) throws IOException {
         int length = bytes.readableBytes();
         ByteBuf known = BufferPools.FILES.directBuffer(length, length);
@@ -398,7 +393,7 @@ final class IncomingDirectory implements DirectoryCopy {
         lock.readLock().lock();
         try {
             requireIntact();
-            ChunkFile whole = landed;
+            ChunkFile whole = committed;
             ManifestIndex known = index;
             if (whole != null) {
                 whole.read(position, length, into);
@@ -432,12 +427,12 @@ final class IncomingDirectory implements DirectoryCopy {
 
     private FileChannel openToRead(Path path) throws IOException {
         try {
-            return opener.open(path, READ);
+            return opener.openNoFollow(path);
         } catch (AccessDeniedException e) {
             if (finishing) {
                 throw e;
             }
-            // An earlier life was about to finish, and nobody may read the original.
+            // An earlier incarnation has applied the final mode, which forbids reading.
             return PrivateFile.open(path, opener);
         }
     }
@@ -484,7 +479,7 @@ final class IncomingDirectory implements DirectoryCopy {
         boolean withOwners = release.withOwners() && ownersAllowed;
         new DirectoryFinisher(root, known, withOwners, opener)
                 .finish((file, contentAt) ->
-                        adopted.getOrDefault(file.path(), !withOwners && cameAtOnce(file, contentAt)));
+                        adopted.getOrDefault(file.path(), !withOwners && arrivedInOneChunk(file, contentAt)));
         sync.await(known);
         try (FileChannel manifest = PrivateFile.open(Versions.manifestIn(holder), opener)) {
             long done = 0;
@@ -500,14 +495,14 @@ final class IncomingDirectory implements DirectoryCopy {
                 throw new IOException(header.id() + " was aborted");
             }
             beforeName.about(root);
-            landed = landing.land(holder, known, withOwners, content);
+            committed = committer.commit(holder, known, withOwners, content);
         } finally {
             lock.writeLock().unlock();
         }
     }
 
-    /** Whether a single chunk has brought the whole file, in this life of the node. */
-    private boolean cameAtOnce(ManifestEntry file, long contentAt) {
+    /** Whether a single chunk has delivered the whole file to this incarnation of the node. */
+    private boolean arrivedInOneChunk(ManifestEntry file, long contentAt) {
         long from = release.manifestBytes() + contentAt;
         long chunk = from / header.chunkBytes();
         synchronized (inFiles) {
@@ -519,7 +514,7 @@ final class IncomingDirectory implements DirectoryCopy {
     public void remove() throws IOException {
         lock.writeLock().lock();
         try {
-            if (landed == null) {
+            if (committed == null) {
                 removed = true;
                 RecursiveDelete.delete(holder);
             }
@@ -531,7 +526,7 @@ final class IncomingDirectory implements DirectoryCopy {
     @Override
     public void close() throws IOException {
         id.close();
-        ChunkFile whole = landed;
+        ChunkFile whole = committed;
         if (whole != null) {
             whole.close();
         }

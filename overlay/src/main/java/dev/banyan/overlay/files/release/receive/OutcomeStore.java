@@ -23,19 +23,19 @@ record OutcomeStore(Path directory) {
     /** Far longer than a transfer is on offer. */
     private static final Duration DAMAGED_KEEP = Duration.ofDays(7);
 
-    /** All receipts, oldest first. Deletes the unreadable files, except those that {@link #has} still needs. */
+    /** All outcomes, oldest first. Deletes the unreadable files, except those that {@link #has} still needs. */
     List<StoredOutcome> load() {
-        List<StoredOutcome> receipts = new ArrayList<>();
+        List<StoredOutcome> outcomes = new ArrayList<>();
         if (!Files.isDirectory(directory)) {
-            return receipts;
+            return outcomes;
         }
         try (DirectoryStream<Path> files =
                 Files.newDirectoryStream(directory, "*{" + SUFFIX + "," + SUFFIX + AtomicFile.TEMPORARY_SUFFIX + "}")) {
             for (Path file : files) {
                 try {
-                    StoredOutcome receipt = JsonFile.read(file, StoredOutcome.class, StoredOutcome.FORMAT);
-                    if (file.equals(fileOf(receipt.key()))) {
-                        receipts.add(receipt);
+                    StoredOutcome outcome = JsonFile.read(file, StoredOutcome.class, StoredOutcome.FORMAT);
+                    if (file.equals(fileOf(outcome.key()))) {
+                        outcomes.add(outcome);
                     } else {
                         delete(file);
                     }
@@ -51,8 +51,8 @@ record OutcomeStore(Path directory) {
         } catch (IOException e) {
             LOG.warn("cannot read the transfer outcomes in {}: {}", directory, e.toString());
         }
-        receipts.sort(Comparator.comparingLong(StoredOutcome::number));
-        return receipts;
+        outcomes.sort(Comparator.comparingLong(StoredOutcome::number));
+        return outcomes;
     }
 
     /** Whether a transfer has a stored outcome. The name of a damaged file still shows that. */
@@ -60,14 +60,14 @@ record OutcomeStore(Path directory) {
         return Files.exists(fileOf(key));
     }
 
-    void write(StoredOutcome receipt) {
+    void write(StoredOutcome outcome) {
         try {
             AtomicFile.at(directory).createDirectories();
-            JsonFile.write(fileOf(receipt.key()), receipt);
+            JsonFile.write(fileOf(outcome.key()), outcome);
         } catch (IOException e) {
             LOG.warn(
                     "cannot record the outcome of transfer {}, so it may be applied again after a restart: {}",
-                    receipt.transfer(),
+                    outcome.transfer(),
                     e.toString());
         }
     }

@@ -25,7 +25,6 @@ final class PartialFiles {
     private final Map<String, Progress> incomplete = new ConcurrentHashMap<>();
     private volatile boolean modified;
 
-    /** The state of one file, and its lock. */
     private static final class Progress {
         private final ChangeWatch watch;
         private long writtenBytes;

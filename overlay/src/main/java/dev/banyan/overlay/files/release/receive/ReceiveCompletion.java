@@ -14,7 +14,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The last steps of one transfer on this member: runs the hook and derives the result that the sender is told. Any thread. */
+/** The last steps of one transfer on this member: runs the hook and derives the result for the sender. Any thread. */
 public final class ReceiveCompletion implements Activation.Listener {
     private final Hooks hooks;
     private final Reservations reservations;
@@ -23,7 +23,7 @@ public final class ReceiveCompletion implements Activation.Listener {
     private final BooleanSupplier isAuthentic;
 
     private volatile ReceivedFiles.@Nullable Delivery delivery;
-    private volatile Hooks.@Nullable Owed hook;
+    private volatile Hooks.@Nullable PendingRun hook;
     private volatile @Nullable Activation activation;
     private volatile boolean unchanged;
     private volatile boolean hasResult;
@@ -38,7 +38,7 @@ public final class ReceiveCompletion implements Activation.Listener {
         this.header = header;
     }
 
-    /** This is a single file that this member stores. Call before the transfer runs. */
+    /** Marks the transfer as a single file that this member stores. Call before the transfer runs. */
     public void delivers(ReceivedFiles.Delivery file) {
         delivery = file;
     }
@@ -59,7 +59,7 @@ public final class ReceiveCompletion implements Activation.Listener {
         }
     }
 
-    /** Decides whether the file may take its name. */
+    /** Decides whether the file may be committed. */
     public CommitGuard admission() {
         return Objects.requireNonNullElse(delivery, CommitGuard.ALWAYS);
     }
@@ -78,13 +78,13 @@ public final class ReceiveCompletion implements Activation.Listener {
         return state instanceof MemberState.Failed && repeatedFile().isPresent();
     }
 
-    /** A file is about to get its name. Directories are reported through {@link #activating}. Blocking. */
-    public void naming(Path target, Path what, boolean wasThere) throws StoreException {
+    /** A file is about to be committed. Directories are reported through {@link #activating}. Blocking. */
+    public void naming(Path target, Path staged, boolean wasThere) throws StoreException {
         if (header.kind().isDirectory() || repeatedFile().isPresent()) {
             return;
         }
         requireNotDeployed(target);
-        prepareCommit(target, what, "", wasThere);
+        prepareCommit(target, staged, "", wasThere);
         ReceivedFiles.Delivery file = delivery;
         if (file != null && hook != null) {
             file.hookIsDue();
@@ -92,12 +92,12 @@ public final class ReceiveCompletion implements Activation.Listener {
     }
 
     @Override
-    public void activating(Activation about) throws StoreException {
-        if (about.change() != Activation.Change.REPEAT) {
-            requireNotDeployed(about.target());
+    public void activating(Activation known) throws StoreException {
+        if (known.change() != Activation.Change.REPEAT) {
+            requireNotDeployed(known.target());
         }
-        prepareCommit(about.target(), about.files(), about.version(), about.change() != Activation.Change.SWITCH);
-        activation = about;
+        prepareCommit(known.target(), known.files(), known.version(), known.change() != Activation.Change.SWITCH);
+        activation = known;
     }
 
     /** The name may have been deployed since the transfer was announced. */
@@ -109,12 +109,12 @@ public final class ReceiveCompletion implements Activation.Listener {
         }
     }
 
-    /** Records what a restart after the commit must find. */
-    private void prepareCommit(Path target, Path what, String version, boolean wasThere) throws StoreException {
+    /** Stores the clock reading and the pending hook, which must survive a crash after the commit. */
+    private void prepareCommit(Path target, Path staged, String version, boolean wasThere) throws StoreException {
         clock.raise(header.stamp().millis());
         unchanged = wasThere;
         if (hooks.areStartedBy(header) && isAuthentic.getAsBoolean()) {
-            hook = hooks.owe(header, target, what, version, wasThere);
+            hook = hooks.prepare(header, target, staged, version, wasThere);
         }
     }
 
@@ -125,31 +125,31 @@ public final class ReceiveCompletion implements Activation.Listener {
 
     /** Whether the transfer took effect here earlier, so that a failure to store it again is no failure. */
     public boolean isRepeat() {
-        Activation about = activation;
-        return repeatedFile().isPresent() || (about != null && about.change() == Activation.Change.REPEAT);
+        Activation known = activation;
+        return repeatedFile().isPresent() || (known != null && known.change() == Activation.Change.REPEAT);
     }
 
     /**
-     * Takes the state of the copy and runs the hook once that is complete.
+     * Runs the hook once the copy is complete.
      *
-     * @param next is told this member's state, and again when the hook has ended; must not block
+     * @param next receives this member's state, and again when the hook has ended; must not block
      */
     public void stateChanged(MemberState state, Consumer<MemberState> next) {
-        Hooks.Owed owed = hook;
-        if (owed != null && state.isFinal()) {
+        Hooks.PendingRun pending = hook;
+        if (pending != null && state.isFinal()) {
             hasResult = true;
         }
         boolean succeeded = state instanceof MemberState.Verified || (state.isFinal() && isRepeat());
         if (!succeeded) {
-            if (owed != null && state.isFinal()) {
-                hooks.forget(owed);
+            if (pending != null && state.isFinal()) {
+                hooks.forget(pending);
             }
             next.accept(state);
         } else if (repeatedFile().isPresent()) {
             reportAgain(repeatedFile().get(), next);
-        } else if (owed != null) {
+        } else if (pending != null) {
             next.accept(new MemberState.Verified(Optional.of(HookRun.UNDER_WAY)));
-            hooks.run(owed, run -> hookEnded(run, next));
+            hooks.run(pending, run -> hookEnded(run, next));
         } else {
             next.accept(
                     activation == null && skippedHook().isEmpty() ? state : new MemberState.Verified(skippedHook()));
@@ -158,9 +158,9 @@ public final class ReceiveCompletion implements Activation.Listener {
 
     /** The transfer has ended and its disk work is done. A commit that was under way reports no state, so its hook is started here. */
     public void transferEnded() {
-        Hooks.Owed owed = hook;
-        if (owed != null && !hasResult) {
-            hooks.runIfCommitted(owed, run -> hookEnded(run, state -> {}));
+        Hooks.PendingRun pending = hook;
+        if (pending != null && !hasResult) {
+            hooks.runIfCommitted(pending, run -> hookEnded(run, state -> {}));
         }
     }
 
@@ -171,7 +171,7 @@ public final class ReceiveCompletion implements Activation.Listener {
                 known -> hooks.report(file.target(), header.id().toString(), known, run -> hookEnded(run, next)));
     }
 
-    /** On the thread of the hooks, which writes their notes too. */
+    /** Runs on the hooks' scheduler thread, which also writes their records. */
     private void hookEnded(HookRun run, Consumer<MemberState> next) {
         Optional.ofNullable(delivery).ifPresent(file -> file.hookEnded(run));
         next.accept(new MemberState.Verified(Optional.of(run)));
@@ -182,17 +182,17 @@ public final class ReceiveCompletion implements Activation.Listener {
      * two versions.
      */
     private Optional<HookRun> skippedHook() {
-        Activation about = activation;
+        Activation known = activation;
         boolean isSkipped = header.kind().isRollback()
-                ? about != null && about.senders().stream().anyMatch(hooks::areStartedBy)
-                : (about != null || delivery != null) && hooks.areSkippedBy(header);
+                ? known != null && known.senders().stream().anyMatch(hooks::areStartedBy)
+                : (known != null || delivery != null) && hooks.areSkippedBy(header);
         return isSkipped ? Optional.of(HookRun.skipped(header.source().name())) : Optional.empty();
     }
 
-    /** What the sender is told of a state: a rollback to a modified copy has happened, but is not verified. */
+    /** Returns the state to report: a rollback to a modified copy takes effect, but is reported as failed. */
     public MemberState reported(MemberState state) {
-        Activation about = activation;
-        if (about == null || about.damage().isEmpty() || !(state instanceof MemberState.Verified verified)) {
+        Activation known = activation;
+        if (known == null || known.damage().isEmpty() || !(state instanceof MemberState.Verified verified)) {
             return state;
         }
         if (!verified.isSettled()) {
@@ -200,6 +200,6 @@ public final class ReceiveCompletion implements Activation.Listener {
         }
         String hookFailure = verified.hook().filter(run -> !run.worked()).isPresent() ? " and the hook failed" : "";
         return new MemberState.Failed("rolled back, but its copy is modified" + hookFailure + ": "
-                + about.damage().get());
+                + known.damage().get());
     }
 }

@@ -40,11 +40,13 @@ import org.slf4j.LoggerFactory;
 /** The directories that a node receives, with their {@link Versions}. Blocking; any thread. */
 public final class ReceivedDirectories implements DirectoryStore {
     private static final Logger LOG = LoggerFactory.getLogger(ReceivedDirectories.class);
-    /** Of a name that is too long, in characters. */
-    private static final int SHOWN_NAME = 40;
-    /** Longest name that common file systems take. */
+    /** The number of characters that a message shows of an overlong name. */
+    private static final int SHOWN_NAME_CHARS = 40;
+    /** The longest name that common file systems accept. */
     private static final int NAME_BYTES_MAX = 255;
-    /** With the separator as long as the suffix of the hidden versions directory, so every valid name has room for it. */
+    /**
+     * With its separator, no longer than the affixes of the hidden versions directory, so every valid name has room.
+     */
     private static final int SUPPLY_DIGITS = 9;
 
     private final boolean ownersAllowed;
@@ -55,7 +57,7 @@ public final class ReceivedDirectories implements DirectoryStore {
     private final Activation.Listener listener;
     private final Optional<Path> verifiedLayout;
 
-    /** @param ownersAllowed whether the operator lets senders say whom files belong to */
+    /** @param ownersAllowed whether the operator lets senders choose the owners of files */
     public ReceivedDirectories(boolean ownersAllowed, FileOpener opener, Pruning pruning, DiskBudget budget) {
         this(ownersAllowed, opener, pruning, budget, new Reservations(), activation -> {}, Optional.empty());
     }
@@ -68,7 +70,7 @@ public final class ReceivedDirectories implements DirectoryStore {
             Reservations reservations,
             Activation.Listener listener,
             Optional<Path> verifiedLayout) {
-        this.ownersAllowed = ownersAllowed && Owners.canBeGiven();
+        this.ownersAllowed = ownersAllowed && Owners.canPreserve();
         this.opener = opener;
         this.budget = budget;
         this.pruning = pruning;
@@ -77,7 +79,7 @@ public final class ReceivedDirectories implements DirectoryStore {
         this.verifiedLayout = verifiedLayout;
     }
 
-    /** The same directories for one transfer, whose listener is told before the name changes. */
+    /** The same directories for one transfer, whose listener is called before the name changes. */
     public ReceivedDirectories reportingTo(Activation.Listener other) {
         return new ReceivedDirectories(ownersAllowed, opener, pruning, budget, reservations, other, verifiedLayout);
     }
@@ -99,12 +101,10 @@ public final class ReceivedDirectories implements DirectoryStore {
                 : Optional.empty();
     }
 
-    /** The node's disk space. */
     public DiskBudget budget() {
         return budget;
     }
 
-    /** The names that follow a deployment. */
     public Reservations reservations() {
         return reservations;
     }
@@ -114,12 +114,11 @@ public final class ReceivedDirectories implements DirectoryStore {
         return supplyName(name, version.text());
     }
 
-    /** The same for the {@link VersionId#text} of a version. */
+    /** As {@link #supplyName(String, VersionId)}, for a {@link VersionId#text}. */
     public static String supplyName(String name, String version) {
         return name + "@" + version.substring(0, SUPPLY_DIGITS);
     }
 
-    /** The stored versions of a name. */
     public Versions versions(Path receiveDirectory, String name) {
         return new Versions(receiveDirectory.resolve(TransferHeader.requireFileName(name)), opener);
     }
@@ -196,17 +195,17 @@ public final class ReceivedDirectories implements DirectoryStore {
                 .isPresent();
     }
 
-    /** The name of the directory with the versions is longer. */
+    /** Checks that the longer name of the versions directory fits too. */
     private static void requireLength(Path target) throws StoreException {
         String name = String.valueOf(target.getFileName());
         int bytes = name.getBytes(StandardCharsets.UTF_8).length;
         String versions = String.valueOf(StoredName.hiddenVersions(target).getFileName());
-        int most = bytes + NAME_BYTES_MAX - versions.getBytes(StandardCharsets.UTF_8).length;
-        if (bytes > most) {
+        int bytesMax = bytes + NAME_BYTES_MAX - versions.getBytes(StandardCharsets.UTF_8).length;
+        if (bytes > bytesMax) {
             throw new StoreException(
                     Kind.NAME_REFUSED,
-                    "cannot receive the directory " + name.substring(0, Math.min(name.length(), SHOWN_NAME))
-                            + "...: its name has " + bytes + " bytes, the maximum is " + most
+                    "cannot receive the directory " + name.substring(0, Math.min(name.length(), SHOWN_NAME_CHARS))
+                            + "...: its name has " + bytes + " bytes, the maximum is " + bytesMax
                             + "; send it under a shorter name");
         }
     }
@@ -264,14 +263,14 @@ public final class ReceivedDirectories implements DirectoryStore {
     }
 
     @Override
-    public DirectoryCopy receive(Path target, TransferHeader header, Path tree, FileChannel stream, BitSet there)
+    public DirectoryCopy receive(Path target, TransferHeader header, Path tree, FileChannel stream, BitSet storedChunks)
             throws IOException {
         Activations activations = activations(target, header);
         if (header.kind().isRollback()) {
             return new RollbackCopy(activations, () -> pruning.schedule(activations.versions()));
         }
         FileAdoption adoption = new FileAdoption(header, activations.versions(), budget.index(), verifiedLayout);
-        IncomingDirectory.Landing landing = (holder, index, withOwners, content) -> {
+        IncomingDirectory.Committer committer = (holder, index, withOwners, content) -> {
             VersionMetadata metadata = VersionMetadata.of(header, content, index.entries(), withOwners);
             StoredVersion version =
                     isRelease(header) ? activations.release(holder, metadata) : activations.store(holder, metadata);
@@ -280,7 +279,7 @@ public final class ReceivedDirectories implements DirectoryStore {
                             version.files(), version.openManifest(opener), index, metadata.contentBytes(), opener)
                     .located(version.files()::resolve, !activations.versions().holdsImages());
         };
-        return new IncomingDirectory(header, tree, stream, there, ownersAllowed, landing, opener, adoption);
+        return new IncomingDirectory(header, tree, stream, storedChunks, ownersAllowed, committer, opener, adoption);
     }
 
     /** Applies a rollback at the node that sends it, which does not receive its own transfer. */
@@ -336,7 +335,7 @@ public final class ReceivedDirectories implements DirectoryStore {
         }
     }
 
-    /** At the start of a node: prunes what is due, and tells apart versions that an older node stored under one ID. */
+    /** Call when a node starts. Prunes, and computes the missing content IDs of versions that share a manifest. */
     public void sweepAll(Path receiveDirectory) {
         try {
             for (String name : VersionLayout.names(receiveDirectory)) {

@@ -27,11 +27,11 @@ import java.util.stream.Stream;
 /** Admits the single files that a node receives, as {@link FileOrder} decides, and stores the outcomes for a restart. Any thread. */
 public final class ReceivedFiles {
     /** Far more than the transfers that are on offer at once. */
-    static final int RECEIPTS_MAX = 1024;
+    static final int OUTCOMES_MAX = 1024;
 
     private static final int NAME_LOCKS = 64;
 
-    private final Optional<OutcomeStore> receipts;
+    private final Optional<OutcomeStore> outcomes;
     private final StoredClock clock;
     private final Executor disk;
     /** Held during disk work for a name; taken before the lock of this object. */
@@ -50,18 +50,18 @@ public final class ReceivedFiles {
      * @param disk stores outcomes that arise on an event loop; may refuse
      */
     public ReceivedFiles(Optional<Path> directory, Executor disk) {
-        this(directory, disk, RECEIPTS_MAX);
+        this(directory, disk, OUTCOMES_MAX);
     }
 
-    ReceivedFiles(Optional<Path> directory, Executor disk, int receiptsMax) {
-        this.receipts = directory.map(OutcomeStore::new);
+    ReceivedFiles(Optional<Path> directory, Executor disk, int outcomesMax) {
+        this.outcomes = directory.map(OutcomeStore::new);
         this.clock = new StoredClock(directory, disk, InstantSource.system());
         this.disk = disk;
-        this.order = new FileOrder(receiptsMax);
-        for (StoredOutcome receipt : receipts.map(OutcomeStore::load).orElse(List.of())) {
-            order.record(receipt.key(), receipt.outcome());
-            Optional.ofNullable(receipt.hook()).ifPresent(run -> hooks.put(receipt.key(), run));
-            lastNumber = receipt.number();
+        this.order = new FileOrder(outcomesMax);
+        for (StoredOutcome storedOutcome : outcomes.map(OutcomeStore::load).orElse(List.of())) {
+            order.record(storedOutcome.key(), storedOutcome.outcome());
+            Optional.ofNullable(storedOutcome.hook()).ifPresent(run -> hooks.put(storedOutcome.key(), run));
+            lastNumber = storedOutcome.number();
         }
     }
 
@@ -91,7 +91,7 @@ public final class ReceivedFiles {
         return nameLocks.get(Math.floorMod(key.target().hashCode(), NAME_LOCKS));
     }
 
-    /** Stores what is known of a transfer now, and deletes the receipts that this displaces. */
+    /** Stores the current outcome of a transfer, and deletes the outcomes that it evicts. */
     private void store(FileOrder.Key key) {
         write(key);
         List<FileOrder.Key> evicted;
@@ -99,16 +99,16 @@ public final class ReceivedFiles {
             evicted = order.evict();
             evicted.forEach(hooks::remove);
         }
-        receipts.ifPresent(stored -> evicted.forEach(stored::delete));
+        outcomes.ifPresent(stored -> evicted.forEach(stored::delete));
     }
 
     private void write(FileOrder.Key key) {
         synchronized (lockOf(key)) {
-            receipts.ifPresent(stored -> receipt(key).ifPresent(stored::write));
+            outcomes.ifPresent(stored -> storedOutcome(key).ifPresent(stored::write));
         }
     }
 
-    private synchronized Optional<StoredOutcome> receipt(FileOrder.Key key) {
+    private synchronized Optional<StoredOutcome> storedOutcome(FileOrder.Key key) {
         return order.outcome(key)
                 .map(outcome -> new StoredOutcome(
                         StoredOutcome.FORMAT,
@@ -124,10 +124,10 @@ public final class ReceivedFiles {
     private static String fingerprint(String target) {
         try {
             Path file = Path.of(target);
-            BasicFileAttributes facts =
+            BasicFileAttributes attributes =
                     Files.readAttributes(file, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
-            return facts.isRegularFile()
-                    ? facts.size() + " " + facts.lastModifiedTime() + " " + Permissions.of(file)
+            return attributes.isRegularFile()
+                    ? attributes.size() + " " + attributes.lastModifiedTime() + " " + Permissions.of(file)
                     : "";
         } catch (IOException | InvalidPathException e) {
             return "";
@@ -171,7 +171,7 @@ public final class ReceivedFiles {
         private void check(boolean mayBeThere) throws StoreException {
             Outcome outcome = outcome(key).orElse(null);
             if (outcome == null) {
-                if (receipts.isPresent() && receipts.get().has(key)) {
+                if (outcomes.isPresent() && outcomes.get().has(key)) {
                     throw new StoreException(
                             Kind.NAME_REFUSED,
                             key.target()
@@ -198,7 +198,6 @@ public final class ReceivedFiles {
             return repeat;
         }
 
-        /** The path of the file. */
         public String target() {
             return key.target();
         }

@@ -10,11 +10,7 @@ import dev.banyan.overlay.files.release.manifest.ManifestIndex;
 import dev.banyan.overlay.files.release.manifest.ManifestReader;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
-import java.nio.file.LinkOption;
-import java.nio.file.OpenOption;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -26,15 +22,14 @@ import org.slf4j.LoggerFactory;
  */
 final class RecursiveSync {
     private static final Logger LOG = LoggerFactory.getLogger(RecursiveSync.class);
-    private static final Set<OpenOption> READ = Set.of(StandardOpenOption.READ, LinkOption.NOFOLLOW_LINKS);
     private static final int ONE_BY_ONE_MAX = 32;
     private static final int MINUTES_MAX = 30;
 
-    /** The system writes to disk after so many bytes. By itself it would keep half a minute of them for the end. */
-    private static final long BEHIND_BYTES = 32 << 20;
+    /** A background sync starts after this many bytes. The kernel alone would leave 30 s of writes for the end. */
+    private static final long BACKGROUND_SYNC_BYTES = 32 << 20;
 
-    /** But not more often, since it writes the files of other programs too. */
-    private static final long BEHIND_NANOS = TimeUnit.SECONDS.toNanos(2);
+    /** The minimum interval between background syncs, which also flush the files of other programs. */
+    private static final long BACKGROUND_SYNC_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     private final Path root;
     private final FileOpener opener;
@@ -43,7 +38,7 @@ final class RecursiveSync {
 
     private @Nullable Process running;
 
-    /** There is no such program, or a run has failed. The system tells of a failed write once, so a later run would prove nothing. */
+    /** The program is missing or has failed. The kernel reports a write error only once, so a retry proves nothing. */
     private boolean failed;
 
     RecursiveSync(Path root, FileOpener opener) {
@@ -51,16 +46,15 @@ final class RecursiveSync {
         this.opener = opener;
     }
 
-    /** So many bytes more are in the tree's files. Does not wait for the disk; any thread. */
+    /** Counts bytes that were written to the files. Does not wait for the disk; any thread. */
     synchronized void wrote(int bytes) {
         unsyncedBytes += bytes;
-        boolean due = unsyncedBytes >= BEHIND_BYTES && System.nanoTime() - beganNanos >= BEHIND_NANOS;
+        boolean due = unsyncedBytes >= BACKGROUND_SYNC_BYTES && System.nanoTime() - beganNanos >= BACKGROUND_SYNC_NANOS;
         if (due && (running == null || !running.isAlive())) {
             startProgram();
         }
     }
 
-    /** Waits until all of the tree is on disk. */
     void await(ManifestIndex index) throws IOException {
         if (index.entries() <= ONE_BY_ONE_MAX || !allAtOnce()) {
             ManifestReader entries = index.read();
@@ -70,7 +64,7 @@ final class RecursiveSync {
                 if (entry.kind() == ManifestEntry.Kind.DIRECTORY) {
                     AtomicFile.syncDirectory(path, opener);
                 } else if (entry.kind() == ManifestEntry.Kind.FILE) {
-                    try (FileChannel file = opener.open(path, READ)) {
+                    try (FileChannel file = opener.openNoFollow(path)) {
                         file.force(true);
                     }
                 }

@@ -22,7 +22,7 @@ record Skeleton(Path holder, ManifestIndex index) {
 
     void make() throws IOException {
         Path root = Versions.filesIn(holder);
-        // An ACL would stay, because no mode replaces it in the end.
+        // Only POSIX permissions: an ACL would remain, because no mode replaces it later.
         FileAttribute<?>[] attributes = Permissions.arePosix(root)
                 ? Permissions.atCreation(root, Permissions.PRIVATE_DIRECTORY)
                 : new FileAttribute<?>[0];
@@ -42,7 +42,7 @@ record Skeleton(Path holder, ManifestIndex index) {
         try {
             Files.createDirectory(directory, attributes);
         } catch (FileAlreadyExistsException e) {
-            // From an earlier life of this node, which may have been about to finish.
+            // An earlier incarnation created it, and may have applied its final mode.
             if (!Files.isDirectory(directory, LinkOption.NOFOLLOW_LINKS)) {
                 throw e;
             }

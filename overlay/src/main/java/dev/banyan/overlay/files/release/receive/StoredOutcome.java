@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The stored form of a {@link FileOrder.Outcome}.
  *
- * @param number orders the receipts of a node by age
+ * @param number orders the outcomes of a node by age
  * @param hook the last known state of the file's hook; null if none was due
  */
 record StoredOutcome(

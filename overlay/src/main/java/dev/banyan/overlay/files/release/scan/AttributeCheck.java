@@ -37,13 +37,12 @@ public final class AttributeCheck {
 
     private static final Pattern OCTAL = Pattern.compile("\\\\([0-3][0-7]{2})");
 
-    /** Gives the raw paths of files and directories, below the directory in which the programs run. */
+    /** Supplies the raw paths of files and directories, relative to the programs' working directory. */
     @FunctionalInterface
     interface Paths {
         void forEach(PathSink path) throws IOException;
     }
 
-    /** Takes one raw path. */
     @FunctionalInterface
     interface PathSink {
         void accept(String path) throws IOException;

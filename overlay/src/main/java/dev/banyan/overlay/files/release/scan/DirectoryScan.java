@@ -24,7 +24,7 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Writes the manifest of a directory as it is now. Names are sorted, so the same directory has the same manifest. */
+/** Writes the manifest of a directory. Names are sorted, so the same directory has the same manifest. */
 public final class DirectoryScan {
     private static final int SPECIAL_BITS = 06000;
 
@@ -36,9 +36,9 @@ public final class DirectoryScan {
     private final boolean withOwners;
     private final SentModes modes;
     private final ManifestWriter manifest;
-    /** Files that have more names, until all are found. */
+    /** Files with several hard links, until all of those are found. */
     private final Map<FileStatus.Identity, Linked> linked = new HashMap<>();
-    /** Directories of which something is left out. */
+    /** Directories that have excluded entries. */
     private final Set<String> partial = new HashSet<>();
 
     private final Set<String> excluded = new HashSet<>();
@@ -46,7 +46,6 @@ public final class DirectoryScan {
     private long specialCount;
     private long contentBytes;
 
-    /** A file that has names that were not found yet. */
     private static final class Linked {
         private final String path;
         private int missing;
@@ -57,34 +56,33 @@ public final class DirectoryScan {
         }
     }
 
-    /** Says what of a directory is sent. */
+    /** Selects the entries that are sent. */
     public interface Selection {
-        /** Everything. */
         Selection ALL = new Selection() {};
 
-        /** The rules that hold in a directory; called before what is in it. */
+        /** Returns the rules for a directory's entries; called before those are visited. */
         default Selection in(Path directory, String path) throws IOException {
             return this;
         }
 
-        /** Whether a file, or a directory with all that is in it, is sent. */
+        /** Whether a file, or a directory with its contents, is sent. */
         default boolean takes(String path, boolean isDirectory) {
             return true;
         }
 
-        /** Takes note of a path that is left out. */
+        /** Records an excluded path. */
         default void skip(String path) {}
 
-        /** Examines a readable regular file that is taken. */
+        /** Examines a readable regular file that is sent. */
         default void check(Path file, String path, int mode) throws IOException {}
     }
 
     /**
-     * What was found.
+     * The result of a scan.
      *
      * @param version SHA-256 of the manifest
      * @param contentBytes of all files together
-     * @param excluded the first {@value #EXCLUDED_MAX} raw paths that the selection did not take
+     * @param excluded the first {@value #EXCLUDED_MAX} raw paths that the selection excluded
      * @param devices sockets, pipes and devices, which are not in the manifest
      * @param specialCount files whose setuid or setgid bit is not in the manifest
      */
@@ -131,9 +129,9 @@ public final class DirectoryScan {
     static Found ofFile(Path file, boolean withOwners, SentModes modes, FileChannel manifest) throws IOException {
         ManifestWriter writer = new ManifestWriter(manifest);
         DirectoryScan scan = new DirectoryScan(file, withOwners, modes, writer);
-        FileStatus facts = FileStatus.of(file);
-        writer.add(new ManifestEntry(ManifestEntry.Kind.DIRECTORY, "", OPEN_TO_ALL, facts.modified(), 0, "", "", ""));
-        scan.addFile(file, RawNames.of(file), facts);
+        FileStatus status = FileStatus.of(file);
+        writer.add(new ManifestEntry(ManifestEntry.Kind.DIRECTORY, "", OPEN_TO_ALL, status.modified(), 0, "", "", ""));
+        scan.addFile(file, RawNames.of(file), status);
         return new Found(writer.finish(), scan.contentBytes, scan.excluded, scan.devices, scan.specialCount);
     }
 
@@ -152,17 +150,17 @@ public final class DirectoryScan {
             Path file = directory.resolve(RawNames.toPath(name));
             String below = path.isEmpty() ? name : path + "/" + name;
             if (!rules.takes(below, false) && !rules.takes(below, true)) {
-                exclude(rules, path, below); // Not looked at: it may come and go.
+                exclude(rules, path, below); // No stat, because it may vanish meanwhile.
                 continue;
             }
-            FileStatus facts = FileStatus.of(file);
-            boolean isDirectory = facts.type() == FileStatus.Type.DIRECTORY;
+            FileStatus status = FileStatus.of(file);
+            boolean isDirectory = status.type() == FileStatus.Type.DIRECTORY;
             if (rules.takes(below, isDirectory)) {
-                add(file, below, facts);
+                add(file, below, status);
                 if (isDirectory) {
                     enter(file, below, rules);
-                } else if (facts.type() == FileStatus.Type.FILE) {
-                    rules.check(file, below, facts.mode());
+                } else if (status.type() == FileStatus.Type.FILE) {
+                    rules.check(file, below, status.mode());
                 }
             } else {
                 exclude(rules, path, below);
@@ -178,40 +176,40 @@ public final class DirectoryScan {
         }
     }
 
-    private void add(Path file, String path, FileStatus facts) throws IOException {
+    private void add(Path file, String path, FileStatus status) throws IOException {
         if (path.length() > ManifestReader.PATH_BYTES_MAX) {
             throw new StoreException(
                     Kind.IO,
                     "cannot send " + root + ": a path in it has " + path.length() + " bytes, the maximum is "
                             + ManifestReader.PATH_BYTES_MAX + ": " + RawNames.text(path.substring(0, 80)) + "...");
         }
-        switch (facts.type()) {
-            case DIRECTORY -> manifest.add(entry(ManifestEntry.Kind.DIRECTORY, file, path, facts, ""));
+        switch (status.type()) {
+            case DIRECTORY -> manifest.add(entry(ManifestEntry.Kind.DIRECTORY, file, path, status, ""));
             case LINK -> {
                 String target = RawNames.ofTarget(Files.readSymbolicLink(file));
-                manifest.add(entry(ManifestEntry.Kind.SYMBOLIC_LINK, file, path, facts, target));
+                manifest.add(entry(ManifestEntry.Kind.SYMBOLIC_LINK, file, path, status, target));
             }
-            case FILE -> addFile(file, path, facts);
+            case FILE -> addFile(file, path, status);
             case OTHER -> devices.add(RawNames.text(path));
         }
     }
 
-    private void addFile(Path file, String path, FileStatus facts) throws IOException {
-        String first = firstName(facts, path);
+    private void addFile(Path file, String path, FileStatus status) throws IOException {
+        String first = firstName(status, path);
         if (first != null) {
-            manifest.add(entry(ManifestEntry.Kind.HARD_LINK, file, path, facts, first));
+            manifest.add(entry(ManifestEntry.Kind.HARD_LINK, file, path, status, first));
             return;
         }
         if (!Files.isReadable(file)) {
             throw unreadable(file.toString(), new AccessDeniedException(file.toString()));
         }
-        contentBytes += facts.sizeBytes();
-        manifest.add(entry(ManifestEntry.Kind.FILE, file, path, facts, ""));
+        contentBytes += status.sizeBytes();
+        manifest.add(entry(ManifestEntry.Kind.FILE, file, path, status, ""));
     }
 
-    /** Another path of the same file that came before; null if there is none. */
-    private @Nullable String firstName(FileStatus facts, String path) {
-        FileStatus.Identity identity = facts.identity();
+    /** The path under which the same file was found earlier; null if there is none. */
+    private @Nullable String firstName(FileStatus status, String path) {
+        FileStatus.Identity identity = status.identity();
         if (identity == null) {
             return null;
         }
@@ -227,12 +225,12 @@ public final class DirectoryScan {
         return known.path;
     }
 
-    private ManifestEntry entry(ManifestEntry.Kind kind, Path file, String path, FileStatus facts, String target)
+    private ManifestEntry entry(ManifestEntry.Kind kind, Path file, String path, FileStatus status, String target)
             throws IOException {
         int mode = switch (kind) {
-            case DIRECTORY -> modes.ofDirectory(facts.mode());
-            case FILE -> modes.ofFile(file, path, facts.mode());
-            case HARD_LINK -> modes.ofHardLink(file, path, target, facts.mode());
+            case DIRECTORY -> modes.ofDirectory(status.mode());
+            case FILE -> modes.ofFile(file, path, status.mode());
+            case HARD_LINK -> modes.ofHardLink(file, path, target, status.mode());
             case SYMBOLIC_LINK -> FileModes.NONE;
         };
         boolean dropsBits = !withOwners && mode >= 0 && (mode & SPECIAL_BITS) != 0;
@@ -242,16 +240,16 @@ public final class DirectoryScan {
                 kind,
                 path,
                 dropsBits ? mode & ~SPECIAL_BITS : mode,
-                facts.modified(),
-                kind == ManifestEntry.Kind.FILE ? facts.sizeBytes() : 0,
+                status.modified(),
+                kind == ManifestEntry.Kind.FILE ? status.sizeBytes() : 0,
                 target,
                 owner.user(),
                 owner.group());
     }
 
     /**
-     * All of it must have been as the manifest says at one moment: when the last name was read. A directory of which something is left out gets a
-     * new time whenever that changes, so its time says nothing.
+     * Checks that the manifest matched the directory when its last name was read. The time of a directory with excluded
+     * entries is ignored, because they may change it.
      */
     private void requireUnchanged(FileChannel file) throws IOException {
         ManifestReader reader = ManifestReader.of(file);
@@ -266,10 +264,10 @@ public final class DirectoryScan {
         }
     }
 
-    private StoreException changed(String how) {
+    private StoreException changed(String change) {
         return new StoreException(
                 Kind.SOURCE_CHANGED,
-                "the directory " + root + " changed while it was being scanned: " + how
+                "the directory " + root + " changed while it was being scanned: " + change
                         + "; send it again when it is no longer being modified, or skip the file with --exclude");
     }
 

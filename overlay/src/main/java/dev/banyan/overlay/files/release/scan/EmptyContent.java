@@ -9,7 +9,7 @@ import java.util.HexFormat;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-/** Recognizes what a failed build or dump leaves behind. All methods block. */
+/** Recognizes the empty output of a failed build or dump. All methods block. */
 public final class EmptyContent {
     /** The files of a build directory before the build has run. */
     private static final Set<String> PLACEHOLDERS =

@@ -4,20 +4,18 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * A line of a {@code .gitignore}: https://git-scm.com/docs/gitignore. Names are {@code RawNames raw}, so a character is a byte, as for git.
+ * One line of a {@code .gitignore} (https://git-scm.com/docs/gitignore). Names are raw, so a character is a byte.
  *
- * @param form of the whole path below the directory of the file, or of the last name alone
- * @param isPath whether the form is that of the path
- * @param onlyDirectories whether files never match
- * @param isException whether what matches is taken after all
- * @param isAnyName whether the last name of the form is only a wildcard
- * @param suffix the literal end of every match, which rules out most paths faster than the form
+ * @param regex matches the path below the ignore file's directory if {@code isPath}, and else the last name
+ * @param isException whether matches are included again
+ * @param isAnyName whether the last name of the pattern is only a wildcard
+ * @param suffix the literal end of every match, which rules out most paths faster than the regex
  */
 record IgnorePattern(
-        Pattern form, boolean isPath, boolean onlyDirectories, boolean isException, boolean isAnyName, String suffix) {
+        Pattern regex, boolean isPath, boolean onlyDirectories, boolean isException, boolean isAnyName, String suffix) {
     /** Parses a line; empty if it has no pattern, or one that cannot match. */
     static Optional<IgnorePattern> of(String line) {
-        String rest = withoutSpacesAtTheEnd(line);
+        String rest = stripTrailingSpaces(line);
         if (rest.isEmpty()) {
             return Optional.empty();
         }
@@ -43,7 +41,7 @@ record IgnorePattern(
                         suffix));
     }
 
-    private static String withoutSpacesAtTheEnd(String line) {
+    private static String stripTrailingSpaces(String line) {
         int end = line.length();
         while (end > 0 && line.charAt(end - 1) == ' ' && !isEscaped(line, end - 1)) {
             end--;
@@ -63,11 +61,11 @@ record IgnorePattern(
     boolean matches(String path, boolean isDirectory) {
         return (isDirectory || !onlyDirectories)
                 && path.endsWith(suffix)
-                && form.matcher(isPath ? path : path.substring(path.lastIndexOf('/') + 1))
+                && regex.matcher(isPath ? path : path.substring(path.lastIndexOf('/') + 1))
                         .matches();
     }
 
-    /** Makes a regular expression of a glob. */
+    /** Translates a glob into a regular expression. */
     private static final class Translation {
         private final String glob;
         private final StringBuilder regex = new StringBuilder();
@@ -118,7 +116,7 @@ record IgnorePattern(
             }
         }
 
-        /** @return false if it has no end */
+        /** Translates a bracket expression. Returns false if it is malformed. */
         private boolean set() {
             StringBuilder set = new StringBuilder("[");
             at++;
@@ -149,7 +147,7 @@ record IgnorePattern(
             return true;
         }
 
-        /** A character, or a range of them. */
+        /** Translates one character or range of a bracket expression. */
         private boolean member(StringBuilder set) {
             int first = next();
             if (first < 0) {
@@ -166,7 +164,7 @@ record IgnorePattern(
             return last >= 0;
         }
 
-        /** -1 at the end. */
+        /** Returns the next character without its escape; -1 at the end. */
         private int next() {
             at += at < glob.length() && glob.charAt(at) == '\\' ? 1 : 0;
             return at < glob.length() ? glob.charAt(at++) : -1;

@@ -54,8 +54,7 @@ final class IgnoreRules implements DirectoryScan.Selection {
      * The rules of the options.
      *
      * @param root real path of the directory that is sent
-     * @param exclude patterns of what is left out
-     * @param include patterns of what is taken nevertheless
+     * @param include exceptions to {@code exclude}
      */
     static IgnoreRules of(Path root, List<String> exclude, List<String> include) {
         List<IgnorePattern> patterns = new ArrayList<>();
@@ -72,7 +71,7 @@ final class IgnoreRules implements DirectoryScan.Selection {
      *
      * @param given the path of the directory as the user wrote it
      * @param excluded raw paths that were not entered or sent
-     * @throws StoreException if the scan has taken files that the user probably meant to leave out
+     * @throws StoreException if the scan has included files that the user probably meant to leave out
      */
     List<String> finish(Path given, Set<String> excluded) throws StoreException {
         checks.misnamed()
@@ -105,8 +104,8 @@ final class IgnoreRules implements DirectoryScan.Selection {
             if (line.startsWith("#")) {
                 continue; // A comment. Options have none.
             }
-            String place = RawNames.text(path.isEmpty() ? FILE : path + "/" + FILE) + ":" + number;
-            checks.patterns().line(place, path, line);
+            String location = RawNames.text(path.isEmpty() ? FILE : path + "/" + FILE) + ":" + number;
+            checks.patterns().line(location, path, line);
             IgnorePattern.of(line).ifPresent(found::add);
         }
         return new IgnoreRules(found, path, this, options, checks);
@@ -114,19 +113,20 @@ final class IgnoreRules implements DirectoryScan.Selection {
 
     @Override
     public boolean takes(String path, boolean isDirectory) {
-        return ordered(path, isDirectory).orElseGet(() -> !VERSION_CONTROL.contains(nameOf(path)));
+        return explicitDecision(path, isDirectory).orElseGet(() -> !VERSION_CONTROL.contains(nameOf(path)));
     }
 
     @Override
     public void skip(String path) {
-        if (VERSION_CONTROL.contains(nameOf(path)) && ordered(path, true).isEmpty()) {
+        if (VERSION_CONTROL.contains(nameOf(path))
+                && explicitDecision(path, true).isEmpty()) {
             checks.metadata().add(RawNames.text(path));
         }
     }
 
     @Override
     public void check(Path file, String path, int mode) throws IOException {
-        if (ordered(path, false).isEmpty()) {
+        if (explicitDecision(path, false).isEmpty()) {
             checks.secrets().check(file, path, mode);
             if (isMisnamed(nameOf(path))) {
                 checks.misnamed().add(RawNames.text(path));
@@ -147,8 +147,8 @@ final class IgnoreRules implements DirectoryScan.Selection {
         };
     }
 
-    /** Whether it is taken, if a line decides that. A file's exception for all names, as in an allowlist, leaves it to the defaults. */
-    private Optional<Boolean> ordered(String path, boolean isDirectory) {
+    /** Whether a line includes or excludes the path. Empty if none matches, or only an ignore file's {@code !*}. */
+    private Optional<Boolean> explicitDecision(String path, boolean isDirectory) {
         Optional<IgnorePattern> line = options.match(path, isDirectory);
         for (IgnoreRules rules = this; line.isEmpty() && rules != null; rules = rules.outer) {
             line = rules.match(path, isDirectory);

@@ -34,32 +34,32 @@ final class PatternCheck {
             new Mistake("(?<!\\\\)\\{[^}]*,[^}]*}", "braces are not expanded; write one pattern for each alternative"));
 
     /** @param path raw pattern of a whole path below the directory that is sent */
-    private record Anchored(String place, String path, boolean isException, boolean isOption) {}
+    private record Anchored(String location, String path, boolean isException, boolean isOption) {}
 
     private final Examples doubtful = new Examples();
     private final List<Anchored> anchored = new ArrayList<>();
 
     /** The value of {@code --exclude} or {@code --include}. */
     void option(String name, String glob, boolean isException) {
-        String place = name + " '" + glob + "'";
-        if (!hasMistake(place, glob) && glob.replace("\\,", "").contains(",")) {
-            doubt(place, "a comma is part of the pattern; repeat the option");
+        String location = name + " '" + glob + "'";
+        if (!hasMistake(location, glob) && glob.replace("\\,", "").contains(",")) {
+            doubt(location, "a comma is part of the pattern; repeat the option");
         }
-        remember(place, "", RawNames.ofText(glob), isException, true);
+        remember(location, "", RawNames.ofText(glob), isException, true);
     }
 
     /** A raw line of the ignore file in {@code directory}. */
-    void line(String place, String directory, String line) {
-        if (!line.isBlank() && !hasMistake(place, line) && line.startsWith("!")) {
-            remember(place, directory, line.substring(1), true, false);
+    void line(String location, String directory, String line) {
+        if (!line.isBlank() && !hasMistake(location, line) && line.startsWith("!")) {
+            remember(location, directory, line.substring(1), true, false);
         }
     }
 
-    private void doubt(String place, String reason) {
-        doubtful.add(place + " (" + reason + ")");
+    private void doubt(String location, String reason) {
+        doubtful.add(location + " (" + reason + ")");
     }
 
-    private boolean hasMistake(String place, String pattern) {
+    private boolean hasMistake(String location, String pattern) {
         Optional<String> advice = MISTAKES.stream()
                 .filter(mistake -> mistake.form().matcher(pattern).find())
                 .map(Mistake::advice)
@@ -67,15 +67,15 @@ final class PatternCheck {
                 .or(() -> IgnorePattern.of(RawNames.ofText(pattern)).isEmpty()
                         ? Optional.of("empty or malformed, so it matches nothing")
                         : Optional.empty());
-        advice.ifPresent(reason -> doubt(place, reason));
+        advice.ifPresent(reason -> doubt(location, reason));
         return advice.isPresent();
     }
 
-    private void remember(String place, String directory, String glob, boolean isException, boolean isOption) {
+    private void remember(String location, String directory, String glob, boolean isException, boolean isOption) {
         String path = glob.replaceAll("^/|/$", "");
         if (path.contains("/") && anchored.size() < ANCHORED_MAX) {
             anchored.add(
-                    new Anchored(place, directory.isEmpty() ? path : directory + "/" + path, isException, isOption));
+                    new Anchored(location, directory.isEmpty() ? path : directory + "/" + path, isException, isOption));
         }
     }
 
@@ -88,9 +88,9 @@ final class PatternCheck {
     void finish(Path directory, Set<String> excluded) throws StoreException {
         for (Anchored pattern : anchored) {
             if (pattern.isOption() && startsOutside(pattern.path(), directory)) {
-                doubt(pattern.place(), "patterns are relative to the directory that is sent");
+                doubt(pattern.location(), "patterns are relative to the directory that is sent");
             } else if (pattern.isException() && isBelow(pattern.path(), excluded)) {
-                doubt(pattern.place(), "no effect inside an excluded directory; exclude DIR/* instead of DIR");
+                doubt(pattern.location(), "no effect inside an excluded directory; exclude DIR/* instead of DIR");
             }
         }
         doubtful.refuse(
@@ -99,7 +99,7 @@ final class PatternCheck {
                 "correct them, or put a backslash before a character that is meant literally");
     }
 
-    /** As in {@code send build/app --exclude build/app/.env}, which is how tar wants it. */
+    /** Detects {@code send build/app --exclude build/app/.env}, the form that tar expects. */
     private static boolean startsOutside(String path, Path directory) {
         String tail = "";
         for (int index = directory.getNameCount() - 1; index >= 0; index--) {

@@ -1,6 +1,5 @@
 package dev.banyan.overlay.files.release.scan;
 
-import dev.banyan.overlay.base.digest.Sha256;
 import dev.banyan.overlay.engine.bulk.disk.FileOpener;
 import dev.banyan.overlay.engine.bulk.disk.SourceContent;
 import dev.banyan.overlay.engine.bulk.disk.SourceFile;
@@ -9,14 +8,11 @@ import dev.banyan.overlay.engine.bulk.transfer.DirectoryHeader;
 import dev.banyan.overlay.files.release.manifest.DirectoryContent;
 import dev.banyan.overlay.files.release.manifest.ManifestIndex;
 import dev.banyan.overlay.files.release.manifest.ManifestReader;
+import dev.banyan.overlay.files.release.store.ContentId;
 import dev.banyan.overlay.files.signing.ReleaseSignature;
-import io.netty.buffer.ByteBuf;
-import io.netty.buffer.Unpooled;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
-import java.security.MessageDigest;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -32,15 +28,14 @@ import java.util.stream.Stream;
  */
 public record SentDirectory(
         SourceContent content, DirectoryHeader header, List<String> notes, Optional<ReleaseSignature> signature) {
-    private static final int BLOCK_BYTES = 64 * 1024;
 
     /**
      * Reads all names of a directory. Refuses a node's state, and {@linkplain SecretCheck secrets} that are not included explicitly.
      *
-     * @param exclude patterns of what is left out, as in {@code .gitignore}
-     * @param include patterns of what is taken nevertheless
+     * @param exclude patterns in {@code .gitignore} syntax
+     * @param include exceptions to {@code exclude}
      * @param executable patterns of files that are sent as executable; each must match
-     * @param manifest empty file that this closes, in the end or if it fails
+     * @param manifest an empty file, which is closed with the content or if this fails
      * @param withOwners as in {@link DirectoryHeader}
      * @param keepVersions as in {@link DirectoryHeader}
      */
@@ -67,11 +62,7 @@ public record SentDirectory(
             List<String> notes = joined(
                     joined(rules.finish(directory, found.excluded()), modes.finish(directory)),
                     SendWarnings.of(root, directory, manifest, found));
-            DirectoryContent content =
-                    DirectoryContent.of(root, manifest, found.contentBytes(), FileOpener.SYSTEM, () -> {});
-            DirectoryHeader header =
-                    DirectoryHeader.of(found.version(), content.manifestBytes(), keepVersions, withOwners);
-            return new SentDirectory(content, header, notes, Optional.empty());
+            return scanned(root, manifest, found, withOwners, keepVersions, notes);
         } catch (IOException | IllegalArgumentException e) {
             StoreException failure = e instanceof IOException io
                     ? StoreException.of("read", directory, io)
@@ -94,22 +85,14 @@ public record SentDirectory(
             Path file, List<String> executable, boolean withOwners, int keepVersions, FileChannel manifest)
             throws IOException {
         try {
-            // For its explanation of a file that is missing, unreadable or no regular file.
+            // Opened only for the error message about a missing, unreadable or irregular file.
             SourceFile.open(file, FileOpener.SYSTEM).close();
             NodeState.requireOutside(file);
             Path real = file.toRealPath();
             SentModes modes = new SentModes(executable);
             DirectoryScan.Found found = DirectoryScan.ofFile(real, withOwners, modes, manifest);
             List<String> notes = joined(modes.finish(file), AttributeCheck.ofFile(real));
-            DirectoryContent content = DirectoryContent.of(
-                    Objects.requireNonNull(real.getParent()),
-                    manifest,
-                    found.contentBytes(),
-                    FileOpener.SYSTEM,
-                    () -> {});
-            DirectoryHeader header =
-                    DirectoryHeader.of(found.version(), content.manifestBytes(), keepVersions, withOwners);
-            return new SentDirectory(content, header, notes, Optional.empty());
+            return scanned(Objects.requireNonNull(real.getParent()), manifest, found, withOwners, keepVersions, notes);
         } catch (IOException | IllegalArgumentException e) {
             manifest.close();
             throw e;
@@ -127,15 +110,24 @@ public record SentDirectory(
             SourceContent stream, long manifestBytes, boolean withOwners, int keepVersions, List<String> notes)
             throws IOException {
         ManifestIndex.of(stream::read, manifestBytes, stream.sizeBytes() - manifestBytes);
-        MessageDigest version = Sha256.create();
-        ByteBuf block = Unpooled.buffer(BLOCK_BYTES);
-        for (long position = 0; position < manifestBytes; position += BLOCK_BYTES) {
-            stream.read(position, (int) Math.min(BLOCK_BYTES, manifestBytes - position), block.clear());
-            version.update(block.nioBuffer());
-        }
-        DirectoryHeader header =
-                DirectoryHeader.of(HexFormat.of().formatHex(version.digest()), manifestBytes, keepVersions, withOwners);
+        ContentId version = new ContentId();
+        version.add(stream::read, 0, manifestBytes);
+        DirectoryHeader header = DirectoryHeader.of(version.finish(), manifestBytes, keepVersions, withOwners);
         return new SentDirectory(stream, header, notes, Optional.empty());
+    }
+
+    private static SentDirectory scanned(
+            Path root,
+            FileChannel manifest,
+            DirectoryScan.Found found,
+            boolean withOwners,
+            int keepVersions,
+            List<String> notes)
+            throws StoreException {
+        DirectoryContent content =
+                DirectoryContent.of(root, manifest, found.contentBytes(), FileOpener.SYSTEM, () -> {});
+        DirectoryHeader header = DirectoryHeader.of(found.version(), content.manifestBytes(), keepVersions, withOwners);
+        return new SentDirectory(content, header, notes, Optional.empty());
     }
 
     private static List<String> joined(List<String> first, List<String> second) {

@@ -80,7 +80,6 @@ final class SentModes {
         return ofFile(file, firstPath, ownMode);
     }
 
-    /** Whether a mode from {@link #ofFile} lets the file run. */
     static boolean isExecutable(int mode) {
         return (mode & OWNER_EXECUTES) != 0;
     }

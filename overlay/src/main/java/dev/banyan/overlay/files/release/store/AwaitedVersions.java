@@ -7,9 +7,9 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The versions that have just been stored or chosen, and are not yet current or pinned. Eviction spares both kinds. Pruning spares a chosen version by
- * its time of use, but that of an arrived one comes from the file system, whose clock may differ from the node's. Shared by all nodes of the JVM;
- * thread-safe.
+ * The versions that have just been stored or chosen, and are not yet current or pinned. Eviction spares both kinds.
+ * Pruning spares a chosen version by its time of use. A stored version needs this list, because its time comes from the
+ * file system's clock, which may differ from the node's. Shared by all nodes of the JVM; thread-safe.
  */
 final class AwaitedVersions {
     /** By the directory of the version. Entries expire after {@link History#GRACE}. */

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a member reports about one of its versions. The fields are those of {@link VersionMetadata}.
+ * A member's report of one of its versions. The fields are those of {@link VersionMetadata}.
  *
  * @param sinceMillis when it arrived or was replaced, in milliseconds since 1970
  * @param content empty if unknown; the same for {@code beforeContent}

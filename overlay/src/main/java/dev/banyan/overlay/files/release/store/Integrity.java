@@ -14,9 +14,7 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
-import java.nio.file.OpenOption;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
@@ -27,7 +25,6 @@ import java.util.Set;
  */
 public final class Integrity {
     private static final int OWNER_EXECUTES = 0100;
-    private static final Set<OpenOption> READ = Set.of(StandardOpenOption.READ, LinkOption.NOFOLLOW_LINKS);
 
     private final StoredVersion version;
     private final FileOpener opener;
@@ -61,10 +58,10 @@ public final class Integrity {
                 Path relative = RawNames.toPath(entry.path());
                 Path path = version.files().resolve(relative);
                 if (relative.startsWith(below) && Files.exists(path, LinkOption.NOFOLLOW_LINKS)) {
-                    FileStatus facts = FileStatus.of(path);
-                    if (facts.type() == FileStatus.Type.LINK
-                            || (facts.sizeBytes() == entry.sizeBytes()
-                                    && DirectoryContent.isTimeOf(entry.modified(), facts.modified()))) {
+                    FileStatus status = FileStatus.of(path);
+                    if (status.type() == FileStatus.Type.LINK
+                            || (status.sizeBytes() == entry.sizeBytes()
+                                    && DirectoryContent.isTimeOf(entry.modified(), status.modified()))) {
                         paths.add(relative);
                     }
                 }
@@ -123,27 +120,27 @@ public final class Integrity {
 
     private boolean isIntact(ManifestEntry entry) throws IOException {
         Path path = pathOf(entry.path());
-        FileStatus facts = FileStatus.of(path);
+        FileStatus status = FileStatus.of(path);
         return switch (entry.kind()) {
-            case DIRECTORY -> facts.type() == FileStatus.Type.DIRECTORY;
+            case DIRECTORY -> status.type() == FileStatus.Type.DIRECTORY;
             case SYMBOLIC_LINK ->
-                facts.type() == FileStatus.Type.LINK
+                status.type() == FileStatus.Type.LINK
                         && Files.readSymbolicLink(path).equals(RawNames.toPath(entry.target()));
-            case HARD_LINK -> facts.type() == FileStatus.Type.FILE && Files.mismatch(path, pathOf(entry.target())) < 0;
-            case FILE -> facts.type() == FileStatus.Type.FILE && addFile(entry, path, facts);
+            case HARD_LINK -> status.type() == FileStatus.Type.FILE && Files.mismatch(path, pathOf(entry.target())) < 0;
+            case FILE -> status.type() == FileStatus.Type.FILE && addFile(entry, path, status);
         };
     }
 
-    private boolean addFile(ManifestEntry entry, Path path, FileStatus facts) throws IOException {
-        boolean lostExecute = entry.mode() >= 0 && (entry.mode() & ~facts.mode() & OWNER_EXECUTES) != 0;
-        if (facts.sizeBytes() != entry.sizeBytes() || lostExecute) {
+    private boolean addFile(ManifestEntry entry, Path path, FileStatus status) throws IOException {
+        boolean lostExecute = entry.mode() >= 0 && (entry.mode() & ~status.mode() & OWNER_EXECUTES) != 0;
+        if (status.sizeBytes() != entry.sizeBytes() || lostExecute) {
             return false;
         }
-        if (touched.isEmpty() && !DirectoryContent.isTimeOf(entry.modified(), facts.modified())) {
+        if (touched.isEmpty() && !DirectoryContent.isTimeOf(entry.modified(), status.modified())) {
             touched = Optional.of(entry.text());
         }
         if (hashes && entry.sizeBytes() > 0) {
-            try (FileChannel file = opener.open(path, READ)) {
+            try (FileChannel file = opener.openNoFollow(path)) {
                 id.add(ManifestReader.Bytes.of(file), 0, entry.sizeBytes());
             }
         }

@@ -7,7 +7,6 @@ import java.util.List;
 /** The source of the versions that must not be pruned. */
 @FunctionalInterface
 public interface Pins {
-    /** Pins no version. */
     Pins NONE = layout -> List.of();
 
     /** Reads the pinned IDs of a name. Pruning calls this under {@link Versions#lock}, so that it cannot miss a new pin. */

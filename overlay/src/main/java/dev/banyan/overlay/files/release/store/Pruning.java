@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
  */
 public record Pruning(InstantSource clock, Executor disk, Pins pins, List<String> discarded) {
     private static final Logger LOG = LoggerFactory.getLogger(Pruning.class);
-    /** A version is pruned this much later than it may be. */
+    /** Pruning runs this long after the grace period has ended. */
     private static final Duration SLACK = Duration.ofSeconds(5);
 
     /** The names with a version that waits for a process to end, each with one timer. */

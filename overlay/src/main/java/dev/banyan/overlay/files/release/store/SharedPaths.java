@@ -65,7 +65,6 @@ public record SharedPaths(Path holder) {
                 .toList();
     }
 
-    /** The paths that are linked. */
     public List<String> linked() throws IOException {
         Path list = holder.resolve(LIST);
         try {

@@ -46,7 +46,6 @@ public final class SharedStorage {
     private final Path root;
     private final FileOpener opener;
 
-    /** @param name the deployed name */
     public SharedStorage(Path name, FileOpener opener) {
         this.root = name.resolveSibling(name.getFileName() + SUFFIX);
         this.opener = opener;
@@ -224,7 +223,7 @@ public final class SharedStorage {
         return kept;
     }
 
-    /** The shared data, and what {@link #keepUnshared} has kept. */
+    /** The shared data, and the files that {@link #keepUnshared} has saved. */
     List<StoredItem> items(String name) {
         Path all = root.resolve(UNSHARED);
         if (!Files.isDirectory(root) || isSent()) {

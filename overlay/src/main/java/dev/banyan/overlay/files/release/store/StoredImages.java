@@ -8,7 +8,6 @@ import java.util.regex.Pattern;
 
 /** The names and layout of pushed images on disk. A repository is one name, and each image is a version of it that holds an OCI layout. */
 public final class StoredImages {
-    /** The directory of the blobs within a version. */
     public static final String BLOBS = "blobs/sha256";
 
     private static final Pattern NAME = Pattern.compile("banyan-image-([a-z0-9_-]*)-[0-9a-f]{16}");

@@ -39,7 +39,7 @@ public record StoredVersion(int number, Path directory, VersionMetadata metadata
         return Versions.filesIn(directory);
     }
 
-    /** Where the version has the path of an entry, also if that is shared. */
+    /** The location of an entry as it was sent, even if its path is shared now. */
     public Path original(ManifestEntry entry) {
         return new SharedPaths(directory).original(RawNames.toPath(entry.path()));
     }
@@ -53,8 +53,8 @@ public record StoredVersion(int number, Path directory, VersionMetadata metadata
     }
 
     /** The stream in which it arrived; the caller closes it. */
-    public DirectoryContent open(FileOpener opener, CommitGuard.Step keeping) throws IOException {
-        return DirectoryContent.of(files(), openManifest(opener), metadata.contentBytes(), opener, keeping)
+    public DirectoryContent open(FileOpener opener, CommitGuard.Step onIdentical) throws IOException {
+        return DirectoryContent.of(files(), openManifest(opener), metadata.contentBytes(), opener, onIdentical)
                 .located(new SharedPaths(directory)::original, true);
     }
 

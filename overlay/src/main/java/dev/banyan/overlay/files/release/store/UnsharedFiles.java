@@ -189,20 +189,22 @@ public final class UnsharedFiles {
         if (copied.contains(relative) || !Files.exists(path, LinkOption.NOFOLLOW_LINKS)) {
             return false;
         }
-        FileStatus facts = FileStatus.of(path);
+        FileStatus status = FileStatus.of(path);
         return switch (entry.kind()) {
-            case DIRECTORY -> facts.type() == FileStatus.Type.DIRECTORY;
+            case DIRECTORY -> status.type() == FileStatus.Type.DIRECTORY;
             case SYMBOLIC_LINK ->
-                facts.type() == FileStatus.Type.LINK
+                status.type() == FileStatus.Type.LINK
                         && Files.readSymbolicLink(path).equals(RawNames.toPath(entry.target()));
             case FILE ->
-                facts.type() == FileStatus.Type.FILE && facts.sizeBytes() == entry.sizeBytes() && hasTime(entry, facts);
-            case HARD_LINK -> facts.type() == FileStatus.Type.FILE && hasTime(entry, facts);
+                status.type() == FileStatus.Type.FILE
+                        && status.sizeBytes() == entry.sizeBytes()
+                        && hasTime(entry, status);
+            case HARD_LINK -> status.type() == FileStatus.Type.FILE && hasTime(entry, status);
         };
     }
 
-    private boolean hasTime(ManifestEntry entry, FileStatus facts) {
-        boolean isSame = ignoresTimes || DirectoryContent.isTimeOf(entry.modified(), facts.modified());
+    private boolean hasTime(ManifestEntry entry, FileStatus status) {
+        boolean isSame = ignoresTimes || DirectoryContent.isTimeOf(entry.modified(), status.modified());
         hasTouched |= !isSame;
         return isSame;
     }

@@ -87,7 +87,7 @@ public final class VersionLayout {
                 .toList();
     }
 
-    /** Where new versions go. */
+    /** The directory for new versions. */
     private Path home() throws IOException {
         boolean isFree = !Files.exists(visible, LinkOption.NOFOLLOW_LINKS)
                 || (isDirectory(visible)
@@ -103,7 +103,7 @@ public final class VersionLayout {
         return isDirectory(directory) && Files.exists(directory.resolve(STATE), LinkOption.NOFOLLOW_LINKS);
     }
 
-    /** Those that exist and are Banyan's. */
+    /** The versions directories that exist and belong to Banyan. */
     private List<Path> directories() {
         List<Path> directories = new ArrayList<>();
         if (!visible.equals(hidden) && isMarked(visible)) {
@@ -150,7 +150,7 @@ public final class VersionLayout {
         AtomicFile.at(directory).withSetup(VersionLayout::openToAll).createDirectories();
     }
 
-    /** Whatever the node's umask is, the modes of the files that were sent decide who may read them. */
+    /** Ignores the node's umask, so that only the modes of the sent files decide who may read them. */
     static void openToAll(Path directory) throws IOException {
         Permissions.set(directory, "rwxr-xr-x");
     }

@@ -13,14 +13,14 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * The metadata file of a version. Its modification time is the version's last use. Files written by older nodes end with {@code before}.
+ * The metadata file of a version. Its modification time is the version's last use. Files written by older nodes end
+ * with {@code before}.
  *
- * @param format of this file
  * @param version SHA-256 of the manifest
  * @param transfer that brought it
  * @param source node that sent it
  * @param contentBytes of all files together
- * @param entries names in it
+ * @param entries the number of manifest entries
  * @param keepVersions previous versions to keep while this one is current
  * @param withOwners whether files have the owners of the originals
  * @param before manifest digest of the version that this one replaced; empty if there was none
@@ -54,7 +54,7 @@ public record VersionMetadata(
         beforeContent = Objects.requireNonNullElse(beforeContent, "");
     }
 
-    /** Of a version that has just arrived and has replaced nothing yet. */
+    /** The metadata of a version that has just arrived and has replaced nothing yet. */
     public static VersionMetadata of(TransferHeader header, String content, int entries, boolean withOwners) {
         DirectoryHeader release = TransferKind.Directory.of(header).directory();
         return new VersionMetadata(

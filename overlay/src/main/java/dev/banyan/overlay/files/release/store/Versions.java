@@ -68,7 +68,7 @@ public final class Versions {
     private final VersionLayout layout;
     private final FileOpener opener;
 
-    /** @param target where the directory appears */
+    /** @param target the path of the name */
     public Versions(Path target, FileOpener opener) {
         this.target = target.toAbsolutePath().normalize();
         this.layout = new VersionLayout(this.target);
@@ -99,12 +99,11 @@ public final class Versions {
         return LOCKS.get(Math.floorMod(target.hashCode(), LOCKS.size()));
     }
 
-    /** As {@link VersionLayout#requireName}. */
     public void requireName() throws IOException {
         layout.requireName();
     }
 
-    /** In the order of arrival. */
+    /** The readable versions, in the order of arrival. */
     public List<StoredVersion> all() throws IOException {
         List<StoredVersion> versions = new ArrayList<>();
         for (Path path : layout.entries(NUMBER)) {
@@ -158,7 +157,6 @@ public final class Versions {
         return Integer.parseInt(String.valueOf(version.getFileName()).replace(REMOVED, ""));
     }
 
-    /** The version that the name points to. */
     public Optional<StoredVersion> current() throws IOException {
         return currentOf(all());
     }
@@ -257,7 +255,7 @@ public final class Versions {
     }
 
     /**
-     * Takes over a complete version.
+     * Moves a complete version into the layout.
      *
      * @param holder of its files and manifest, in the same file system
      */
@@ -267,15 +265,15 @@ public final class Versions {
         JsonFile.write(holder.resolve(ABOUT), metadata, opener);
         Path home = layout.createHome();
         for (int number = nextNumber(); ; number++) {
-            Path place = home.resolve(Integer.toString(number));
+            Path directory = home.resolve(Integer.toString(number));
             try {
-                AtomicFile.at(place, opener).moveFrom(holder);
-                StoredVersion added = new StoredVersion(number, place, metadata, Instant.now());
+                AtomicFile.at(directory, opener).moveFrom(holder);
+                StoredVersion added = new StoredVersion(number, directory, metadata, Instant.now());
                 AwaitedVersions.addArrived(added);
                 ADDED.incrementAndGet();
                 return added;
             } catch (FileAlreadyExistsException | DirectoryNotEmptyException e) {
-                LOG.debug("{} was created by another node that shares the receive directory", place);
+                LOG.debug("{} was created by another node that shares the receive directory", directory);
             }
         }
     }
@@ -322,7 +320,6 @@ public final class Versions {
         layout.writeState(VersionLayout.State.of(history), opener);
     }
 
-    /** As {@link History#hookSucceeded}. */
     public void hookSucceeded(String id) throws IOException {
         synchronized (lock()) {
             History history = history();
@@ -338,7 +335,8 @@ public final class Versions {
     }
 
     /**
-     * Deletes the {@link History#prunable} versions, those with damaged metadata, and what an interrupted deletion has left.
+     * Deletes the {@link History#prunable} versions, those with damaged metadata, and the remains of an interrupted
+     * deletion.
      *
      * @param discarded see {@code banyan.storage.discard}
      * @return false if a version was left because a process uses it
@@ -369,7 +367,6 @@ public final class Versions {
         return isDone;
     }
 
-    /** The files of versions that processes use now. */
     static OpenFiles openFiles() {
         return OpenFiles.containing("/" + StoredName.FILES);
     }

@@ -150,7 +150,7 @@ class FetchCoreTest {
                 new TransferCoordinator(Fixtures.member(SELF), Fixtures.directorySettings(), new NeighboursOnly());
         coordinator.neighbourUp(0, OTHER, LinkRole.PARENT);
         assertThat(core.stateChanged(header, new MemberState.Verified()))
-                .flatMap(effect -> ((FetchEffect.TellDirectory) effect).call().on(coordinator, 0))
+                .flatMap(effect -> ((FetchEffect.TellCoordinator) effect).call().on(coordinator, 0))
                 .containsExactly(new CoordinatorEffect.SendMessage(
                         OTHER, new TransferMessage.ContentKept(KEY, SELF, Optional.empty())));
     }

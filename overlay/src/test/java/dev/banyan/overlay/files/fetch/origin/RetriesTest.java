@@ -48,7 +48,7 @@ class RetriesTest {
 
     @Test
     void theMinuteCountsFromTheLastByteWhoeverBroughtIt() {
-        retries.came(9, nowNanos);
+        retries.advanced(9, nowNanos);
         nowNanos += Duration.ofSeconds(50).toNanos();
         assertThat(waits(8)).containsExactly(500L, 1000L, 2000L, 4000L, 8000L);
     }

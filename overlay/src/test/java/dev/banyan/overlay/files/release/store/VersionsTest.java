@@ -144,7 +144,7 @@ class VersionsTest {
     @Test
     void ownersAndSpecialBitsComeWhereBothSidesWantThem() throws IOException {
         Path file = Files.writeString(app.resolve("program"), "x");
-        assumeTrue(Owners.canBeGiven(), "only root can give files away");
+        assumeTrue(Owners.canPreserve(), "only root can give files away");
         Files.setAttribute(file, "unix:uid", 4711);
         Files.setAttribute(file, "unix:gid", 4712);
         Files.setAttribute(file, "unix:mode", 04755);

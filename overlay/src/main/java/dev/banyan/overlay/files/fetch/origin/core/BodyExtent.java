@@ -27,7 +27,6 @@ public record BodyExtent(long start, long end) {
                 : Optional.empty();
     }
 
-    /** Returns whether the byte at this offset is among them. */
     public boolean contains(long offset) {
         return start <= offset && offset < end;
     }

@@ -31,12 +31,10 @@ public final class CacheKeys {
         return key.startsWith(PUSHED) ? key.substring(key.lastIndexOf(' ') + 1) : key;
     }
 
-    /** Returns the key of a byte range of the content with this key. */
     public static String ofSegment(String whole, long offset, int bytes) {
         return whole + " segment " + offset + "+" + bytes;
     }
 
-    /** Returns whether the key has the form of {@link #ofSegment}. */
     public static boolean isSegment(String key) {
         return SEGMENT.matcher(key).find();
     }

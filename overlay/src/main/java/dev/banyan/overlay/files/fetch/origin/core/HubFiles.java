@@ -15,7 +15,6 @@ public final class HubFiles {
 
     private HubFiles() {}
 
-    /** Returns whether the URL has the form of a hub's file. */
     public static boolean isAt(HttpUrl url) {
         return PATH.matcher(url.path()).matches();
     }
@@ -25,7 +24,6 @@ public final class HubFiles {
         return commitOf(url).isPresent();
     }
 
-    /** Returns the commit that the URL of a file names. */
     public static Optional<String> commitOf(HttpUrl url) {
         Matcher path = PATH.matcher(url.path());
         return path.matches() ? Optional.of(path.group(2)).filter(GIT_NAME.asMatchPredicate()) : Optional.empty();

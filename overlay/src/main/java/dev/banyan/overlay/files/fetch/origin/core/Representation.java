@@ -4,7 +4,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * What a response proves about its content. Holds no secrets.
+ * The length and identity of content, as far as a response proves them. Holds no secrets.
  *
  * @param length of the whole content in bytes; empty if the origin does not state it
  * @param identity identifies the bytes; empty if nothing in the response does
@@ -14,7 +14,7 @@ import java.util.OptionalLong;
  */
 public record Representation(
         OptionalLong length, Optional<Identity> identity, Optional<String> restriction, Optional<String> formerKey) {
-    /** The restriction of content that has no other one. */
+    /** The restriction of content that lacks only a length. */
     static final String UNKNOWN_LENGTH = "the origin does not state its length";
 
     /** Identifies bytes, together with their length. */
@@ -31,7 +31,6 @@ public record Representation(
      */
     public record ByValidator(String address, Validator validator, String variant) implements Identity {}
 
-    /** Without a former key. */
     public Representation(OptionalLong length, Optional<Identity> identity, Optional<String> restriction) {
         this(length, identity, restriction, Optional.empty());
     }
@@ -46,7 +45,6 @@ public record Representation(
         return identity.filter(ByDigest.class::isInstance).map(known -> ((ByDigest) known).digest());
     }
 
-    /** The strong validator, if that identifies the content. */
     Optional<Validator> validator() {
         return identity.filter(ByValidator.class::isInstance).map(known -> ((ByValidator) known).validator());
     }

@@ -56,7 +56,6 @@ public record ResponseHead(HttpUrl url, int status, Map<String, List<String>> he
         return Collections.unmodifiableMap(sorted);
     }
 
-    /** All lines of a header. */
     public List<String> lines(String name) {
         return headers.getOrDefault(name, List.of());
     }
@@ -105,12 +104,11 @@ public record ResponseHead(HttpUrl url, int status, Map<String, List<String>> he
         return NEXT_PAGE.matcher(String.join(", ", links)).results().findFirst().map(link -> link.group(1));
     }
 
-    /** Whether the body is the whole representation. */
     public boolean isWhole() {
         return status == OK || status == NON_AUTHORITATIVE;
     }
 
-    /** Whether the status reports a failure that may pass: a timeout, rate limiting or a server error. */
+    /** Whether the status reports a transient failure: a timeout, rate limiting or a server error. */
     public static boolean isTransient(int status) {
         return status == REQUEST_TIMEOUT || status == TOO_MANY_REQUESTS || status >= SERVER_ERROR;
     }
@@ -155,7 +153,6 @@ public record ResponseHead(HttpUrl url, int status, Map<String, List<String>> he
                         .map(wait -> wait.isNegative() ? Duration.ZERO : wait));
     }
 
-    /** These headers with another status. */
     public ResponseHead withStatus(int other) {
         return new ResponseHead(url, other, headers, sent);
     }
@@ -177,7 +174,6 @@ public record ResponseHead(HttpUrl url, int status, Map<String, List<String>> he
         return new ResponseHead(notModified.url, status, updated, notModified.sent);
     }
 
-    /** Status and URL, without secrets. */
     @Override
     public String toString() {
         return status + " from " + url;

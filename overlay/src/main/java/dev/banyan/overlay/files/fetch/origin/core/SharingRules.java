@@ -24,7 +24,7 @@ public record SharingRules(SignatureParameters signatures) {
     private static final int QUERY_HASH_CHARS = 32;
     private static final Pattern PASSWORD_PARAMETER = Pattern.compile("(?i)(^|&)(pass(word|wd)?|pwd)=");
 
-    /** What a successful response (200 or 206) proves about the content. */
+    /** Describes the content of a successful response (200 or 206). */
     public Representation describe(OriginRequest request, ResponseHead response) {
         Representation found = describeAny(request, response);
         return HubFiles.blob(request, response)
@@ -244,7 +244,7 @@ public record SharingRules(SignatureParameters signatures) {
         return headers;
     }
 
-    /** What HEAD reported, if a 304 to the probe confirms it for the same resource and validator; empty otherwise. */
+    /** Returns the representation from HEAD, if a 304 to the probe confirms its resource and validator. */
     public Optional<Representation> confirm(OriginRequest request, ResponseHead head, ResponseHead notModified) {
         ResponseHead confirmed = head.updatedBy(notModified);
         boolean isSameResource = address(head.url()).equals(address(notModified.url()));
@@ -257,7 +257,6 @@ public record SharingRules(SignatureParameters signatures) {
         return offset > 0 ? conditionalRange(content, offset + "-") : new TreeMap<>();
     }
 
-    /** The headers that request a positive number of bytes at an offset. */
     public static Map<String, String> rangeHeaders(Representation content, long offset, int bytes) {
         return conditionalRange(content, offset + "-" + (offset + bytes - 1));
     }

@@ -25,7 +25,6 @@ public record SignatureParameters(List<List<String>> schemes) {
                 .toList());
     }
 
-    /** The query without its signature. */
     String strip(String query) {
         List<String> parameters = Arrays.asList(query.split("&", -1));
         List<String> signing = schemes.stream()

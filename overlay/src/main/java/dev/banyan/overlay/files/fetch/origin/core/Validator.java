@@ -67,7 +67,6 @@ public record Validator(Optional<String> entityTag, Optional<String> modified) {
                 .orElseGet(() -> Map.entry("If-Modified-Since", modified.orElseThrow()));
     }
 
-    /** Its part of a cache key. */
     String text() {
         Optional<String> tag = entityTag.map(value -> "etag " + value);
         return modified.map(

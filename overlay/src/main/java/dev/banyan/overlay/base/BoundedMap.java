@@ -1,0 +1,27 @@
+package dev.banyan.overlay.base;
+
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Set;
+
+/** A map in insertion order that drops its oldest entry when it exceeds a number of entries. Not thread-safe. */
+public final class BoundedMap<K, V> extends LinkedHashMap<K, V> {
+    private static final long serialVersionUID = 1;
+
+    private final int sizeMax;
+
+    public BoundedMap(int sizeMax) {
+        this.sizeMax = sizeMax;
+    }
+
+    /** Returns a set with the same behaviour. */
+    public static <E> Set<E> newSet(int sizeMax) {
+        return Collections.newSetFromMap(new BoundedMap<>(sizeMax));
+    }
+
+    @Override
+    protected boolean removeEldestEntry(Map.Entry<K, V> eldest) {
+        return size() > sizeMax;
+    }
+}
