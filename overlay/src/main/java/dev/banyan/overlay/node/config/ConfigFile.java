@@ -31,6 +31,9 @@ public final class ConfigFile {
     /** Keeps a wrong file from filling the memory. */
     private static final int BYTES_MAX = 16 << 20;
 
+    /** Ends a cycle of includes. The library applies its own limit only to the files that it reads itself. */
+    private static final int INCLUDE_DEPTH_MAX = 50;
+
     /** The parser's advice on quoting, which assumes knowledge of the grammar and is longer than the error. */
     private static final Pattern ADVICE = Pattern.compile("\\s*\\(if you (intended|want) .*", Pattern.DOTALL);
 
@@ -46,14 +49,19 @@ public final class ConfigFile {
      * @throws ConfigException if a file cannot be parsed; the message may quote its content
      */
     public static Config parse(Path file) {
-        return parse(file, ConfigParseOptions.defaults().setSyntax(ConfigSyntax.CONF));
+        return parse(file, ConfigParseOptions.defaults().setSyntax(ConfigSyntax.CONF), 0);
     }
 
-    private static Config parse(Path file, ConfigParseOptions options) {
+    private static Config parse(Path file, ConfigParseOptions options, int depth) {
+        if (depth > INCLUDE_DEPTH_MAX) {
+            throw unreadable(
+                    file, "includes are nested more than " + INCLUDE_DEPTH_MAX + " deep; check them for a cycle");
+        }
         String text = read(file);
         try {
             return ConfigFactory.parseString(
-                    text, options.setOriginDescription(file.toString()).setIncluder(new Includes(file, null)));
+                    text,
+                    options.setOriginDescription(file.toString()).setIncluder(new Includes(file, depth + 1, null)));
         } catch (ConfigException.Parse | ConfigException.BadPath e) {
             throw new ConfigException.Generic(syntaxError(file, text, e), e);
         } catch (StackOverflowError e) {
@@ -101,16 +109,18 @@ public final class ConfigFile {
     /**
      * Resolves {@code include "name"} and {@code include file("name")}.
      *
+     * @param depth the nesting level of the included files
      * @param standard the library's includer, for URLs and the class path
      */
-    private record Includes(Path including, @Nullable ConfigIncluder standard)
+    private record Includes(
+            Path including, int depth, @Nullable ConfigIncluder standard)
             implements ConfigIncluder, ConfigIncluderFile {
         /** A name without one of these stands for all three files, in descending precedence. */
         private static final List<String> EXTENSIONS = List.of(".conf", ".json", ".properties");
 
         @Override
         public ConfigIncluder withFallback(ConfigIncluder fallback) {
-            return standard == null ? new Includes(including, fallback) : this;
+            return standard == null ? new Includes(including, depth, fallback) : this;
         }
 
         @Override
@@ -135,12 +145,12 @@ public final class ConfigFile {
             return found.orElse(ConfigFactory.empty().root());
         }
 
-        private static Optional<ConfigObject> find(File file, ConfigIncludeContext context) {
+        private Optional<ConfigObject> find(File file, ConfigIncludeContext context) {
             List<String> suffixes = EXTENSIONS.stream().anyMatch(file.getName()::endsWith) ? List.of("") : EXTENSIONS;
             return suffixes.stream()
                     .map(suffix -> new File(file + suffix))
                     .filter(File::canRead)
-                    .map(one -> parse(one.toPath(), context.parseOptions().setSyntaxFromFilename(one.getName())))
+                    .map(one -> parse(one.toPath(), context.parseOptions().setSyntaxFromFilename(one.getName()), depth))
                     .reduce(Config::withFallback)
                     .map(Config::root);
         }

@@ -59,6 +59,15 @@ class ConfigFileTest {
     }
 
     @Test
+    void anIncludeCycleIsRefusedWithTheNameOfOneOfItsFiles() throws IOException {
+        write("local.conf", "include \"node.conf\"");
+        Path file = write("node.conf", "include \"local.conf\"");
+
+        assertThatThrownBy(() -> ConfigFile.parse(file))
+                .hasMessageEndingWith("local.conf: includes are nested more than 50 deep; check them for a cycle");
+    }
+
+    @Test
     void deepNestingIsRefusedWithTheNameOfTheFile() throws IOException {
         Path file = write("deep.conf", "x = " + "[".repeat(50_000) + "]".repeat(50_000));
 
