@@ -12,7 +12,6 @@ import org.jspecify.annotations.Nullable;
  * @param unavailable the faults that the machine cannot provide, with the reasons
  * @param build the build with which the nodes start
  * @param upgrade the build to which they are upgraded during the run; null if they are not
- * @param keep whether the directory remains after the run
  * @param commandLine for the HTML report
  */
 record Assignment(
@@ -22,5 +21,4 @@ record Assignment(
         Build build,
         @Nullable Build upgrade,
         String directory,
-        boolean keep,
         String commandLine) {}

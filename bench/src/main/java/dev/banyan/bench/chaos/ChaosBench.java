@@ -16,7 +16,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** Prepares the machine for a run, follows the run's process, and removes everything afterwards. */
 public final class ChaosBench {
@@ -24,26 +24,19 @@ public final class ChaosBench {
     private static final Duration STATUS_TIMEOUT = Duration.ofMinutes(5);
 
     /**
-     * The locations of the builds and the files of a run.
+     * The result of a run.
      *
-     * @param build the build under test; empty for this one
-     * @param upgradeFrom the build with which the nodes start, if they are to be upgraded
-     * @param directory where the run creates its working directory
-     * @param keep whether the working directory remains after the run
+     * @param diagnosis the lines that the text report adds after a violation
+     * @param page the report in HTML, with a timeline
      */
-    public record Places(Optional<Path> build, Optional<Path> upgradeFrom, Path directory, boolean keep) {}
-
-    /** The report, and an HTML page with its timeline. */
-    public record Outcome(ChaosReport report, String page) {}
+    public record Outcome(ChaosReport report, List<String> diagnosis, String page) {}
 
     private final ChaosOptions options;
-    private final Places places;
     private final Watcher watcher;
 
     /** Creates a benchmark that can run once. */
-    public ChaosBench(ChaosOptions options, Places places, Watcher watcher) {
+    public ChaosBench(ChaosOptions options, Watcher watcher) {
         this.options = options;
-        this.places = places;
         this.watcher = watcher;
     }
 
@@ -56,11 +49,11 @@ public final class ChaosBench {
     public Outcome run(String commandLine) {
         // A mirror cannot learn the user of a client in another network namespace. 0.3.0 serves everyone, and lacks the
         // setting.
-        Build tested = build(places.build(), List.of("--set", "banyan.mirror.users=[\"*\"]"));
-        Build first = places.upgradeFrom().isPresent() ? build(places.upgradeFrom(), List.of()) : tested;
+        Build tested = build(options.build(), List.of("--set", "banyan.mirror.users=[\"*\"]"));
+        Build first = options.upgradeFrom() != null ? build(options.upgradeFrom(), List.of()) : tested;
         try (Facilities facilities = new Facilities(options.nodes() + 1, options.faults());
                 RunDirectory directory =
-                        new RunDirectory(places.directory(), "chaos", places.keep(), facilities.namespaces());
+                        new RunDirectory(options.directory(), "chaos", options.keep(), facilities.namespaces());
                 Harness harness = new Harness(directory, directory.root())) {
             Testbed testbed = facilities.testbed(directory.directory("probe"));
             options.requireFaults(facilities.unavailable());
@@ -69,15 +62,14 @@ public final class ChaosBench {
                     .forEach((kind, reason) -> watcher.note("the fault " + kind + " cannot run: " + reason));
             Cluster.natObstacle(testbed).ifPresent(reason -> watcher.note("no site is behind NAT: " + reason));
             watcher.note("seed " + options.seed() + "; the logs are in " + directory.directory("logs")
-                    + (places.keep() ? "" : " until the run ends"));
+                    + (options.keep() ? "" : " until the run ends"));
             Assignment assignment = new Assignment(
                     options,
                     testbed,
                     facilities.unavailable(),
                     first,
-                    places.upgradeFrom().isPresent() ? tested : null,
+                    options.upgradeFrom() != null ? tested : null,
                     directory.root().toString(),
-                    places.keep(),
                     commandLine);
             // The run has a worker so that it can live in the namespaces of the nodes' network.
             Jvm jvm = Jvm.plain(
@@ -105,7 +97,7 @@ public final class ChaosBench {
         }
     }
 
-    private static Build build(Optional<Path> directory, List<String> nodeOptions) {
-        return new Build(directory.map(Installation::in).orElseGet(Installation::current), nodeOptions);
+    private static Build build(@Nullable Path directory, List<String> nodeOptions) {
+        return new Build(directory == null ? Installation.current() : Installation.in(directory), nodeOptions);
     }
 }

@@ -19,7 +19,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;
 
-/** The options of {@code banyan bench chaos}. They are sent as JSON to the process of the run. */
+/** The options of {@code banyan bench chaos}. */
 @Command(
         name = "chaos",
         description = {

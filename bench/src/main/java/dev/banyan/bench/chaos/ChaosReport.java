@@ -7,7 +7,6 @@ import dev.banyan.bench.live.FigureTable;
 import dev.banyan.server.cli.text.Format;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -49,8 +48,8 @@ public record ChaosReport(
     /** The median use of a resource by a steady node, in each sixth of the run. */
     public record Usage(String node, String resource, List<Long> medians) {}
 
-    /** Returns the report as text. */
-    public List<String> lines() {
+    /** Returns the report as text, with further lines between the violations and the verdict. */
+    public List<String> lines(List<String> diagnosis) {
         List<String> lines = new ArrayList<>();
         lines.add("seed " + seed + ": " + nodes + " nodes, " + seconds + " s of faults, "
                 + Format.count(operations, "operation", "operations"));
@@ -87,6 +86,7 @@ public record ChaosReport(
             lines.add("kept " + directory);
         }
         violations.forEach(violation -> describe(violation, lines));
+        lines.addAll(diagnosis);
         lines.add("");
         lines.add(verdict());
         return lines;
@@ -97,15 +97,7 @@ public record ChaosReport(
         lines.add("VIOLATION of " + violation.promise() + " ("
                 + violation.promise().text() + ")");
         lines.add(violation.summary());
-        violation
-                .history()
-                .forEach(step -> lines.add(String.format(
-                        Locale.ROOT,
-                        "  %7.1f to %7.1f s  %-8s %s",
-                        step.start(),
-                        step.end(),
-                        step.node(),
-                        step.text())));
+        violation.history().forEach(step -> lines.add(step.line()));
     }
 
     /** Returns one line that says whether the promises held. */

@@ -116,7 +116,7 @@ final class ChaosRun {
         Await.value(
                 FORM_TIMEOUT,
                 TICK,
-                workloads::unformed,
+                workloads::formationProblem,
                 Optional::isEmpty,
                 problem -> "the nodes formed no cluster, even without faults; " + problem.orElseThrow());
         List<Node> steady = FaultPlan.steadyNodes(options.nodes(), options.steady()).stream()
@@ -251,7 +251,9 @@ final class ChaosRun {
                 Figures.usage(history),
                 converged.orElse(null),
                 LogSummary.of(directory.resolve("logs")),
-                assignment.keep() ? directory.toString() : null);
-        return new Outcome(report, Timeline.page(history, report, assignment.commandLine()));
+                options.keep() ? directory.toString() : null);
+        List<String> diagnosis =
+                report.violations().isEmpty() ? List.of() : Figures.diagnosis(history, directory.resolve("logs"));
+        return new Outcome(report, diagnosis, Timeline.page(history, report, assignment.commandLine()));
     }
 }

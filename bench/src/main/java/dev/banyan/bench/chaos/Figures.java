@@ -1,12 +1,17 @@
 package dev.banyan.bench.chaos;
 
+import dev.banyan.bench.chaos.check.Violation;
 import dev.banyan.bench.chaos.history.Event;
 import dev.banyan.bench.chaos.history.FaultKind;
 import dev.banyan.bench.chaos.history.Feature;
 import dev.banyan.bench.chaos.history.History;
+import dev.banyan.bench.chaos.history.Incident;
 import dev.banyan.bench.chaos.history.Observation;
 import dev.banyan.bench.chaos.history.Operation;
+import dev.banyan.bench.harness.LogExcerpt;
+import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -17,6 +22,7 @@ import java.util.stream.Stream;
 /** Summarizes a history for the report. */
 final class Figures {
     private static final int USAGE_PARTS = 6;
+    private static final int FAULTS_SHOWN_MAX = 40;
 
     private Figures() {}
 
@@ -82,6 +88,22 @@ final class Figures {
             }
         });
         return usage;
+    }
+
+    /** Returns the first faults and an excerpt of each node's log, because the files of a run are usually not kept. */
+    static List<String> diagnosis(History history, Path logs) {
+        List<Event<Incident.Fault>> faults = history.all(Incident.Fault.class);
+        List<String> lines = new ArrayList<>(List.of("", "fault timeline:"));
+        faults.stream()
+                .sorted(Comparator.comparingLong(Event::start))
+                .limit(FAULTS_SHOWN_MAX)
+                .forEach(fault -> lines.add(Violation.Step.of(fault).line()));
+        if (faults.size() > FAULTS_SHOWN_MAX) {
+            lines.add("  and " + (faults.size() - FAULTS_SHOWN_MAX) + " more");
+        }
+        lines.add("");
+        history.nodes().forEach(node -> lines.add(node + LogExcerpt.of(logs.resolve(node + ".log"))));
+        return lines;
     }
 
     private static long median(List<Long> values) {

@@ -61,7 +61,7 @@ final class Timeline {
         for (Observation.Resource resource : Observation.Resource.values()) {
             plots.add(usage(history, resource));
         }
-        return PlotPage.of("Banyan chaos", command, lanes, plots, report.lines());
+        return PlotPage.of("Banyan chaos", command, lanes, plots, report.lines(List.of()));
     }
 
     private static void add(Lanes lanes, String lane, int colour, Event<?> event) {

@@ -46,7 +46,6 @@ import dev.banyan.server.cli.CommandFailedException;
 import dev.banyan.server.cli.Console;
 import dev.banyan.server.cli.text.Format;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -167,17 +166,12 @@ final class BenchCommand implements Runnable {
     }
 
     private static ChaosBench.Outcome runChaos(ChaosOptions options, Watcher watcher, String commandLine) {
-        ChaosBench.Places places = new ChaosBench.Places(
-                Optional.ofNullable(options.build()),
-                Optional.ofNullable(options.upgradeFrom()),
-                options.directory(),
-                options.keep());
-        return new ChaosBench(options, places, watcher).run(commandLine);
+        return new ChaosBench(options, watcher).run(commandLine);
     }
 
     private static void chaos(ChaosOptions options, ChaosBench.Outcome outcome, ReportOutput output) {
         ChaosReport report = outcome.report();
-        output.print(report, ChaosReport::lines);
+        output.print(report, printed -> printed.lines(outcome.diagnosis()));
         ReportOutput.write("--html", options.html(), outcome::page);
         if (!report.violations().isEmpty()) {
             throw new CommandFailedException("seed " + report.seed() + " " + report.verdict()

@@ -17,17 +17,16 @@ import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What {@code bench distribute} found: Banyan's own figures at the top level, those of the others as {@code peers}.
+ * The results of {@code bench distribute}. In JSON, the figures of {@code own} are at the top level.
  *
- * @param rateBitsPerSecond of each host, up and down
- * @param delayMillis of one way
+ * @param delayMillis the one-way delay
  * @param boundSeconds see {@link DistributeOptions#boundSeconds}
  * @param warmUpsMax the most warm-up transfers; with 0, all of Banyan's figures are those of fresh nodes
- * @param killed how Banyan gets over deaths; null unless that was asked for
+ * @param killed the runs in which core nodes were killed; null without {@code --kill}
  * @param edgeKilled the same with edge nodes
- * @param edgeToCore the seconds of {@code edge} over those of {@code banyan}; null unless both took part
- * @param own Banyan's with core nodes; null unless it took part
- * @param peers of the others, by name, in the order of their turns
+ * @param edgeToCore the time of {@code edge} divided by that of {@code banyan}; null unless both were measured
+ * @param own the contestant {@code banyan}; null unless it was measured
+ * @param peers the other contestants by name, in the order of their turns
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record DistributeReport(
@@ -50,17 +49,14 @@ public record DistributeReport(
     }
 
     /**
-     * One contestant; of the run whose last member was the median of all runs (of an even number, the quicker of the two in the middle).
+     * The {@linkplain DistributeTurn figures} of one contestant's {@linkplain #middle median run}.
      *
-     * @param seconds until the last member had the file
-     * @param secondsP50 until half of them had it
-     * @param ratioToBound seconds over the bound
-     * @param sourceCopies bytes on the source's cable, headers included, over the file's
-     * @param cpuSecondsPerGB of all processes, for each GB at each member
-     * @param secondsMin of the quickest run
+     * @param seconds until the last recipient had the file
+     * @param secondsP50 until half of the recipients had it
+     * @param secondsMin of the fastest run
      * @param secondsMax of the slowest run
-     * @param fast of the receivers of full rate; null unless there are slow ones
-     * @param slow of the others
+     * @param fast the recipients with the full rate; null without {@code --slow-quarter}
+     * @param slow the other recipients; null without that option
      * @param crossings null without sites
      * @param fresh the same figures for the first transfer, with new nodes for each run; null for other systems
      */
@@ -79,8 +75,7 @@ public record DistributeReport(
             @Nullable Crossings crossings,
             @Nullable Figures fresh) {
         static Figures of(List<DistributeTurn> turns, List<DistributeTurn> fresh, DistributeOptions options) {
-            Summary last =
-                    Summary.of(turns.stream().map(DistributeTurn::secondsOfLast).toList());
+            Summary last = Summary.of(turns, DistributeTurn::secondsOfLast, DIGITS);
             DistributeTurn middle = middle(turns, DistributeTurn::secondsOfLast);
             int slow = options.slowMembers();
             int fast = options.members() - slow;
@@ -90,8 +85,8 @@ public record DistributeReport(
                     round(middle.secondsOfLast() / options.boundSeconds()),
                     round(middle.sourceCopies()),
                     round(middle.cpuSecondsPerGigabyte()),
-                    round(last.min()),
-                    round(last.max()),
+                    last.min(),
+                    last.max(),
                     turns.size(),
                     slow == 0 ? null : Part.of(middle.secondsOfLast(0, fast), options.fastBoundSeconds()),
                     slow == 0 ? null : Part.of(middle.secondsOfLast(fast, fast + slow), options.slowBoundSeconds()),
@@ -111,7 +106,7 @@ public record DistributeReport(
      * @param intoSiteMax the most into one site other than the source's
      * @param backToSource into the source's site
      * @param minimum one for each other site
-     * @param unicast one for each receiver outside the source's site
+     * @param unicast one for each recipient outside the source's site
      */
     public record Crossings(double copies, double intoSiteMax, double backToSource, int minimum, int unicast) {
         static Crossings of(List<Double> bySite, DistributeOptions options) {
@@ -125,13 +120,7 @@ public record DistributeReport(
         }
     }
 
-    /**
-     * Receivers of equal rate.
-     *
-     * @param seconds until the last of them had the file
-     * @param boundSeconds the shortest time possible for them
-     * @param ratioToBound seconds over the bound
-     */
+    /** The time until the last of a group of equally fast recipients had the file, and its lower bound. */
     public record Part(double seconds, double boundSeconds, double ratioToBound) {
         static Part of(double seconds, double boundSeconds) {
             return new Part(
@@ -142,14 +131,12 @@ public record DistributeReport(
     }
 
     /**
-     * Receivers that were killed in mid-transfer and started again afterwards.
+     * The runs in which recipients were killed in mid-transfer, and restarted afterwards.
      *
-     * @param members killed in each run
-     * @param seconds until the last of the others had the file; the median of the runs
-     * @param secondsMin of the quickest run
-     * @param secondsMax of the slowest run
-     * @param ratioToUndisturbed that over the seconds of the runs in which nobody died
-     * @param refetchedMost of all that were killed, the most received after the restart over what was lacking
+     * @param members the number of recipients killed in each run
+     * @param seconds until the last survivor had the file, in the median run
+     * @param ratioToUndisturbed that time divided by the time without kills
+     * @param refetchedMost the highest value of {@link KillTurn#refetched}
      */
     public record Killed(
             int members,
@@ -161,14 +148,13 @@ public record DistributeReport(
             double refetchedMost) {
         static Killed of(int members, List<KillTurn> turns, double undisturbedSeconds) {
             double seconds = middle(turns, KillTurn::secondsOfLast).secondsOfLast();
-            Summary last =
-                    Summary.of(turns.stream().map(KillTurn::secondsOfLast).toList());
+            Summary last = Summary.of(turns, KillTurn::secondsOfLast, DIGITS);
             return new Killed(
                     members,
                     turns.size(),
                     Summary.round(seconds, DIGITS),
-                    Summary.round(last.min(), DIGITS),
-                    Summary.round(last.max(), DIGITS),
+                    last.min(),
+                    last.max(),
                     Summary.round(seconds / undisturbedSeconds, DIGITS),
                     Summary.round(
                             turns.stream()
@@ -180,7 +166,7 @@ public record DistributeReport(
         }
     }
 
-    /** The run whose last member was the median of all. */
+    /** Returns the run with the median time; for an even number, the faster of the middle two. */
     static <T> T middle(List<T> turns, ToDoubleFunction<T> secondsOfLast) {
         return turns.stream()
                 .sorted(Comparator.comparingDouble(secondsOfLast))

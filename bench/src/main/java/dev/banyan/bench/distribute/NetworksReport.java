@@ -124,8 +124,7 @@ public record NetworksReport(
             summary.put(
                     tool.label(),
                     new Overall(
-                            Summary.of(own.stream().map(Result::ratioToBound).toList())
-                                    .rounded(3),
+                            Summary.of(own, Result::ratioToBound, 3),
                             own.stream().filter(Result::over).count(),
                             own.stream()
                                     .flatMap(result -> Stream.ofNullable(result.duplicateShare()))

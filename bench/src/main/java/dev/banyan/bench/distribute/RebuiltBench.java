@@ -94,8 +94,7 @@ public final class RebuiltBench {
         List<Row> rows = new ArrayList<>();
         runs.forEach((method, all) -> {
             Run middle = DistributeReport.middle(all, Run::seconds);
-            Summary seconds =
-                    Summary.of(all.stream().map(Run::seconds).toList()).rounded(DIGITS);
+            Summary seconds = Summary.of(all, Run::seconds, DIGITS);
             rows.add(new Row(method.label(), seconds, middle.bytesPerMember(), middle.patch(), middle.siteCopies()));
         });
         return new RebuiltReport(

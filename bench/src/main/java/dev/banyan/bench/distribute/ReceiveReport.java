@@ -10,35 +10,31 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 
 /**
- * What {@code bench receive} found.
+ * The results of {@code bench receive}.
  *
- * @param cpuToNio CPU per GB of Banyan's relay over that of the plain one in the same round
- * @param banyan a node that receives the file, keeps it and passes it on to one child
- * @param nio a plain relay on the JDK's blocking channels that digests the file once and writes it
+ * @param cpuToNio the CPU time of {@code banyan} divided by that of {@code nio} in the same round
+ * @param banyan a node that receives the file, stores it and forwards it to one child
+ * @param nio a plain relay on blocking channels that also hashes and writes the file
  */
 public record ReceiveReport(
         Summary cpuToNio, Figures banyan, Figures nio, long fileBytes, int rounds, Machine machine) {
     private static final int DIGITS = 3;
 
     /**
-     * One relay.
+     * The figures of one relay.
      *
-     * @param cpuSecondsPerGb of its process, per GB that came to it
-     * @param seconds until the one behind it had the whole file
+     * @param cpuSecondsPerGb the CPU time of its process per GB received
+     * @param seconds until its child had the whole file
      */
     public record Figures(Summary cpuSecondsPerGb, Summary seconds) {
         static Figures of(List<DistributeTurn> turns) {
             return new Figures(
-                    Summary.of(turns.stream()
-                                    .map(DistributeTurn::firstCpuSecondsPerGigabyte)
-                                    .toList())
-                            .rounded(DIGITS),
-                    Summary.of(turns.stream().map(DistributeTurn::secondsOfLast).toList())
-                            .rounded(DIGITS));
+                    Summary.of(turns, DistributeTurn::firstCpuSecondsPerGigabyte, DIGITS),
+                    Summary.of(turns, DistributeTurn::secondsOfLast, DIGITS));
         }
     }
 
-    /** Of turns of both in the same rounds. */
+    /** Both lists have one turn per round. */
     static ReceiveReport of(ReceiveOptions options, List<DistributeTurn> banyan, List<DistributeTurn> nio) {
         List<Double> ratios = IntStream.range(0, banyan.size())
                 .mapToObj(round -> banyan.get(round).firstCpuSecondsPerGigabyte()

@@ -45,30 +45,31 @@ final class Tracker implements AutoCloseable {
 
     private void announce(HttpExchange exchange) throws IOException {
         Matcher port = PORT.matcher(String.valueOf(exchange.getRequestURI().getRawQuery()));
-        byte[] answer = port.find()
-                ? answer(exchange.getRemoteAddress().getAddress().getAddress(), Integer.parseInt(port.group(1)))
+        byte[] response = port.find()
+                ? response(exchange.getRemoteAddress().getAddress().getAddress(), Integer.parseInt(port.group(1)))
                 : new byte[0];
-        exchange.sendResponseHeaders(answer.length == 0 ? BAD_REQUEST : OK, answer.length == 0 ? -1 : answer.length);
+        exchange.sendResponseHeaders(
+                response.length == 0 ? BAD_REQUEST : OK, response.length == 0 ? -1 : response.length);
         try (OutputStream out = exchange.getResponseBody()) {
-            out.write(answer);
+            out.write(response);
         }
         first.countDown();
     }
 
     @SuppressWarnings("ByteBufferBackingArray") // each buffer has an array of its own
-    private synchronized byte[] answer(byte[] address, int port) {
-        ByteBuffer asking = ByteBuffer.allocate(PEER_BYTES)
+    private synchronized byte[] response(byte[] address, int port) {
+        ByteBuffer announcer = ByteBuffer.allocate(PEER_BYTES)
                 .put(address)
                 .putShort((short) port)
                 .flip();
         ByteArrayOutputStream others = new ByteArrayOutputStream();
-        peers.stream().filter(peer -> !peer.equals(asking)).forEach(peer -> others.writeBytes(peer.array()));
-        peers.add(asking);
-        ByteArrayOutputStream answer = new ByteArrayOutputStream();
-        answer.writeBytes(Torrent.ascii("d8:intervali" + INTERVAL_SECONDS + "e5:peers" + others.size() + ":"));
-        answer.writeBytes(others.toByteArray());
-        answer.writeBytes(Torrent.ascii("e"));
-        return answer.toByteArray();
+        peers.stream().filter(peer -> !peer.equals(announcer)).forEach(peer -> others.writeBytes(peer.array()));
+        peers.add(announcer);
+        ByteArrayOutputStream response = new ByteArrayOutputStream();
+        response.writeBytes(Torrent.ascii("d8:intervali" + INTERVAL_SECONDS + "e5:peers" + others.size() + ":"));
+        response.writeBytes(others.toByteArray());
+        response.writeBytes(Torrent.ascii("e"));
+        return response.toByteArray();
     }
 
     @Override

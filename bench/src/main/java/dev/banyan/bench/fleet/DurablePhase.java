@@ -51,10 +51,7 @@ final class DurablePhase {
         findings.state(findings.counted("plainMessages", ticks) + " plain messages meanwhile at all " + staying.size()
                 + " nodes that stayed; the longest pause was "
                 + findings.seconds("plainPauseSeconds", pauseMillis / 1e3));
-        fleet.pids().stream()
-                .flatMap(pid -> ProcessUsage.residentBytes(pid).stream())
-                .map(Number::longValue)
-                .reduce(Long::sum)
+        fleet.sum(ProcessUsage::residentBytes)
                 .ifPresent(
                         bytes -> findings.state(Format.bytes(findings.counted("residentBytes", bytes)) + " resident"));
     }
@@ -113,10 +110,7 @@ final class DurablePhase {
                     behind.add(node + " (" + count.applyAsInt(own) + ")");
                 }
             }
-            return behind.isEmpty()
-                    ? Optional.empty()
-                    : Optional.of((nodes.size() - behind.size()) + " of " + nodes.size() + " have all"
-                            + Snapshot.listed("behind", behind));
+            return Snapshot.shortfall(nodes.size(), "have all", "behind", behind);
         });
     }
 }

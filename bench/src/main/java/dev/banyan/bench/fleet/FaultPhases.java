@@ -9,9 +9,9 @@ import java.util.Optional;
 
 /** The phases with faults. Each ends with the whole fleet in one tree, or throws a {@link BenchException}. */
 final class FaultPhases {
-    /** The transfer that the kill interrupts is limited to take this long, and is unlimited afterwards. */
+    /** Until the kill, the transfer is limited to a rate at which it would take this long. */
     private static final int THROTTLED_SECONDS = 60;
-    /** The kill comes when the recipients have verified this part of all bytes. */
+    /** The nodes are killed once the recipients have verified this fraction of all bytes. */
     private static final double UNDER_WAY = 0.05;
 
     private final Fleet fleet;

@@ -14,7 +14,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
 
 /** The phases without faults. Each throws a {@link BenchException} if the fleet does not do what it should. */
 final class FeaturePhases {
@@ -131,10 +130,7 @@ final class FeaturePhases {
                 behind.add(subscriber + " (" + count + ")");
             }
         }
-        return behind.isEmpty()
-                ? Optional.empty()
-                : Optional.of((subscribers.size() - behind.size()) + " of " + subscribers.size() + " have all"
-                        + Snapshot.listed("behind", behind));
+        return Snapshot.shortfall(subscribers.size(), "have all", "behind", behind);
     }
 
     void state(Findings findings) {
@@ -154,11 +150,7 @@ final class FeaturePhases {
                     .filter(entry -> entry.getValue().equals(value))
                     .map(Map.Entry::getKey)
                     .toList();
-            List<String> stale = Snapshot.without(nodes, current);
-            return stale.isEmpty()
-                    ? Optional.empty()
-                    : Optional.of(
-                            current.size() + " of " + nodes.size() + " have it" + Snapshot.listed("missing", stale));
+            return Snapshot.shortfall(nodes.size(), "have it", "missing", Snapshot.without(nodes, current));
         });
         return end - start;
     }
@@ -172,7 +164,7 @@ final class FeaturePhases {
         int nodes = fleet.nodes().size();
         findings.state(Format.decimal(cores, 2) + " CPU cores for all JVMs, " + Format.decimal(100 * cores / nodes, 3)
                 + " % of a core per node");
-        sum(ProcessUsage::residentBytes)
+        fleet.sum(ProcessUsage::residentBytes)
                 .ifPresent(bytes -> findings.state(Format.bytes(findings.counted("residentBytes", bytes))
                         + " resident, " + Format.bytes(bytes / nodes) + " per node"));
         sockets(findings);
@@ -189,16 +181,8 @@ final class FeaturePhases {
         findings.state(
                 "sockets per node: median " + Format.decimal(findings.measured("socketsMedian", open.median()), 1)
                         + ", maximum " + findings.counted("socketsMax", (long) open.max()) + "; " + total + " in total"
-                        + sum(ProcessUsage::sockets)
+                        + fleet.sum(ProcessUsage::sockets)
                                 .map(all -> ", and " + findings.counted("processSockets", all) + " according to /proc")
                                 .orElse(""));
-    }
-
-    /** Sums a figure over all JVMs; empty if the system does not provide it. */
-    private Optional<Long> sum(Function<Long, Optional<? extends Number>> figure) {
-        return fleet.pids().stream()
-                .flatMap(pid -> figure.apply(pid).stream())
-                .map(Number::longValue)
-                .reduce(Long::sum);
     }
 }

@@ -49,13 +49,8 @@ final class FileDelivery {
     /** Waits until all running recipients have the file, and returns the time at which that was first seen. */
     double awaitCopies() {
         int recipients = fleet.recipients().size();
-        double seenAt = fleet.await("the file", snapshot -> {
-            List<String> lacking = lacking();
-            return lacking.isEmpty()
-                    ? Optional.empty()
-                    : Optional.of((recipients - lacking.size()) + " of " + recipients + " have it"
-                            + Snapshot.listed("missing", lacking));
-        });
+        double seenAt =
+                fleet.await("the file", snapshot -> Snapshot.shortfall(recipients, "have it", "missing", lacking()));
         arrivedAt = Math.min(arrivedAt, seenAt);
         return arrivedAt;
     }

@@ -74,7 +74,15 @@ final class Fleet {
         processes.requireNotEnded();
     }
 
-    List<Long> pids() {
+    /** Sums a figure over all JVMs, given their pids; empty if the system does not provide it. */
+    Optional<Long> sum(Function<Long, Optional<? extends Number>> figure) {
+        return pids().stream()
+                .flatMap(pid -> figure.apply(pid).stream())
+                .map(Number::longValue)
+                .reduce(Long::sum);
+    }
+
+    private List<Long> pids() {
         return processes.pids();
     }
 

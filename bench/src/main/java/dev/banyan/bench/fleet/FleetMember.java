@@ -38,7 +38,7 @@ final class FleetMember {
     private final CompletableFuture<Integer> ticksPublished = new CompletableFuture<>();
     private CompletableFuture<NodeHandle.Position> position =
             CompletableFuture.completedFuture(NodeHandle.Position.UNKNOWN);
-    private @Nullable CompletableFuture<?> named;
+    private @Nullable CompletableFuture<?> durableReady;
     private volatile boolean stopping;
 
     FleetMember(String name, NodeHandle node) {
@@ -65,10 +65,10 @@ final class FleetMember {
 
     /** Creates or resumes the durable name, unless it is in use. The result completes when it is ready. */
     CompletableFuture<?> subscribeDurable() {
-        if (named == null) {
-            named = node.subscribe(STORED, Optional.of(NodeHandle.CHANNEL), stored);
+        if (durableReady == null) {
+            durableReady = node.subscribe(STORED, Optional.of(NodeHandle.CHANNEL), stored);
         }
-        return named;
+        return durableReady;
     }
 
     CompletableFuture<?> subscribeTicks() {

@@ -29,13 +29,13 @@ public record FleetReport(
         List<Census> census,
         List<Cpu> cpu) {
     /**
-     * What was run.
+     * The configuration of the run.
      *
      * @param namespaces whether the JVMs ran in two network namespaces, not on the loopback interface
      */
     public record Setup(FleetOptions.Nodes nodes, int jvms, boolean namespaces, long fileBytes) {}
 
-    /** How a phase ended. */
+    /** The outcome of a phase. */
     public enum Status {
         PASSED,
         FAILED,
@@ -51,7 +51,7 @@ public record FleetReport(
     /**
      * The result of one phase.
      *
-     * @param figures what was measured before the phase ended
+     * @param figures the measurements, which a failed phase may lack
      * @param findings the same in sentences
      * @param reason why it failed or was skipped; null if it passed
      */

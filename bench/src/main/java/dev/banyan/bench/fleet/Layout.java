@@ -17,8 +17,9 @@ record Layout(List<Jvm> jvms) {
     /** The purpose of the nodes in a JVM. */
     enum Kind {
         SEEDS,
+        /** Killed in the phase {@code kill}. */
         QUARTER,
-        /** Makes the quarter a half. */
+        /** Killed together with {@link #QUARTER} in the phase {@code durable}. */
         SECOND_QUARTER,
         REST
     }

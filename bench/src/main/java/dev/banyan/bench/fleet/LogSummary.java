@@ -1,6 +1,7 @@
 package dev.banyan.bench.fleet;
 
 import dev.banyan.bench.harness.BenchException;
+import dev.banyan.bench.harness.LogExcerpt;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -28,7 +29,7 @@ public record LogSummary(
                 try (BufferedReader lines =
                         new BufferedReader(new InputStreamReader(Files.newInputStream(log), StandardCharsets.UTF_8))) {
                     for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-                        if (line.contains(" ERROR ") || line.startsWith("Exception in thread")) {
+                        if (LogExcerpt.isError(line)) {
                             errors++;
                             firstError = firstError == null ? log.getFileName() + ": " + line : firstError;
                         } else if (line.contains(" WARN ")) {

@@ -74,6 +74,13 @@ record Snapshot(Map<String, NodeSample> nodes) {
         return names.stream().filter(name -> !excluded.contains(name)).toList();
     }
 
+    /** Describes how many of some nodes have reached a goal, and lists those that lag; empty if none does. */
+    static Optional<String> shortfall(int total, String goal, String label, List<String> lagging) {
+        return lagging.isEmpty()
+                ? Optional.empty()
+                : Optional.of((total - lagging.size()) + " of " + total + " " + goal + listed(label, lagging));
+    }
+
     /** Formats the first few names as a clause to append to a message; empty if there are none. */
     static String listed(String label, List<String> names) {
         if (names.isEmpty()) {

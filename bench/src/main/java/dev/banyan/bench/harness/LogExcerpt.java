@@ -1,11 +1,10 @@
 package dev.banyan.bench.harness;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.stream.Stream;
 
 /** Quotes a log at the end of an error message, because the log itself is removed after the run. */
 public final class LogExcerpt {
@@ -15,16 +14,23 @@ public final class LogExcerpt {
 
     /** Returns the first error, or else the last lines, after a semicolon; empty if the log is empty or unreadable. */
     public static String of(Path log) {
-        try (Stream<String> lines = Files.lines(log)) {
-            return of(lines.filter(line -> !line.isBlank()).toList());
-        } catch (IOException | UncheckedIOException e) {
+        try {
+            // Unlike Files.lines, this tolerates a character that a kill has cut in half.
+            String text = new String(Files.readAllBytes(log), StandardCharsets.UTF_8);
+            return of(text.lines().filter(line -> !line.isBlank()).toList());
+        } catch (IOException e) {
             return "";
         }
     }
 
+    /** Returns whether a line reports an error or an uncaught exception. */
+    public static boolean isError(String line) {
+        return line.contains(" ERROR ") || line.startsWith("Exception in thread");
+    }
+
     static String of(List<String> lines) {
         List<String> error = lines.stream()
-                .dropWhile(line -> !line.contains(" ERROR "))
+                .dropWhile(line -> !isError(line))
                 .limit(LINES_MAX)
                 .toList();
         if (!error.isEmpty()) {

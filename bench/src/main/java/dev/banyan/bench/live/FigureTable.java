@@ -81,11 +81,11 @@ public final class FigureTable<T> {
         return new ArrayList<>(Columns.lines(alignments, cells));
     }
 
-    private FigureTable<T> add(String heading, Columns.Align align, List<String> column) {
+    private FigureTable<T> add(String heading, Columns.Align align, List<String> values) {
         alignments.add(align);
         cells.get(0).add(heading);
-        for (int row = 0; row < column.size(); row++) {
-            cells.get(row + 1).add(column.get(row));
+        for (int row = 0; row < values.size(); row++) {
+            cells.get(row + 1).add(values.get(row));
         }
         return this;
     }

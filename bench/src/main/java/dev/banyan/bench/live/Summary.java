@@ -2,6 +2,7 @@ package dev.banyan.bench.live;
 
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.function.ToDoubleFunction;
 
 /**
  * The median and range of repeated measurements. The median of an even number of runs is the mean of the middle two.
@@ -24,6 +25,11 @@ public record Summary(double median, double min, double max, int runs) {
         int middle = sorted.length / 2;
         double median = sorted.length % 2 == 1 ? sorted[middle] : (sorted[middle - 1] + sorted[middle]) / 2;
         return new Summary(median, sorted[0], sorted[sorted.length - 1], sorted.length);
+    }
+
+    /** Summarizes one figure of each item, rounded to a number of decimal places. */
+    public static <T> Summary of(Collection<T> items, ToDoubleFunction<T> figure, int digits) {
+        return of(items.stream().map(figure::applyAsDouble).toList()).rounded(digits);
     }
 
     /** Rounds the figures to a number of decimal places. */

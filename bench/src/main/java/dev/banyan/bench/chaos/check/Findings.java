@@ -113,11 +113,7 @@ final class Findings {
         return Stream.<Event<?>>concat(violation.evidence().stream(), faults)
                 .distinct()
                 .sorted(Comparator.comparingLong(Event::start))
-                .map(event -> new Violation.Step(
-                        event.start() / 1e3,
-                        event.end() / 1e3,
-                        event.node(),
-                        event.fact().text()))
+                .map(Violation.Step::of)
                 .toList();
     }
 }

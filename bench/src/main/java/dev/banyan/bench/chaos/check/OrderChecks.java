@@ -76,7 +76,7 @@ final class OrderChecks {
                         || slowPosts.stream().anyMatch(slow -> slow.overlaps(batch.start() - LAG_MILLIS, batch.end())));
     }
 
-    /** Any node can be a store, or the relay on the way to one. */
+    /** Any node can be a store, or the relay on the path to one. */
     private boolean mayMissAStore(String node, long from, long to) {
         return history.nodes().stream().anyMatch(other -> outages.disturbed(node, other, from, to));
     }

@@ -40,7 +40,7 @@ public final class Firewall {
         }
     }
 
-    /** Has a host drop a percentage, 1 to 100, of the packets from other hosts. */
+    /** Makes a host drop a percentage, 1 to 100, of the packets from other hosts. */
     public static void drop(Host host, List<Host> from, int percent) {
         String chance = percent < 100 ? " numgen random mod 100 < " + percent : "";
         run(host, "nft", "add rule ip chaos faults ip saddr { " + addresses(from) + " }" + chance + " drop");

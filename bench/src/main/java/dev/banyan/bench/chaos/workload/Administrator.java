@@ -17,7 +17,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /** Joins a new machine, lets it run, revokes it, and watches it for a while longer. Also observes the membership. */
-final class Administrator implements Workload {
+final class Administrator extends Workload {
     private static final Duration STAY = Duration.ofSeconds(10);
     private static final Duration RETRY = Duration.ofSeconds(5);
     private static final Duration BETWEEN_GUESTS = Duration.ofSeconds(60);
@@ -25,25 +25,14 @@ final class Administrator implements Workload {
     /** Enough for the issuer to restart after the last fault. */
     private static final int LATE_RETRIES_MAX = 48;
 
-    private final Clients clients;
     private int guests;
 
     Administrator(Clients clients) {
-        this.clients = clients;
+        super(clients, RETRY, Feature.JOIN, Feature.REVOKE);
     }
 
     @Override
-    public List<Feature> features() {
-        return List.of(Feature.JOIN, Feature.REVOKE);
-    }
-
-    @Override
-    public Duration pause() {
-        return RETRY;
-    }
-
-    @Override
-    public void step() throws IOException {
+    void step() throws IOException {
         Cluster cluster = clients.cluster();
         if (!cluster.issuer().serving()) {
             return;
@@ -77,7 +66,7 @@ final class Administrator implements Workload {
     }
 
     @Override
-    public void observe() {
+    void observe() {
         for (Node node : clients.cluster().nodes()) {
             long start = clients.recorder().now();
             Observation.View view = view(clients.cluster(), node);

@@ -17,7 +17,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /** Deploys working and broken versions of one name from changing deployers, and rolls them back. */
-final class Deployer implements Workload {
+final class Deployer extends Workload {
     static final String NAME = "shop";
 
     private static final Content SHOP = new Content(NAME, Content.PATCHED_BYTES / 3, true);
@@ -27,7 +27,6 @@ final class Deployer implements Workload {
     /** With the default times, a run would have room for few rollouts. */
     private static final List<String> HEALTH_GATE = List.of("--min-healthy", "1s", "--health-timeout", "2s");
 
-    private final Clients clients;
     private final Sources sources;
     private int version;
     private int selector;
@@ -40,23 +39,13 @@ final class Deployer implements Workload {
     private boolean withdrawn;
 
     Deployer(Clients clients) {
-        this.clients = clients;
+        super(clients, Duration.ofSeconds(4), Feature.DEPLOY, Feature.ROLLBACK);
         sources = new Sources(clients.cluster().scratch());
         clients.files().watch(SHOP);
     }
 
     @Override
-    public List<Feature> features() {
-        return List.of(Feature.DEPLOY, Feature.ROLLBACK);
-    }
-
-    @Override
-    public Duration pause() {
-        return Duration.ofSeconds(4);
-    }
-
-    @Override
-    public void step() throws IOException {
+    void step() throws IOException {
         Optional<Node> deployer = clients.any(clients.cluster().writers());
         if (deployer.isEmpty()) {
             return;
@@ -135,7 +124,7 @@ final class Deployer implements Workload {
     }
 
     @Override
-    public void observe() throws IOException {
+    void observe() throws IOException {
         for (Node node : clients.cluster().writers()) {
             long start = clients.recorder().now();
             recordStatus(start, node, node.get("/v1/deployments/" + NAME), false);
@@ -172,7 +161,7 @@ final class Deployer implements Workload {
 
     /** Deploys a working version and then a broken one, so that every run checks waves and a rollback without excuses. */
     @Override
-    public void finish() throws IOException {
+    void finish() throws IOException {
         for (boolean broken : List.of(false, true)) {
             skipTo(broken);
             deploy(clients.oneOf(clients.cluster().writers()), Cluster.ALL, broken ? 0 : 1, BATCH_PERCENTS.get(0));

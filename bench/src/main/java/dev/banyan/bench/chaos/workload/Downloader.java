@@ -20,7 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /** Downloads files that change at the origin, and files for which the origin sends the wrong bytes. */
-final class Downloader implements Workload {
+final class Downloader extends Workload {
     private static final int BYTES = 600 << 10;
     private static final List<Content> FILES =
             List.of(new Content("data-a", BYTES, false), new Content("data-b", Content.PATCHED_BYTES, false));
@@ -30,7 +30,6 @@ final class Downloader implements Workload {
     private static final int DAMAGED_ONE_IN = 12;
     private static final int COMMAND_ONE_IN = 8;
 
-    private final Clients clients;
     private final Origin origin;
     private final Map<Content, Integer> versions = new HashMap<>();
     /** The nodes that must have {@link #KEPT} in their caches. */
@@ -38,7 +37,7 @@ final class Downloader implements Workload {
 
     /** Starts the origin, and has every node cache one file. */
     Downloader(Clients clients) throws IOException {
-        this.clients = clients;
+        super(clients, Duration.ofSeconds(1), Feature.DOWNLOAD);
         origin = new Origin(clients.cluster().clientAddress());
         FILES.forEach(this::change);
         change(KEPT);
@@ -52,17 +51,7 @@ final class Downloader implements Workload {
     }
 
     @Override
-    public List<Feature> features() {
-        return List.of(Feature.DOWNLOAD);
-    }
-
-    @Override
-    public Duration pause() {
-        return Duration.ofSeconds(1);
-    }
-
-    @Override
-    public void step() throws IOException {
+    void step() throws IOException {
         Optional<Node> node = clients.any(clients.cluster().nodes());
         if (node.isEmpty()) {
             return;
@@ -143,7 +132,7 @@ final class Downloader implements Workload {
     }
 
     @Override
-    public void finish() throws IOException {
+    void finish() throws IOException {
         for (Node node : clients.cluster().nodes()) {
             if (holders.contains(node) && !mayBeEvicted()) {
                 fetch(node, KEPT, Optional.of(digest(KEPT)), true);

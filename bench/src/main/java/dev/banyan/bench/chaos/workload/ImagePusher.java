@@ -23,34 +23,23 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** Pushes new images under one tag, and pulls the tag from each node's mirror. */
-final class ImagePusher implements Workload {
+final class ImagePusher extends Workload {
     private static final String NAME = "image";
 
     private static final Content BASE = new Content("base-layer", 100 << 10, false);
     private static final Content TOP = new Content("top-layer", Content.PATCHED_BYTES, false);
 
-    private final Clients clients;
     private final Sources sources;
     private final Map<String, Integer> versionsByDigest = new ConcurrentHashMap<>();
     private int version;
 
     ImagePusher(Clients clients) {
-        this.clients = clients;
+        super(clients, Duration.ofSeconds(12), Feature.IMAGE);
         sources = new Sources(clients.cluster().scratch());
     }
 
     @Override
-    public List<Feature> features() {
-        return List.of(Feature.IMAGE);
-    }
-
-    @Override
-    public Duration pause() {
-        return Duration.ofSeconds(12);
-    }
-
-    @Override
-    public void step() throws IOException {
+    void step() throws IOException {
         Optional<Node> deployer = clients.any(clients.cluster().writers());
         if (deployer.isPresent()) {
             observe();
@@ -86,7 +75,7 @@ final class ImagePusher implements Workload {
     }
 
     @Override
-    public void observe() {
+    void observe() {
         Parallel.forEach(
                 clients.cluster().nodes().stream().filter(Node::serving).toList(), node -> {
                     long start = clients.recorder().now();
@@ -132,7 +121,7 @@ final class ImagePusher implements Workload {
     }
 
     @Override
-    public void finish() throws IOException {
+    void finish() throws IOException {
         push(clients.oneOf(clients.cluster().writers()));
     }
 }

@@ -13,7 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /** Stores one message after the other, from changing nodes on changing topics, and replays them all with a slow consumer. */
-final class Ledger implements Workload {
+final class Ledger extends Workload {
     /** The difference between the clocks of two neighbouring nodes. */
     private static final Duration SKEW = Duration.ofSeconds(10);
 
@@ -31,26 +31,15 @@ final class Ledger implements Workload {
     private static final Duration CONSUMER_PAUSE = Duration.ofMillis(40);
     private static final Duration REPLAY_WAIT_MAX = Duration.ofSeconds(30);
 
-    private final Clients clients;
     private final Subscriptions subscriptions;
     private final List<Publisher> publishers;
     private CompletableFuture<Void> replay = CompletableFuture.allOf();
 
     /** @param publishers one for each topic of {@link Published#LEDGER} */
     Ledger(Clients clients, Subscriptions subscriptions, List<Publisher> publishers) {
-        this.clients = clients;
+        super(clients, Duration.ofMillis(500), Feature.DURABLE_TOPIC);
         this.subscriptions = subscriptions;
         this.publishers = publishers;
-    }
-
-    @Override
-    public List<Feature> features() {
-        return List.of(Feature.DURABLE_TOPIC);
-    }
-
-    @Override
-    public Duration pause() {
-        return Duration.ofMillis(500);
     }
 
     /** Publishes and replays with skewed clocks. It precedes the faults, which excuse most disorder in a short run. */
@@ -91,12 +80,12 @@ final class Ledger implements Workload {
     }
 
     @Override
-    public void step() {
+    void step() {
         clients.any(clients.cluster().nodes()).ifPresent(clients.oneOf(publishers)::post);
     }
 
     @Override
-    public void observe() {
+    void observe() {
         if (replay.isDone()) {
             Parallel.join(List.of(replay));
             Node reader = clients.oneOf(clients.cluster().nodes());

@@ -26,7 +26,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /** Publishes batches of messages from changing nodes: over a WebSocket, with the command, or by POST. */
-final class Publisher implements Workload {
+final class Publisher extends Workload {
     private static final int COPIES = 2;
     private static final int COMMAND_ONE_IN = 30;
     private static final Duration INTERVAL = Duration.ofMillis(250);
@@ -41,29 +41,18 @@ final class Publisher implements Workload {
     /** The result of a batch, with one receipt for each acknowledged message if the level has receipts. */
     private record Receipts(Result result, long firstNumber, int acknowledged, List<JsonNode> each) {}
 
-    private final Clients clients;
     private final Style style;
     private final AtomicLong batches;
 
     /** @param batches the counter that gives the batches of all publishers unique numbers */
     Publisher(Clients clients, Style style, AtomicLong batches) {
-        this.clients = clients;
+        super(clients, Duration.ofSeconds(1), style.feature());
         this.style = style;
         this.batches = batches;
     }
 
     @Override
-    public List<Feature> features() {
-        return List.of(style.feature());
-    }
-
-    @Override
-    public Duration pause() {
-        return Duration.ofSeconds(1);
-    }
-
-    @Override
-    public void step() {
+    void step() {
         Optional<Node> node = clients.any(clients.cluster().nodes());
         if (node.isPresent()) {
             publish(node.get(), 1 + clients.random().nextInt(style.countMax()));
@@ -71,7 +60,7 @@ final class Publisher implements Workload {
     }
 
     @Override
-    public void finish() {
+    void finish() {
         publish(clients.oneOf(clients.cluster().nodes()), 1);
     }
 
@@ -170,7 +159,7 @@ final class Publisher implements Workload {
         return ack.name().toLowerCase(Locale.ROOT);
     }
 
-    /** Collects what the node sends on a WebSocket. */
+    /** Collects the node's responses on a WebSocket. */
     private static final class Responses implements WebSocket.Listener {
         final List<JsonNode> receipts = new CopyOnWriteArrayList<>();
         final CompletableFuture<Result> end = new CompletableFuture<>();

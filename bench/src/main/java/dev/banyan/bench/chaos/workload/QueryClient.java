@@ -8,7 +8,6 @@ import dev.banyan.bench.chaos.history.Observation;
 import dev.banyan.bench.chaos.history.Operation;
 import dev.banyan.bench.chaos.history.Recorder;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -17,18 +16,17 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /** Sends queries to all members. */
-final class QueryClient implements Workload {
+final class QueryClient extends Workload {
     private static final String QUESTIONS = "/v1/questions/echo";
     /** Long enough for a query to be retried. */
     private static final int WITHIN_MILLIS = 5_000;
 
     private static final long RECOUNT_MILLIS = 500;
 
-    private final Clients clients;
     private long questions;
 
     QueryClient(Clients clients) {
-        this.clients = clients;
+        super(clients, Duration.ofSeconds(5), Feature.QUERY);
     }
 
     /** Responds to the queries that a node receives, until the node ends the stream. */
@@ -42,22 +40,12 @@ final class QueryClient implements Workload {
     }
 
     @Override
-    public List<Feature> features() {
-        return List.of(Feature.QUERY);
-    }
-
-    @Override
-    public Duration pause() {
-        return Duration.ofSeconds(5);
-    }
-
-    @Override
-    public void step() {
+    void step() {
         clients.any(clients.cluster().nodes()).ifPresent(this::ask);
     }
 
     @Override
-    public void observe() {
+    void observe() {
         step();
     }
 

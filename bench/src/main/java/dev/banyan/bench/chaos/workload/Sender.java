@@ -16,21 +16,16 @@ import java.util.List;
 import java.util.Optional;
 
 /** Sends new versions of some names from changing sources. */
-abstract class Sender implements Workload {
-    final Clients clients;
-    private final List<Feature> features;
-    private final Duration pause;
+abstract class Sender extends Workload {
     private final List<Content> names;
     private final Sources sources;
     int version;
 
-    private Sender(Clients clients, List<Feature> features, Duration pause, Content... names) {
-        this.clients = clients;
-        this.features = features;
-        this.pause = pause;
-        this.names = List.of(names);
+    private Sender(Clients clients, Duration pause, List<Content> names, Feature... features) {
+        super(clients, pause, features);
+        this.names = names;
         sources = new Sources(clients.cluster().scratch());
-        this.names.forEach(clients.files()::watch);
+        names.forEach(clients.files()::watch);
     }
 
     abstract void sendFrom(Node source) throws IOException;
@@ -39,17 +34,7 @@ abstract class Sender implements Workload {
     abstract Optional<String> limit();
 
     @Override
-    public List<Feature> features() {
-        return features;
-    }
-
-    @Override
-    public Duration pause() {
-        return pause;
-    }
-
-    @Override
-    public void step() throws IOException {
+    void step() throws IOException {
         Optional<Node> source = clients.any(clients.cluster().writers());
         if (source.isPresent()) {
             sendFrom(source.get());
@@ -100,7 +85,7 @@ abstract class Sender implements Workload {
     }
 
     @Override
-    public void finish() throws IOException {
+    void finish() throws IOException {
         for (Content content : names) {
             send(clients.oneOf(clients.cluster().writers()), content);
         }
@@ -111,7 +96,7 @@ abstract class Sender implements Workload {
         private static final Content HUGE = new Content("weights", Content.DIRECT_BYTES, false);
 
         Huge(Clients clients) {
-            super(clients, List.of(), Duration.ofSeconds(6), HUGE);
+            super(clients, Duration.ofSeconds(6), List.of(HUGE));
         }
 
         @Override
@@ -137,7 +122,7 @@ abstract class Sender implements Workload {
         private final Deque<Content> inbox = new ArrayDeque<>();
 
         Mixed(Clients clients) {
-            super(clients, List.of(Feature.SEND, Feature.PATCH), Duration.ofSeconds(2), SMALL, DIRECTORY, LARGE);
+            super(clients, Duration.ofSeconds(2), List.of(SMALL, DIRECTORY, LARGE), Feature.SEND, Feature.PATCH);
         }
 
         @Override

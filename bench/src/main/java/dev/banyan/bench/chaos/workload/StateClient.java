@@ -7,33 +7,21 @@ import dev.banyan.bench.chaos.history.Feature;
 import dev.banyan.bench.chaos.history.Observation;
 import dev.banyan.bench.chaos.history.Operation;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
 /** Writes increasing values to a state table, and reads the replicas. */
-final class StateClient implements Workload {
+final class StateClient extends Workload {
     private static final String TABLE = "/v1/state/counter";
 
-    private final Clients clients;
     private long value;
 
     StateClient(Clients clients) {
-        this.clients = clients;
+        super(clients, Duration.ofSeconds(1), Feature.STATE);
     }
 
     @Override
-    public List<Feature> features() {
-        return List.of(Feature.STATE);
-    }
-
-    @Override
-    public Duration pause() {
-        return Duration.ofSeconds(1);
-    }
-
-    @Override
-    public void step() {
+    void step() {
         clients.any(clients.cluster().nodes()).ifPresent(this::put);
         clients.any(clients.cluster().nodes()).ifPresent(this::read);
     }
@@ -57,12 +45,12 @@ final class StateClient implements Workload {
     }
 
     @Override
-    public void observe() {
+    void observe() {
         clients.cluster().nodes().forEach(this::read);
     }
 
     @Override
-    public void finish() {
+    void finish() {
         clients.cluster().nodes().forEach(this::put);
     }
 }

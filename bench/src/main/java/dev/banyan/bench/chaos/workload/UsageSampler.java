@@ -2,10 +2,8 @@ package dev.banyan.bench.chaos.workload;
 
 import dev.banyan.bench.chaos.cluster.Node;
 import dev.banyan.bench.chaos.cluster.StoredFiles;
-import dev.banyan.bench.chaos.history.Feature;
 import dev.banyan.bench.chaos.history.Observation;
 import dev.banyan.bench.chaos.history.Observation.Resource;
-import dev.banyan.bench.chaos.history.Recorder;
 import dev.banyan.bench.harness.BenchException;
 import dev.banyan.bench.live.node.JvmTools;
 import java.io.File;
@@ -19,32 +17,21 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /** Records the resources of the nodes that are never restarted. */
-final class UsageSampler implements Workload {
+final class UsageSampler extends Workload {
     /** The larger of these metrics counts: depending on the JDK, the JVM's pool includes the node's buffers or lacks them. */
     private static final List<String> DIRECT_MEMORY =
             List.of("banyan_buffer_memory_bytes", "jvm_buffer_pool_used_bytes{pool=\"direct\"");
 
     private final List<Node> nodes;
-    private final Recorder recorder;
     private final JvmTools tools = new JvmTools();
 
-    UsageSampler(List<Node> nodes, Recorder recorder) {
+    UsageSampler(Clients clients, List<Node> nodes) {
+        super(clients, Duration.ofMinutes(1));
         this.nodes = nodes;
-        this.recorder = recorder;
     }
 
     @Override
-    public List<Feature> features() {
-        return List.of();
-    }
-
-    @Override
-    public Duration pause() {
-        return Duration.ofMinutes(1);
-    }
-
-    @Override
-    public void step() throws IOException {
+    void step() throws IOException {
         for (Node node : nodes) {
             // A paused process cannot report its heap.
             if (node.control().tryLock()) {
@@ -61,7 +48,7 @@ final class UsageSampler implements Workload {
     }
 
     private void sample(Node node, long pid) throws IOException {
-        long start = recorder.now();
+        long start = clients.recorder().now();
         Map<Resource, Long> amounts = new EnumMap<>(Resource.class);
         liveHeapBytes(pid).ifPresent(bytes -> amounts.put(Resource.HEAP_BYTES, bytes));
         node.get("/metrics")
@@ -77,7 +64,7 @@ final class UsageSampler implements Workload {
         amounts.put(
                 Resource.DISK_BYTES,
                 sizes.values().stream().mapToLong(Long::longValue).sum());
-        recorder.add(start, node.name(), new Observation.Usage(amounts));
+        clients.recorder().add(start, node.name(), new Observation.Usage(amounts));
     }
 
     private Optional<Long> liveHeapBytes(long pid) {

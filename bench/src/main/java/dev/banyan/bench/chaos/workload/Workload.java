@@ -9,19 +9,27 @@ import java.util.List;
  * A client that repeats one kind of operation. Its methods are called by one thread at a time. They record the failures
  * of nodes in the history, and throw {@link IOException} only if the run's own files fail.
  */
-interface Workload {
-    /** Returns the features of its operations. */
-    List<Feature> features();
+abstract class Workload {
+    final Clients clients;
 
-    /** Returns the average pause between two steps. */
-    Duration pause();
+    /** The average pause between two steps. */
+    final Duration pause;
+
+    /** The features of which an operation must succeed before the workload stops. */
+    final List<Feature> features;
+
+    Workload(Clients clients, Duration pause, Feature... features) {
+        this.clients = clients;
+        this.pause = pause;
+        this.features = List.of(features);
+    }
 
     /** Performs one operation. It is called repeatedly while faults occur. */
-    void step() throws IOException;
+    abstract void step() throws IOException;
 
     /** Records what the nodes have now. It is called repeatedly after the faults, until they have converged. */
-    default void observe() throws IOException {}
+    void observe() throws IOException {}
 
     /** Performs a last operation, which must succeed on all members. It is called once, after convergence. */
-    default void finish() throws IOException {}
+    void finish() throws IOException {}
 }

@@ -54,7 +54,7 @@ public final class Workloads {
     }
 
     /** Returns a node that is not healthy or does not see all others, with its view. */
-    public Optional<String> unformed() {
+    public Optional<String> formationProblem() {
         for (Node node : cluster.nodes()) {
             View view = Administrator.view(cluster, node);
             if (!view.problem().isEmpty()
@@ -81,7 +81,7 @@ public final class Workloads {
                 new Downloader(clients()),
                 new StateClient(clients()),
                 new QueryClient(clients()),
-                new UsageSampler(sampled, recorder)));
+                new UsageSampler(clients(), sampled)));
         for (int countMax : List.of(SHORT_BATCH_MAX, SHORT_BATCH_MAX, LONG_BATCH_MAX)) {
             workloads.add(new Publisher(
                     clients(), new Publisher.Style(Feature.TOPIC, Cluster.PLAIN_TOPIC, plain, countMax), batches));
@@ -116,12 +116,12 @@ public final class Workloads {
     private void repeat(Workload workload) {
         Random jitter = new Random(seeds.nextLong());
         steps.add(Parallel.start(workload.getClass().getSimpleName(), () -> {
-            long pause = workload.pause().toMillis();
+            long pause = workload.pause.toMillis();
             do {
                 workload.step();
             } while (period.continuesAfter(Duration.ofMillis(pause / 2 + jitter.nextLong(pause))));
             long deadline = recorder.now() + OVERTIME.toMillis();
-            while (recorder.now() < deadline && !workload.features().stream().allMatch(recorder::hasProgressed)) {
+            while (recorder.now() < deadline && !workload.features.stream().allMatch(recorder::hasProgressed)) {
                 Pause.of(POLL);
                 workload.step();
             }

@@ -124,7 +124,7 @@ final class FanoutCrew implements AutoCloseable {
         boolean hasOwnRate = first && warmUps.ratePerSecond() > 0;
         send(hasOwnRate ? new Pace(warmUps.ratePerSecond(), WARM_UP_AHEAD_MAX) : options.pace());
         if (first) {
-            WarmUp.awaitSettled(all, warmUps.compilersRestMax());
+            WarmUp.awaitSettled(all, warmUps.jitWaitMax());
         }
         Pause.of(first ? warmUps.first() : warmUps.later());
         if (hasOwnRate) {

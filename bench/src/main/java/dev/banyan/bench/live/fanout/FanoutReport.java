@@ -17,17 +17,18 @@ import java.util.OptionalDouble;
 import java.util.function.BinaryOperator;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What {@code bench fanout} found.
+ * The results of {@code bench fanout}.
  *
- * @param mode {@code closed-loop}: as fast as all take them; {@code fixed-rate}
- * @param messagesAheadMax most messages that the publisher was ahead of the slowest subscriber; 0 = unbounded
+ * @param mode {@code fixed-rate}, or {@code closed-loop} for as fast as the subscribers accept messages
+ * @param messagesAheadMax see {@link Pace#aheadMax}
  * @param tuned whether the JVMs had the options and the class archive of {@code banyan node}
  * @param linkBitsPerSecond the bandwidth of each process; 0 on the loopback interface
- * @param contestants figures by name, in the order of their turns
- * @param banyan how Banyan compares; null unless it took part beside others
+ * @param contestants by name, in the order of their turns
+ * @param banyan null unless both Banyan and another system were measured
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record FanoutReport(
@@ -51,15 +52,11 @@ public record FanoutReport(
     }
 
     /**
-     * One contestant. Summaries are null if no turn succeeded, those of delays also if neither rate nor window was bounded.
+     * The {@linkplain FanoutTurn figures} of one contestant over all turns. Summaries are null if no turn succeeded, and
+     * latencies also if the pace is not {@linkplain Pace#timed timed}.
      *
-     * @param startSeconds from the start of the processes until the first message was at every subscriber
      * @param messagesPerSecond at the slowest subscriber
-     * @param cpuSeconds processor time of all processes in a window
-     * @param cpuMicrosPerDelivery of all processes, for one message at one subscriber
-     * @param memoryMegabytes resident memory of all processes, servers included
-     * @param lost messages that did not come, summed over subscribers and turns
-     * @param failures why turns failed, or why it did not take part
+     * @param failures why turns failed, or why the contestant was skipped
      */
     @JsonInclude(JsonInclude.Include.NON_NULL)
     public record Figures(
@@ -82,14 +79,8 @@ public record FanoutReport(
     }
 
     /**
-     * Medians over the rounds of ratios within a round; null where nobody to compare with succeeded.
-     *
-     * @param rateToBestRival messages per second over those of the fastest rival
-     * @param rateToTcpTree the same over the bare tree of sockets
-     * @param cpuToBestRival CPU per delivery over that of the thriftiest rival
-     * @param cpuToTcpTree the same over the bare tree
-     * @param p99ToBestRival 99th percentile of the delay over that of the rival with the lowest
-     * @param p99ToTcpTree the same over the bare tree
+     * Banyan's throughput, CPU time per delivery and p99 latency, divided by those of the best third-party system or of
+     * the {@link TcpTree} in the same round. Each is the median over the rounds; null if no round has both results.
      */
     @JsonInclude(JsonInclude.Include.NON_NULL)
     public record Comparison(
@@ -100,12 +91,7 @@ public record FanoutReport(
             @Nullable Double p99ToBestRival,
             @Nullable Double p99ToTcpTree) {}
 
-    /**
-     * Of all turns.
-     *
-     * @param turns per contestant that took part one per round; null where it failed
-     * @param failures per contestant
-     */
+    /** @param turns for each contestant that ran, one per round; null for a failed turn */
     static FanoutReport of(
             FanoutOptions options,
             Map<Contestant, List<@Nullable FanoutTurn>> turns,
@@ -137,12 +123,8 @@ public record FanoutReport(
     }
 
     private static Figures figures(List<@Nullable FanoutTurn> turns, List<String> failures, boolean timed) {
-        List<FanoutTurn> done = new ArrayList<>();
-        for (FanoutTurn turn : turns) {
-            if (turn != null) {
-                done.add(turn);
-            }
-        }
+        List<FanoutTurn> done =
+                turns.stream().flatMap(Stream::<FanoutTurn>ofNullable).toList();
         return new Figures(
                 summary(done, FanoutTurn::startSeconds, DIGITS),
                 summary(done, FanoutTurn::slowestPerSecond, 0),

@@ -11,7 +11,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Function;
 
 /** Runs one warm-up and the measured rounds, and collects their values. Not thread-safe. */
 final class Rounds {
@@ -54,14 +53,10 @@ final class Rounds {
         samples.forEach((name, values) -> rows.add(new FetchReport.Row(
                 name,
                 values.get(0).baselineName(),
-                summary(values, Sample::banyan),
-                summary(values, Sample::baseline),
-                summary(values, sample -> sample.banyan() / sample.baseline()))));
+                Summary.of(values, Sample::banyan, DIGITS),
+                Summary.of(values, Sample::baseline, DIGITS),
+                Summary.of(values, sample -> sample.banyan() / sample.baseline(), DIGITS))));
         return rows;
-    }
-
-    private static Summary summary(List<Sample> values, Function<Sample, Double> value) {
-        return Summary.of(values.stream().map(value).toList()).rounded(DIGITS);
     }
 
     /** Runs a command, and returns its wall-clock time in seconds. */

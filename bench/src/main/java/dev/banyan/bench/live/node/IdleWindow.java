@@ -43,11 +43,11 @@ record IdleWindow(double seconds, Map<Long, ThreadWork> threads) {
 
     /** Returns the thread pools that woke most often, given the known thread names by ID. */
     List<NodeCosts.Threads> busiest(Map<Long, String> names) {
-        Map<String, List<ThreadWork>> kinds = new TreeMap<>();
-        threads.forEach((thread, work) -> kinds.computeIfAbsent(
+        Map<String, List<ThreadWork>> pools = new TreeMap<>();
+        threads.forEach((thread, work) -> pools.computeIfAbsent(
                         kind(names.getOrDefault(thread, UNKNOWN)), any -> new ArrayList<>())
                 .add(work));
-        return kinds.entrySet().stream()
+        return pools.entrySet().stream()
                 .map(kind -> figures(kind.getKey(), kind.getValue()))
                 .sorted(Comparator.comparingDouble(NodeCosts.Threads::wakeUpsPerSecond)
                         .reversed())

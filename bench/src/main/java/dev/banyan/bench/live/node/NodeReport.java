@@ -9,13 +9,12 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What {@code bench node} found.
+ * The results of {@code bench node}.
  *
- * @param nodes members of each contestant
+ * @param nodes the number of members of each contestant
  * @param settlingSeconds between the last start and the idle window
- * @param idleSeconds length of the idle window
- * @param contestants figures by name, in the order of their turns
- * @param commands by name; empty unless Banyan's own command took part
+ * @param contestants by name, in the order of their turns
+ * @param commands by name; empty unless the contestant {@code banyan} was measured
  */
 public record NodeReport(
         int nodes,
@@ -55,10 +54,10 @@ public record NodeReport(
             if (withThreads && !costs.busiestThreads().isEmpty()) {
                 lines.add("");
                 lines.addAll(new FigureTable<>(costs.busiestThreads())
-                        .text("threads of " + name, kind -> kind.name())
-                        .figure("count", kind -> kind.count())
-                        .decimal("wake-ups/s", 1, kind -> kind.wakeUpsPerSecond())
-                        .decimal("CPU %", 2, kind -> kind.cpuPercent())
+                        .text("threads of " + name, pool -> pool.name())
+                        .figure("count", pool -> pool.count())
+                        .decimal("wake-ups/s", 1, pool -> pool.wakeUpsPerSecond())
+                        .decimal("CPU %", 2, pool -> pool.cpuPercent())
                         .lines());
             }
         });

@@ -167,9 +167,7 @@ final class NodeTurn implements AutoCloseable {
     }
 
     private static @Nullable Summary summary(List<? extends Number> values) {
-        return values.isEmpty()
-                ? null
-                : Summary.of(values.stream().map(Number::doubleValue).toList()).rounded(DIGITS);
+        return values.isEmpty() ? null : Summary.of(values, Number::doubleValue, DIGITS);
     }
 
     /** Returns the commands that request the status of the last member, by name; only for the contestant {@code banyan}. */

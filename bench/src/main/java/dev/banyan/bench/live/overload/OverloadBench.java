@@ -43,26 +43,26 @@ public final class OverloadBench {
                     "publisher",
                     Jvm.tuned("-Xmx" + options.heapMegabytes() + "m", "-XX:+ExitOnOutOfMemoryError"),
                     () -> new OverloadedNode(children));
-            List<Worker<Subscribers>> crowds = startChildren(
+            List<Worker<Subscribers>> subscriberJvms = startChildren(
                     harness, publisher.call(host -> host.node.overlay().controlAddress()));
             publisher.run(host -> host.flood(children, sizeBytes));
-            return report(survives(publisher, crowds));
+            return report(survives(publisher, subscriberJvms));
         }
     }
 
     /** Fills one JVM after the other, because nodes time out if too many start at once. */
     private List<Worker<Subscribers>> startChildren(Harness harness, String seed) {
-        List<Worker<Subscribers>> crowds = new ArrayList<>();
+        List<Worker<Subscribers>> subscriberJvms = new ArrayList<>();
         int jvms = Math.min(SUBSCRIBER_JVMS, options.children());
         SlowPolicy policy = options.policy();
         for (int i = 0; i < jvms; i++) {
             int count = (options.children() + jvms - 1 - i) / jvms;
             String prefix = "child-" + i;
-            Worker.Command<Subscribers> start = crowd -> crowd.start(prefix, count, seed, policy);
-            crowds.add(harness.startWorker("crowd-" + i, Jvm.tuned("-Xmx2g", Jvm.C1_ONLY), Subscribers::new));
-            crowds.get(i).measure(start.asQuery(), START_TIMEOUT);
+            Worker.Command<Subscribers> start = jvm -> jvm.start(prefix, count, seed, policy);
+            subscriberJvms.add(harness.startWorker("crowd-" + i, Jvm.tuned("-Xmx2g", Jvm.C1_ONLY), Subscribers::new));
+            subscriberJvms.get(i).measure(start.asQuery(), START_TIMEOUT);
         }
-        return crowds;
+        return subscriberJvms;
     }
 
     /** The behaviour of the children in a phase. */
@@ -74,14 +74,14 @@ public final class OverloadBench {
     }
 
     @SuppressWarnings("EnumOrdinal") // the steps run in declaration order
-    private boolean survives(Worker<OverloadedNode> publisher, List<Worker<Subscribers>> crowds) {
+    private boolean survives(Worker<OverloadedNode> publisher, List<Worker<Subscribers>> subscriberJvms) {
         try {
             for (Step step : Step.values()) {
                 watcher.doing(
                         step.ordinal(),
                         Step.values().length,
                         "children " + step.name().toLowerCase(Locale.ROOT));
-                prepare(step, crowds);
+                prepare(step, subscriberJvms);
                 phases.add(phase(step, publisher));
             }
 
@@ -95,20 +95,20 @@ public final class OverloadBench {
         }
     }
 
-    private static void prepare(Step step, List<Worker<Subscribers>> crowds) {
+    private static void prepare(Step step, List<Worker<Subscribers>> subscriberJvms) {
         switch (step) {
-            case FAST -> setDelay(crowds, 0);
-            case SLOW -> setDelay(crowds, SLOW_NANOS);
-            case FROZEN -> crowds.forEach(crowd -> crowd.process().freeze());
+            case FAST -> setDelay(subscriberJvms, 0);
+            case SLOW -> setDelay(subscriberJvms, SLOW_NANOS);
+            case FROZEN -> subscriberJvms.forEach(jvm -> jvm.process().freeze());
             case THAWED -> {
-                crowds.forEach(crowd -> crowd.process().thaw());
-                setDelay(crowds, 0);
+                subscriberJvms.forEach(jvm -> jvm.process().thaw());
+                setDelay(subscriberJvms, 0);
             }
         }
     }
 
-    private static void setDelay(List<Worker<Subscribers>> crowds, long nanos) {
-        Worker.runAll(crowds, crowd -> crowd.setDelay(nanos));
+    private static void setDelay(List<Worker<Subscribers>> subscriberJvms, long nanos) {
+        Worker.runAll(subscriberJvms, jvm -> jvm.setDelay(nanos));
     }
 
     private OverloadReport.Phase phase(Step step, Worker<OverloadedNode> publisher) {

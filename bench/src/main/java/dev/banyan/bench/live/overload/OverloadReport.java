@@ -6,14 +6,11 @@ import dev.banyan.server.cli.text.Format;
 import java.util.List;
 
 /**
- * What {@code bench overload} found.
+ * The results of {@code bench overload}. The memory figures are the publisher's peaks.
  *
- * @param survived whether the publisher's process lived to the end: memory did not run out
- * @param heapBytesMax most heap in use at the publisher, garbage included
- * @param keptBytesMax most heap in use after a collection
- * @param directBytesMax most memory outside the heap
- * @param heapLimitBytes what its JVM was given
- * @param phases in their order
+ * @param survived whether the publisher's process ran to the end, without running out of memory
+ * @param heapBytesMax the heap in use, including garbage
+ * @param keptBytesMax the heap in use after a garbage collection
  */
 public record OverloadReport(
         boolean survived,
@@ -31,11 +28,10 @@ public record OverloadReport(
     }
 
     /**
-     * A part of the test.
+     * One phase.
      *
-     * @param name what the children do
-     * @param publishedPerSecond messages the publisher's node took
-     * @param childrenLeft of the publisher's node at the end
+     * @param name the behaviour of the children
+     * @param childrenLeft the children that were still attached at its end
      */
     public record Phase(
             String name,

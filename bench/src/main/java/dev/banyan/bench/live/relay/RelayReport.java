@@ -6,6 +6,7 @@ import dev.banyan.bench.live.Machine;
 import dev.banyan.bench.live.Summary;
 import dev.banyan.server.cli.text.Format;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -14,12 +15,10 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What {@code bench relay} found.
+ * The results of {@code bench relay}.
  *
- * @param cpuToNio the worst cell's median of Banyan's CPU per GB over that of the bare NIO relay in the same round; null unless both ran
- * @param cells one per combination
- * @param rounds turns of each contestant in each cell
- * @param windowSeconds measured in each turn
+ * @param cpuToNio the highest median of Banyan's {@link Figures#cpuToNio} in any cell; null unless both relays ran
+ * @param rounds the number of turns of each contestant in each cell
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record RelayReport(
@@ -30,25 +29,17 @@ public record RelayReport(
         cells = List.copyOf(cells);
     }
 
-    /**
-     * One combination of size and fan-out.
-     *
-     * @param sizeBytes of a message
-     * @param fanOut children of the relay
-     * @param contestants figures by name, in the order of their turns
-     */
+    /** One combination of message size and fan-out. The contestants are in the order of their turns. */
     public record Cell(int sizeBytes, int fanOut, Map<String, Figures> contestants) {
         public Cell {
-            contestants = java.util.Collections.unmodifiableMap(new LinkedHashMap<>(contestants));
+            contestants = Collections.unmodifiableMap(new LinkedHashMap<>(contestants));
         }
     }
 
     /**
-     * One contestant in one cell.
+     * The {@linkplain RelayTurn figures} of one contestant in one cell.
      *
-     * @param cpuSecondsPerGb of the relay's process, per GB that came to it
-     * @param megabytesPerSecond that came to it
-     * @param cpuToNio its CPU per GB over that of the bare NIO relay in the same round; null unless that ran
+     * @param cpuToNio its CPU time per GB divided by that of the NIO relay in the same round; null unless that relay ran
      */
     @JsonInclude(JsonInclude.Include.NON_NULL)
     public record Figures(
@@ -85,10 +76,8 @@ public record RelayReport(
 
     private static Figures figures(List<RelayTurn> own, @Nullable List<RelayTurn> nio) {
         return new Figures(
-                Summary.of(own.stream().map(RelayTurn::cpuSecondsPerGb).toList())
-                        .rounded(DIGITS),
-                Summary.of(own.stream().map(RelayTurn::megabytesPerSecond).toList())
-                        .rounded(0),
+                Summary.of(own, RelayTurn::cpuSecondsPerGb, DIGITS),
+                Summary.of(own, RelayTurn::megabytesPerSecond, 0),
                 nio == null ? null : Summary.of(ratios(own, nio)).rounded(DIGITS));
     }
 

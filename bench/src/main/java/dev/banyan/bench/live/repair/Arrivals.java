@@ -7,14 +7,14 @@ import java.util.concurrent.TimeUnit;
 
 /** The arrival times of the messages of one run at one subscriber. Thread-safe. */
 final class Arrivals {
-    private static final int CAPACITY_FIRST = 1 << 16;
+    private static final int INITIAL_CAPACITY = 1 << 16;
     /** About ten minutes at the default rate. Later messages are counted, but their times are not recorded. */
     private static final int CAPACITY_MAX = 1 << 24;
 
     private long first;
     private SequenceCheck sequence = new SequenceCheck(0);
     /** Arrival times, indexed by the number minus {@code first}; 0 if the message has not arrived. */
-    private long[] nanos = new long[CAPACITY_FIRST];
+    private long[] nanos = new long[INITIAL_CAPACITY];
 
     private boolean armed;
     private long lastNanos;

@@ -9,18 +9,13 @@ import java.util.List;
 import java.util.function.ToLongFunction;
 
 /**
- * What {@code bench repair} found. Counts are summed over subscribers and runs.
+ * The results of {@code bench repair} for one role. Counts are summed over subscribers and runs.
  *
- * @param lost messages that did not come
- * @param repeated messages that came again
- * @param reordered messages that came after later ones
- * @param falseReceipts receipts that said that all have a message which never came to the application of somebody it does not name as departed,
- *     or came after a pause of more than 100 ms
- * @param receiptsAheadMillis how long before its message came to the last application a receipt came, at most; no fault, since receipts
- *     speak of the logs of nodes, which applications work off
- * @param missingReceipts receipts that did not come
- * @param longestStallMillis of any subscriber: the longest time without a message from just before the fault on
- * @param stallMillisOf9In10 nine of ten runs had none longer than this
+ * @param falseReceipts see {@link Arrivals#falselyConfirmed}; an idle time of up to 100 ms is tolerated
+ * @param receiptsAheadMillis the longest time by which a receipt preceded its message at a listener; this is no defect,
+ *     because a receipt covers a node's log, which the listener reads later
+ * @param longestStallMillis for each run, the longest time without a message at any subscriber, from just before the fault
+ * @param stallMillisOf9In10 the 90th percentile of those times
  */
 public record RepairReport(
         String fault,
@@ -38,7 +33,7 @@ public record RepairReport(
         int sizeBytes,
         long perSecond,
         Machine machine) {
-    private static final double MOST = 0.9;
+    private static final double STALL_QUANTILE = 0.9;
 
     public RepairReport {
         runs = List.copyOf(runs);
@@ -47,12 +42,9 @@ public record RepairReport(
     /**
      * One run.
      *
-     * @param victim the node the fault happened to
-     * @param orphans its children then
-     * @param published messages, over the whole run
-     * @param receipts that came
-     * @param noticedMillis from the fault until the last of the orphans knew of it
-     * @param attachedMillis from the fault until the last of them had its new parent
+     * @param orphans the number of the victim's children at the time of the fault
+     * @param noticedMillis from the fault until the last orphan had detected it
+     * @param attachedMillis from the fault until the last orphan had a new parent
      */
     public record Run(
             String victim,
@@ -86,7 +78,7 @@ public record RepairReport(
                         1),
                 sum(runs, Run::missingReceipts),
                 Summary.of(stalls).rounded(1),
-                Summary.round(stalls.get((int) Math.ceil(MOST * stalls.size()) - 1), 1),
+                Summary.round(stalls.get((int) Math.ceil(STALL_QUANTILE * stalls.size()) - 1), 1),
                 runs,
                 options.nodes(),
                 options.fanOut(),

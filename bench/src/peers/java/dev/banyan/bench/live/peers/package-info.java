@@ -1,8 +1,8 @@
 /**
- * The systems that {@code bench fanout} puts beside Banyan; built by the Maven profile {@code peers}, since each needs libraries that nothing else
- * here does.
+ * The third-party contestants of {@code bench fanout} and {@code bench node}. Only the Maven profile {@code peers}
+ * builds them, because they need further libraries.
  *
- * <p>Flows in: messages of the benchmark. Flows out: the same at every subscriber. Must not be here: any measuring.
+ * <p>Must not be here: any measuring code.
  */
 @NullMarked
 package dev.banyan.bench.live.peers;
