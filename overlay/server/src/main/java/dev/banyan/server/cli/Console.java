@@ -112,7 +112,6 @@ public final class Console {
                 new Features(false, false, DEFAULT_COLUMNS, false, StandardCharsets.UTF_8));
     }
 
-    /** The console of this process. */
     public static Console ofProcess() {
         FileInputStream stdout = new FileInputStream(FileDescriptor.out);
         return new Console(
@@ -124,7 +123,6 @@ public final class Console {
                 () -> unreadBytes(stdout));
     }
 
-    /** The environment variables of the command. */
     public Map<String, String> environment() {
         return environment;
     }
@@ -151,12 +149,10 @@ public final class Console {
         return unreadBytes.getAsLong();
     }
 
-    /** Returns whether stdout is a terminal. */
     public boolean outIsTerminal() {
         return features.outTerminal();
     }
 
-    /** Returns whether stderr is a terminal. */
     public boolean errIsTerminal() {
         return features.errTerminal();
     }
@@ -262,7 +258,7 @@ public final class Console {
         return features.charset().equals(StandardCharsets.UTF_8) ? json : asciiOnly(json);
     }
 
-    /** Parsers expect UTF-8, and another encoding would also replace characters with question marks. */
+    /** Escapes all but ASCII: parsers expect UTF-8, and another encoding could turn characters into question marks. */
     private static String asciiOnly(String json) {
         StringBuilder ascii = new StringBuilder();
         json.chars()
@@ -306,10 +302,12 @@ public final class Console {
      * Like {@link #progress(String, long)}, but without a terminal it prints a line every 10 %. Set the
      * {@linkplain Progress#remark remark} before reporting the bytes that it belongs to.
      *
-     * @param rateOf a suffix for the rate in those lines; may be empty
+     * @param rateSuffix follows the rate in those lines; may be empty
      */
-    public Progress steadyProgress(String task, long totalBytes, String rateOf) {
-        return features.errTerminal() ? progress(task, totalBytes) : new ProgressLog(this, task, totalBytes, rateOf);
+    public Progress steadyProgress(String task, long totalBytes, String rateSuffix) {
+        return features.errTerminal()
+                ? progress(task, totalBytes)
+                : new ProgressLog(this, task, totalBytes, rateSuffix);
     }
 
     private Progress progress(String task, long total, LongFunction<String> amount) {
@@ -321,9 +319,9 @@ public final class Console {
                 err, features.columns(), task, total, new ProgressText(amount), () -> progressShown = false);
     }
 
-    /** Erases the progress bar, which reappears with its next update. A single write prevents interleaving. */
-    private void line(PrintStream stream, String line, boolean watched) {
-        String prefix = watched && progressShown ? "\r" + " ".repeat(features.columns() - 1) + "\r" : "";
+    /** Erases the progress bar before the line. The bar reappears with its next update. A single write prevents interleaving. */
+    private void line(PrintStream stream, String line, boolean isTerminal) {
+        String prefix = isTerminal && progressShown ? "\r" + " ".repeat(features.columns() - 1) + "\r" : "";
         stream.print(prefix + line + System.lineSeparator());
         stream.flush();
     }

@@ -4,10 +4,8 @@ import java.util.Map;
 
 /** The exit codes of commands. */
 public final class ExitCode {
-    /** The command succeeded. */
     public static final int OK = 0;
 
-    /** The command failed. */
     public static final int FAILED = 1;
 
     /** The arguments or the configuration are invalid. */

@@ -20,7 +20,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
 
 /** Reports a failure in one line on stderr, and returns its exit code. */
 public final class Failures {
-    /** The commands for words that users guess. The word with the most similar spelling does something else. */
+    /** Suggestions for commands that users often guess, where the most similar spelling would suggest the wrong one. */
     private static final Map<String, String> GUESSES = Map.ofEntries(
             Map.entry("banyan deployment rollback", "'banyan rollback'"),
             Map.entry("banyan deployment cancel", "'banyan rollback' or 'banyan deployment pause'"),
@@ -116,7 +116,7 @@ public final class Failures {
                 .findFirst();
     }
 
-    /** Picocli lists both the Java names of an enum's constants and their documented names. */
+    /** Lists only the documented values of an enum. Picocli would add the Java names of its constants. */
     private static String withDocumentedValues(ParameterException error) {
         String message = String.valueOf(error.getMessage());
         ArgSpec argument = error.getArgSpec();

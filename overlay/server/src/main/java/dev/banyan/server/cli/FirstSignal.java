@@ -8,7 +8,7 @@ public class FirstSignal implements Signals.Receiver {
     /**
      * The same signal within this time is a duplicate: timeout(1), for example, signals the process and then its group.
      */
-    private static final Duration ECHO = Duration.ofMillis(500);
+    private static final Duration DUPLICATE_WINDOW = Duration.ofMillis(500);
 
     private final Signals signals;
     private final LongSupplier nanoClock;
@@ -27,7 +27,7 @@ public class FirstSignal implements Signals.Receiver {
     public final void received(String name, int number) {
         if (isFirst(name)) {
             receiver.received(name, number);
-        } else if (!isEcho(name)) {
+        } else if (!isDuplicate(name)) {
             signals.halt(ExitCode.ofSignal(number));
         }
     }
@@ -41,7 +41,7 @@ public class FirstSignal implements Signals.Receiver {
         return true;
     }
 
-    private synchronized boolean isEcho(String name) {
-        return name.equals(first) && nanoClock.getAsLong() - firstNanos < ECHO.toNanos();
+    private synchronized boolean isDuplicate(String name) {
+        return name.equals(first) && nanoClock.getAsLong() - firstNanos < DUPLICATE_WINDOW.toNanos();
     }
 }

@@ -10,9 +10,9 @@ public final class Interruptible {
     /**
      * Runs a wait that throws {@link CommandFailedException} when its thread is interrupted.
      *
-     * @param continues the message after a signal
+     * @param message the error after a signal, which says that the work continues
      */
-    public static <T> T await(Signals signals, String continues, Supplier<T> wait) {
+    public static <T> T await(Signals signals, String message, Supplier<T> wait) {
         AtomicInteger signal = new AtomicInteger();
         Thread waiting = Thread.currentThread();
         signals.redirect(new FirstSignal(signals, System::nanoTime, (name, number) -> {
@@ -25,7 +25,7 @@ public final class Interruptible {
             if (signal.get() == 0) {
                 throw e;
             }
-            throw new CommandFailedException(continues, ExitCode.ofSignal(signal.get()));
+            throw new CommandFailedException(message, ExitCode.ofSignal(signal.get()));
         } finally {
             Thread.interrupted();
         }

@@ -9,9 +9,7 @@ import org.slf4j.LoggerFactory;
 
 /** The values of {@code --log-level}. Logs go to stderr. */
 public enum LogLevel {
-    /** Nothing at all. */
     off(Level.OFF),
-    /** Failures. */
     error(Level.ERROR),
     /** Conditions that may need attention. */
     warn(Level.WARN),
@@ -19,7 +17,6 @@ public enum LogLevel {
     info(Level.INFO),
     /** Details and causes. Commands that fail show their stack trace. */
     debug(Level.DEBUG),
-    /** Everything. */
     trace(Level.TRACE);
 
     /** Whether a level has been set in this process. Until then, {@link LogSetup} sets warn. */
@@ -41,7 +38,6 @@ public enum LogLevel {
         ((Logger) LoggerFactory.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME)).setLevel(level);
     }
 
-    /** Returns the level with this name, if there is one. */
     public static Optional<LogLevel> named(String name) {
         return Arrays.stream(values())
                 .filter(level -> level.name().equals(name))
@@ -63,8 +59,8 @@ public enum LogLevel {
         applyAtMost("org.apache.pekko.io.TcpListener", off);
     }
 
-    private void applyAtMost(String logger, LogLevel most) {
-        Level quieter = most.level.isGreaterOrEqual(level) ? most.level : level;
+    private void applyAtMost(String logger, LogLevel limit) {
+        Level quieter = limit.level.isGreaterOrEqual(level) ? limit.level : level;
         ((Logger) LoggerFactory.getLogger(logger)).setLevel(showsStackTraces() ? null : quieter);
     }
 

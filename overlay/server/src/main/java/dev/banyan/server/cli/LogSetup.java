@@ -31,7 +31,7 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
 
     @Override
     public ExecutionStatus configure(LoggerContext loggers) {
-        // Its debug output has URLs and headers, with their credentials.
+        // The debug output of Apache HttpClient has URLs and headers, with their credentials.
         for (String prefix : List.of("", "banyan.shaded.")) {
             // The build would relocate the name if it were one literal.
             loggers.getLogger(prefix + String.join(".", "org", "apache", "hc")).setLevel(Level.OFF);

@@ -15,9 +15,8 @@ public interface Progress extends AutoCloseable {
     default void total(long bytes) {}
 
     /** Replaces the short text next to the progress. */
-    default void remark(String words) {}
+    default void remark(String text) {}
 
-    /** Ends the display. */
     @Override
     default void close() {}
 }

@@ -13,9 +13,9 @@ final class ProgressLine implements Progress {
     private final ProgressBar bar;
     private final Line line;
     private final ProgressText text;
-    private final Runnable closed;
+    private final Runnable onClose;
 
-    /** Makes close() idempotent. The library calls it only if the bar has been drawn, so this class calls it too. */
+    /** Makes close() idempotent. The library closes its consumer only if it has drawn the bar, so ProgressLine closes it too. */
     private static final class Line extends ConsoleProgressBarConsumer {
         private volatile boolean ended;
 
@@ -32,8 +32,8 @@ final class ProgressLine implements Progress {
         }
     }
 
-    ProgressLine(PrintStream terminal, int columns, String task, long total, ProgressText text, Runnable closed) {
-        this.closed = closed;
+    ProgressLine(PrintStream terminal, int columns, String task, long total, ProgressText text, Runnable onClose) {
+        this.onClose = onClose;
         this.text = text;
         line = new Line(terminal, columns - 1);
         bar = new ProgressBarBuilder()
@@ -63,14 +63,14 @@ final class ProgressLine implements Progress {
     }
 
     @Override
-    public void remark(String words) {
-        bar.setExtraMessage(words);
+    public void remark(String remark) {
+        bar.setExtraMessage(remark);
     }
 
     @Override
     public void close() {
         bar.close();
         line.close();
-        closed.run();
+        onClose.run();
     }
 }

@@ -10,17 +10,17 @@ final class ProgressLog implements Progress {
     private final Console console;
     private final String task;
     private long totalBytes;
-    private final String rateOf;
+    private final String rateSuffix;
     private long startNanos = System.nanoTime();
-    private String words = "";
+    private String remark = "";
     private int shown;
 
-    /** @param rateOf a suffix for the rate; may be empty */
-    ProgressLog(Console console, String task, long totalBytes, String rateOf) {
+    /** @param rateSuffix follows the rate; may be empty */
+    ProgressLog(Console console, String task, long totalBytes, String rateSuffix) {
         this.console = console;
         this.task = task;
         this.totalBytes = totalBytes;
-        this.rateOf = rateOf;
+        this.rateSuffix = rateSuffix;
     }
 
     @Override
@@ -30,7 +30,7 @@ final class ProgressLog implements Progress {
             shown = step;
             double perSecond = bytes * 1e9 / Math.max(1, System.nanoTime() - startNanos);
             console.note(task + ": " + step * 100 / STEPS + " %, " + Format.bytes(Math.round(perSecond)) + "/s"
-                    + (rateOf.isEmpty() ? "" : " " + rateOf) + (words.isEmpty() ? "" : ", " + words));
+                    + (rateSuffix.isEmpty() ? "" : " " + rateSuffix) + (remark.isEmpty() ? "" : ", " + remark));
         }
     }
 
@@ -46,7 +46,7 @@ final class ProgressLog implements Progress {
 
     /** Shown with the next line. */
     @Override
-    public void remark(String words) {
-        this.words = words;
+    public void remark(String remark) {
+        this.remark = remark;
     }
 }

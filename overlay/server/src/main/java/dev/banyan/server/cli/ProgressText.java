@@ -83,7 +83,7 @@ final class ProgressText implements ProgressBarRenderer {
                         .collect(Collectors.joining());
     }
 
-    /** Includes the gap before the text. */
+    /** Returns the width of a part, including the gap before it. */
     private static int length(String text) {
         return text.isEmpty() ? 0 : text.length() + 2;
     }

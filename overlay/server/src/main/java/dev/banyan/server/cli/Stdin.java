@@ -22,7 +22,7 @@ public final class Stdin extends FilterInputStream {
 
     static OptionalInt modeOf(Path descriptor) {
         try {
-            // Shells pass a here-document as a private file that they have unlinked.
+            // Ignore a here-document, which shells pass as an unlinked private file.
             return Files.isRegularFile(descriptor) && UnixAttributes.linkCount(descriptor) > 0
                     ? OptionalInt.of(FileModes.of(descriptor))
                     : OptionalInt.empty();

@@ -1,7 +1,6 @@
 /**
- * The command line. This package has what all commands share: the {@link dev.banyan.server.cli.Console}, progress display, error
- * reporting, exit codes, logging and signals. The commands are in the subpackages {@code node}, {@code transfer}, {@code download},
- * {@code messaging} and {@code inspect}.
+ * The command line. This package has the parts that all commands share: the {@link dev.banyan.server.cli.Console}, progress
+ * display, error reporting, exit codes, logging and signals. The commands are in the subpackages, by feature.
  *
  * <p>Commands read their arguments, a node's configuration file and the responses of its admin API. They write results to stdout and
  * everything else to stderr. The behaviour of a node does not belong here: commands only start a node or call one.

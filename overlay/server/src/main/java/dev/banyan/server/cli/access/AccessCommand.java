@@ -139,7 +139,7 @@ public final class AccessCommand {
                         + "' already exists; choose another name, or pass --replace, which invalidates its token");
             }
             former.ifPresent(options::requireLimitsOf);
-            // First, so that no grant exists without a record.
+            // The audit entry is written first, so that no grant exists without one.
             audit(
                     directory,
                     exists ? "replace grant" : "create grant",

@@ -135,7 +135,7 @@ final class GrantOptions {
         if (where.isEmpty() != allMembers) {
             throw new IllegalArgumentException("pass either --where, such as --where role=web, or --all-members");
         }
-        // The options reject selectors that a deployment cannot record.
+        // DeployOptions rejects selectors that a deployment cannot record.
         return allMembers
                 ? ""
                 : DeployOptions.defaults()

@@ -7,7 +7,7 @@ import java.util.stream.Stream;
 /**
  * An OIDC issuer at which anyone can obtain tokens, with any audience, branch or environment.
  *
- * @param owners the claims that other customers cannot choose; the first is the usual one
+ * @param owners the claims that identify a customer, and that others cannot forge; error messages suggest the first
  */
 record HostedIssuer(String name, String url, List<String> owners) {
     private static final List<HostedIssuer> ALL = List.of(
@@ -60,7 +60,7 @@ record HostedIssuer(String name, String url, List<String> owners) {
         }
     }
 
-    /** A subject has the form {@code CLAIM:VALUE:...}, and its parts can be customised. */
+    /** Whether a pattern restricts a claim to one customer. The claim {@code sub} has the form {@code CLAIM:VALUE:...}. */
     private boolean fixesOwner(String claim, String pattern) {
         if (!claim.equals("sub")) {
             return owners.contains(claim) && pattern.matches("[^*/]+(/.*)?");

@@ -99,7 +99,7 @@ abstract class AdminConnection {
         }
     }
 
-    /** As {@link #get}, for the progress of something that is known to exist. */
+    /** As {@link #get}, for the progress of an operation. A remote request waits while a restarted node rejoins its group. */
     <T> T poll(String target, Class<T> type) {
         return get(target, type);
     }

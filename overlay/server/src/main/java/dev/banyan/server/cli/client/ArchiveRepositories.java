@@ -21,7 +21,7 @@ final class ArchiveRepositories {
 
     private ArchiveRepositories() {}
 
-    /** @param tags those of the command; empty to use the names in the archive */
+    /** @param tags the values of {@code --tag}; empty to use the names in the archive */
     static List<String> of(SourceContent archive, List<String> tags, UnaryOperator<PushedName> onNode) {
         return (tags.isEmpty() ? namesIn(archive) : tags)
                 .stream()

@@ -7,13 +7,15 @@ import dev.banyan.server.admin.json.DeploymentHistory;
 import dev.banyan.server.admin.json.DeploymentReport;
 import dev.banyan.server.admin.json.GenerationLine;
 import dev.banyan.server.admin.request.DeployRequest;
+import dev.banyan.server.admin.request.DeployUploadRequest;
 import dev.banyan.server.admin.request.PromoteRequest;
+import dev.banyan.server.admin.upload.UploadDescription;
 import dev.banyan.server.mirror.pushed.PushedName;
 import java.net.HttpURLConnection;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The admin API calls for deployments. See {@link AdminClient} for threads and errors. */
@@ -49,31 +51,33 @@ public final class DeploymentClient {
                 .orElse("");
     }
 
-    /** A deployment or a promotion that has not been sent. */
-    public interface Rollout {
-        DeploymentReport start();
-
-        DeploymentPlan plan();
-    }
+    /** A deployment or a promotion that has not been sent. Each supplier sends it: for real, or as a dry run. */
+    public record Rollout(Supplier<DeploymentReport> start, Supplier<DeploymentPlan> plan) {}
 
     private Rollout posting(String path, Record request, Record dryRun) {
-        return new Rollout() {
-            @Override
-            public DeploymentReport start() {
-                return connection.postDeferred(path + query(), request, DeploymentReport.class);
-            }
+        return new Rollout(
+                () -> connection.postDeferred(path + query(), request, DeploymentReport.class),
+                () -> connection.postDeferred(path + query(), dryRun, DeploymentPlan.class));
+    }
 
-            @Override
-            public DeploymentPlan plan() {
-                return connection.postDeferred(path + query(), dryRun, DeploymentPlan.class);
-            }
-        };
+    /** The node keeps the upload of a dry run, so that the deployment need not repeat it. */
+    private <T> T upload(Path file, String name, DeployOptions options, boolean dryRun, Class<T> type) {
+        return new Uploader(connection.remote().orElseThrow(), UploadDescription.Purpose.DEPLOY, query(), name)
+                .execute(
+                        () -> UploadSource.version(file, options.directory()),
+                        content -> List.of(name),
+                        "/v1/deploy",
+                        id -> DeployUploadRequest.of(id, name, options, dryRun),
+                        type);
     }
 
     /** Prepares a deployment. The path must be absolute. A remote node receives the content as an upload. */
     public Rollout deployment(Path file, String name, DeployOptions options) {
         if (isRemote()) {
-            return new UploadedRollout(connection.remote().orElseThrow(), query(), file, name, withImageNames(options));
+            DeployOptions remote = withImageNames(options);
+            return new Rollout(
+                    () -> upload(file, name, remote, false, DeploymentReport.class),
+                    () -> upload(file, name, remote, true, DeploymentPlan.class));
         }
         return posting(
                 "/v1/deploy",
@@ -103,16 +107,6 @@ public final class DeploymentClient {
     /** Whether the node is remote, so that failed requests have already been repeated. */
     public boolean isRemote() {
         return connection.remote().isPresent();
-    }
-
-    /** See {@link AdminClient#waitAtMost}. */
-    public void waitAtMost(Optional<Duration> limit) {
-        connection.waitAtMost(limit);
-    }
-
-    /** See {@link AdminClient#remaining}. */
-    public Optional<Duration> remaining(Optional<Duration> limit) {
-        return connection.remaining(limit);
     }
 
     public List<DeploymentReport> list() {

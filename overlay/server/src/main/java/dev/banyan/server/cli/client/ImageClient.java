@@ -21,8 +21,8 @@ public final class ImageClient {
     /**
      * A tar archive.
      *
-     * @param content is read once. It may throw {@link UncheckedIOException}
-     * @param file has the same bytes, if they are in a regular file
+     * @param content the archive, which is read once and may throw {@link UncheckedIOException}
+     * @param file the regular file that has the same bytes, if there is one
      */
     public record Archive(InputStream content, Optional<Path> file) {}
 

@@ -31,7 +31,7 @@ final class RemoteConnection extends AdminConnection {
     /** Request timeout, too many requests, and the failures of a restarting node or of a gateway in front of it. */
     private static final Set<Integer> TRANSIENT = Set.of(408, 429, 502, 503, 504);
 
-    /** The codes of such failures, for a response whose status has already been sent. */
+    /** The error codes of transient failures that the node reports in the body, after it has sent a success status. */
     private static final Set<String> TRANSIENT_CODES = Set.of("unavailable", UploadException.Reason.TOO_MANY.code());
 
     /** @param code identifies the cause; null for most errors */

@@ -122,7 +122,7 @@ final class RemoteTransport {
         }
     }
 
-    /** Returns the response if the node refuses to create a session. */
+    /** Creates a session if the grant needs one. Returns the response only if the node refuses. */
     private synchronized Optional<Response> requireSession() throws IOException {
         if (token.secret().isPresent() || session != null) {
             return Optional.empty();

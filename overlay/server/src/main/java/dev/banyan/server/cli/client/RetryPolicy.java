@@ -36,7 +36,7 @@ final class RetryPolicy {
     private Optional<Long> startNanos = Optional.empty();
     private boolean hasResponded;
     private boolean isOutageNoted;
-    private String awaited = "";
+    private String notedWaitReason = "";
 
     RetryPolicy(LongSupplier nanoClock, Consumer<Duration> pause, Consumer<String> notes) {
         this.nanoClock = nanoClock;
@@ -62,7 +62,7 @@ final class RetryPolicy {
         return timeout.map(limit -> limit.minus(startNanos.map(this::since).orElse(Duration.ZERO)));
     }
 
-    /** Returns the time for which the node may be silent. A short limit shortens this too, but leaves a busy node time to respond. */
+    /** Returns the read timeout. A shorter limit reduces it, but not below the time that a busy node needs to respond. */
     synchronized Duration readTimeout() {
         return timeout.filter(limit -> limit.compareTo(HttpsRoute.READ_TIMEOUT) < 0)
                 .map(limit -> Collections.max(List.of(limit, AdminConnection.RESPONSE_TIMEOUT)))
@@ -107,7 +107,7 @@ final class RetryPolicy {
         return Optional.of(INTERVAL);
     }
 
-    /** Pauses if the node may still be rejoining its group after an outage, and returns whether it may. */
+    /** Pauses and returns true if the node may still be rejoining its group after an outage. */
     boolean awaitRejoin() {
         synchronized (this) {
             if (outageEndNanos
@@ -128,8 +128,8 @@ final class RetryPolicy {
                 throw new CommandFailedException(
                         "timed out, and nothing was changed: " + reason + "; retry, or raise --timeout");
             }
-            if (!awaited.equals(reason)) {
-                awaited = reason;
+            if (!notedWaitReason.equals(reason)) {
+                notedWaitReason = reason;
                 notes.accept(reason + "; waiting");
             }
         }

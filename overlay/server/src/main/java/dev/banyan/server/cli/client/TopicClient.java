@@ -22,7 +22,7 @@ public final class TopicClient {
     /**
      * Publishes all messages, and returns the node's final report, which has their number.
      *
-     * @param parameters those of the request; a node of an earlier release rejects any that it does not know
+     * @param parameters the query parameters; a node of an earlier release rejects any that it does not know
      * @param onAcknowledged unless {@code ack} is {@code sent}, called for each message in order, on another thread
      */
     public PublishReport publish(

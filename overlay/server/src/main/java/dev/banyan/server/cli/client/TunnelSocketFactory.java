@@ -127,7 +127,7 @@ final class TunnelSocketFactory extends SSLSocketFactory {
             throw exchange.closed();
         }
 
-        /** A write blocks without limit while the peer does not read. */
+        /** Closes the socket when a write times out. A write would otherwise block for as long as the peer does not read. */
         @Override
         public OutputStream getOutputStream() throws IOException {
             return new FilterOutputStream(super.getOutputStream()) {

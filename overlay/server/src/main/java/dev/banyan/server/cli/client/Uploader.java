@@ -89,7 +89,7 @@ final class Uploader {
             String path,
             Function<String, Record> request,
             Class<T> type) {
-        // Before the content is read, which may take long.
+        // Check the token before reading the content, which may take long.
         connection.authenticate();
         try (UploadSource source = opener.open()) {
             ChunkIndex index = ChunkIndex.of(source.content());
@@ -109,7 +109,7 @@ final class Uploader {
             throw new CommandFailedException("the node at " + connection.address() + " has lost the upload "
                     + ATTEMPTS_MAX + " times; check in its log whether it keeps restarting");
         } catch (IOException | UncheckedIOException | IllegalArgumentException e) {
-            // The scanner words its errors for a node that sends.
+            // The messages of the directory scanner assume a node that sends a file; adapt them to this command.
             throw new CommandFailedException(
                     String.valueOf(e.getMessage())
                             .replace(", who runs this node,", "")
@@ -118,7 +118,7 @@ final class Uploader {
         }
     }
 
-    /** The node calls an archive "it", because only the client knows its name. */
+    /** Parses the response. Adds the name of an archive to an error, because only the client knows the name. */
     private <T> T result(Response response, Class<T> type) {
         String error = RemoteConnection.Failure.in(response).error();
         if (purpose == Purpose.PUSH && error != null && response.status() != HttpURLConnection.HTTP_UNAUTHORIZED) {

@@ -90,23 +90,20 @@ final class DeployArguments {
         }
     }
 
-    /** See {@link LabelCheck#beforeRecording}. */
-    void checkSelector(Console console, AdminClient client) {
-        if (!allMembers) {
-            TargetOptions.selector(where).ifPresent(it -> LabelCheck.beforeRecording(it, console, client));
-        }
-    }
-
-    /** Shows the plan, or starts the rollout and follows it. */
+    /** Checks the selector. Then shows the plan, or starts the rollout and follows it. */
     void execute(
             Console console,
             RolloutMonitor monitor,
+            AdminClient admin,
             DeploymentClient client,
             String name,
             DeploymentClient.Rollout request) {
-        client.waitAtMost(wait.limit());
+        if (!allMembers) {
+            TargetOptions.selector(where).ifPresent(it -> LabelCheck.beforeRecording(it, console, admin));
+        }
+        admin.waitAtMost(wait.limit());
         if (dryRun) {
-            monitor.show(request.plan());
+            monitor.show(request.plan().get());
             return;
         }
         // A plan reads all files, so it is made only if the selector may change.
@@ -115,14 +112,14 @@ final class DeployArguments {
                 && client.head(name)
                         .filter(head -> !head.selector().equals(String.join(",", where)))
                         .isPresent()) {
-            request.plan().selectorChange().ifPresent(change -> {
+            request.plan().get().selectorChange().ifPresent(change -> {
                 confirmation.require(console, change);
                 monitor.omit(change);
                 // The time that the operator has taken to answer does not count.
-                client.waitAtMost(wait.limit());
+                admin.waitAtMost(wait.limit());
             });
         }
-        DeploymentReport started = request.start();
-        monitor.follow(client, started, client.remaining(wait.limit()));
+        DeploymentReport started = request.start().get();
+        monitor.follow(client, started, admin.remaining(wait.limit()));
     }
 }

@@ -91,8 +91,8 @@ public final class DeployCommand implements Runnable {
         Path path = path(project.flatMap(ProjectFile::path));
         String deployed =
                 name != null ? name : project.map(ProjectFile::name).orElse(String.valueOf(path.getFileName()));
-        // Another path in the repository must not replace the application, even if the checkout has its name.
-        boolean isImplied = name == null
+        // Without --name, a path other than the project's must not be deployed under the project's name.
+        boolean isAmbiguous = name == null
                 && (!path.endsWith(deployed)
                         || project.flatMap(ProjectFile::path)
                                 .filter(usual -> usual.startsWith(path))
@@ -100,7 +100,7 @@ public final class DeployCommand implements Runnable {
                 && project.filter(found ->
                                 found.path().map(usual -> !usual.equals(path)).orElse(environment == null))
                         .isPresent();
-        if (isImplied) {
+        if (isAmbiguous) {
             throw new UsageException("the project file describes " + deployed + ", and " + path
                     + " is not its 'path'; add --name to say what it is");
         }
@@ -110,19 +110,20 @@ public final class DeployCommand implements Runnable {
         project.ifPresent(found -> environment = found.applyTo(spec, environment));
         DeployOptions options = arguments.options(spec, directories::options, project);
         AdminClient admin = node.localOrRemoteClient(console);
-        arguments.checkSelector(console, admin);
+
         DeploymentClient client = admin.deployments().in(environment);
         arguments.execute(
                 console,
                 new RolloutMonitor(console, new JvmSignals(), node, json),
+                admin,
                 client,
                 deployed,
                 client.deployment(path, deployed, options));
     }
 
-    private Path path(Optional<Path> build) {
+    private Path path(Optional<Path> projectPath) {
         if (file == null) {
-            return build.orElseThrow(
+            return projectPath.orElseThrow(
                     () -> new UsageException("FILE is missing; name it, or set 'path' in " + ProjectFile.NAME));
         }
         if (file.toString().isEmpty() || file.toString().equals("-")) {

@@ -2,7 +2,6 @@ package dev.banyan.server.cli.deploy;
 
 import dev.banyan.overlay.DeploymentStatus;
 import dev.banyan.overlay.MigrationDecision;
-import dev.banyan.server.admin.json.DeploymentHistory;
 import dev.banyan.server.admin.json.DeploymentReport;
 import dev.banyan.server.admin.request.EmptyRequest;
 import dev.banyan.server.admin.request.RemoveDeploymentRequest;
@@ -114,8 +113,8 @@ public final class DeploymentCommand {
         return environment != null && !environment.equalsIgnoreCase(expected);
     }
 
-    /** The environments of a name to show one by one; none if the command refers to a single one. */
-    private List<String> several(String deployment) {
+    /** Returns the environments of a deployment, or an empty list if it has only one or the command selects one. */
+    private List<String> environmentsToShow(String deployment) {
         List<String> all = environment == null ? client().environments(deployment) : List.of();
         return all.size() > 1 ? all : List.of();
     }
@@ -154,7 +153,8 @@ public final class DeploymentCommand {
         List<DeploymentReport> reports = (name == null ? client.list() : statuses(client, name))
                 .stream().map(report -> checked(client, report, checks)).toList();
         if (json) {
-            // Scripts that know no environments go on seeing the default one.
+            // A deployment with a default environment prints only that one, for scripts that are unaware of
+            // environments.
             console.printJson(
                     name == null
                                     || (reports.size() > 1
@@ -183,7 +183,7 @@ public final class DeploymentCommand {
     }
 
     private List<DeploymentReport> statuses(DeploymentClient client, String deployment) {
-        List<String> all = several(deployment);
+        List<String> all = environmentsToShow(deployment);
         return all.isEmpty()
                 ? List.of(client.status(deployment))
                 : all.stream().map(one -> client.in(one).status(deployment)).toList();
@@ -283,9 +283,9 @@ public final class DeploymentCommand {
         ResumeRequest request =
                 new ResumeRequest(ignoreOffline, Optional.ofNullable(migration).map(MigrationDecision::name));
         DeploymentClient client = client();
-        client.waitAtMost(wait.limit());
+        admin().waitAtMost(wait.limit());
         DeploymentReport resumed = client.command(deployment, "resume", request);
-        monitor().follow(client, resumed, client.remaining(wait.limit()));
+        monitor().follow(client, resumed, admin().remaining(wait.limit()));
     }
 
     @Command(
@@ -301,18 +301,14 @@ public final class DeploymentCommand {
             console.printJson(client().history(deployment));
             return;
         }
-        List<String> all = several(deployment);
+        List<String> all = environmentsToShow(deployment);
         if (all.isEmpty()) {
-            print(client().history(deployment));
+            console.print(DeploymentText.history(client().history(deployment)));
         }
         for (String one : all) {
             console.print("environment " + one);
-            print(client().in(one).history(deployment));
+            console.print(DeploymentText.history(client().in(one).history(deployment)));
         }
-    }
-
-    private void print(DeploymentHistory history) {
-        console.print(DeploymentText.history(history));
     }
 
     @Command(

@@ -75,7 +75,7 @@ final class DeploymentText {
         return counts;
     }
 
-    /** Names the members that are current on a stable version of their own. */
+    /** Names the members that count as current although their stable version differs from the desired one. */
     static List<String> otherVersions(DeploymentReport report) {
         return report.in(MemberState.CURRENT).stream()
                 .filter(member -> !version(member.version()).equals(desired(report.generation())))
@@ -195,7 +195,7 @@ final class DeploymentText {
                 .limit(CAUSES_MAX)
                 .forEach(member -> lines.add(member.name() + ": " + cause(member)));
         lines.addAll(otherVersions(report));
-        // One log is enough, because members usually fail alike. After a rollback, only the record still has it.
+        // One log is enough, because members usually fail alike. After a rollback, only the recorded failures have one.
         Stream.concat(
                         report.members().stream().map(member -> log(member.name(), member.output())),
                         report.failures().stream().map(failure -> log(failure.member(), failure.output())))

@@ -73,8 +73,8 @@ record ProjectFile(Path file, Config config) {
         }
 
         /**
-         * The file for a name, or for any name if that is null. A file that is found, rather than given, applies only to its own
-         * name.
+         * Returns the file of {@code --project}, or else searches for one. A file from the search must describe {@code name},
+         * unless that is null.
          */
         Optional<ProjectFile> find(@Nullable String name) {
             return given != null
@@ -85,15 +85,18 @@ record ProjectFile(Path file, Config config) {
         }
     }
 
-    /** Other users may write to parent directories, so a file there must be in the same repository and have the same owner. */
+    /**
+     * Finds the nearest project file. Other users may write to parent directories, so a file there must be in the same
+     * repository and have the same owner.
+     */
     static Optional<Path> search(Path directory) {
         List<Path> upwards =
                 Stream.iterate(directory, Objects::nonNull, Path::getParent).toList();
-        long below = upwards.stream()
+        long levelsToRoot = upwards.stream()
                 .takeWhile(one -> !Files.exists(one.resolve(".git")))
                 .count();
         return upwards.stream()
-                .limit(below == upwards.size() ? 1 : below + 1)
+                .limit(levelsToRoot == upwards.size() ? 1 : levelsToRoot + 1)
                 .map(one -> one.resolve(NAME))
                 .filter(file ->
                         Files.exists(file) && (directory.equals(file.getParent()) || haveSameOwner(file, directory)))
@@ -123,7 +126,7 @@ record ProjectFile(Path file, Config config) {
         return config.getString("name");
     }
 
-    /** The build, resolved against the directory of this file. */
+    /** The path of the content to deploy, resolved against the directory of this file. */
     Optional<Path> path() {
         return Optional.of("path")
                 .filter(config::hasPath)

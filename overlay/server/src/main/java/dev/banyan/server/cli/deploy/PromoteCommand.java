@@ -79,11 +79,12 @@ final class PromoteCommand implements Runnable {
                         ? DirectoryOptions.defaults()
                         : DirectoryOptions.defaults().withKeepVersions(keepVersions),
                 Optional.empty());
-        arguments.checkSelector(console, parent.admin());
+
         DeploymentClient client = parent.client().in(to);
         arguments.execute(
                 console,
                 parent.monitor(),
+                parent.admin(),
                 client,
                 deployed,
                 client.promotion(deployed, from, Optional.ofNullable(version), options));

@@ -44,7 +44,7 @@ public final class RollbackArguments {
         return projects.name(typed);
     }
 
-    /** Whether the command means a deployment. Other members can have received the same name with {@code send}. */
+    /** Whether the rollback concerns a deployment rather than a sent directory. Other members can have received the same name with {@code send}. */
     public boolean appliesTo(AdminClient client, String name, TargetOptions targets) {
         if (!targets.to().isEmpty()) {
             if (environment != null || now) {

@@ -28,12 +28,12 @@ final class ContentTarget implements AutoCloseable {
     private final @Nullable Path part;
     private volatile OutputStream out;
     private final Optional<String> digest;
-    private final MessageDigest found = Sha256.create();
+    private final MessageDigest hasher = Sha256.create();
     private @Nullable String foundDigest;
     private long bytes;
     private volatile boolean closed;
 
-    /** Closes a file that is worth keeping when a signal ends the process. */
+    /** Closes this target when a signal ends the process, so that a resumable file is kept. */
     private final Thread exitHook = new Thread(this::close);
 
     private @Nullable PartialFile partial;
@@ -57,7 +57,7 @@ final class ContentTarget implements AutoCloseable {
     }
 
     /**
-     * As {@link #stdout}, to a file. A file of this user that it replaces passes on its permissions.
+     * As {@link #stdout}, to a file. If it replaces a file of this user, it inherits the permissions of that file.
      *
      * @param isPrivate whether a new file is for this user alone
      */
@@ -65,7 +65,7 @@ final class ContentTarget implements AutoCloseable {
         FileNames.violation(String.valueOf(file.getFileName())).ifPresent(rule -> {
             throw new CommandFailedException("cannot write " + file + " (-o): " + rule);
         });
-        Path absolute = followed(file.toAbsolutePath().normalize());
+        Path absolute = resolveLink(file.toAbsolutePath().normalize());
         if (Files.isDirectory(absolute)) {
             throw new CommandFailedException(file + " is a directory (-o); give a file name");
         }
@@ -93,7 +93,7 @@ final class ContentTarget implements AutoCloseable {
     }
 
     /** Resolves a symbolic link, so that its target is replaced instead of the link. */
-    private static Path followed(Path file) {
+    private static Path resolveLink(Path file) {
         try {
             return Files.exists(file) ? file.toRealPath() : file;
         } catch (IOException e) {
@@ -154,10 +154,10 @@ final class ContentTarget implements AutoCloseable {
         }
     }
 
-    /** This can take minutes, so it must not block {@link #close}. */
+    /** Hashes the resumed part. That can take minutes, so it runs without the lock, which {@link #close} needs. */
     private void hashResumed() {
         if (part != null && bytes > 0 && digest.isPresent()) {
-            try (InputStream in = new DigestInputStream(Files.newInputStream(part), found)) {
+            try (InputStream in = new DigestInputStream(Files.newInputStream(part), hasher)) {
                 in.transferTo(OutputStream.nullOutputStream());
             } catch (IOException e) {
                 throw new CommandFailedException("cannot read " + part + ": " + e, e);
@@ -187,7 +187,7 @@ final class ContentTarget implements AutoCloseable {
                     "cannot write " + (part == null ? "to stdout" : part) + ": " + e.getMessage(), e);
         }
         if (digest.isPresent()) {
-            found.update(content, 0, length);
+            hasher.update(content, 0, length);
         }
         bytes += length;
     }
@@ -213,7 +213,7 @@ final class ContentTarget implements AutoCloseable {
         } catch (IOException e) {
             throw new CommandFailedException("cannot write " + part + ": " + e.getMessage(), e);
         }
-        found.reset();
+        hasher.reset();
         foundDigest = null;
         bytes = 0;
     }
@@ -225,7 +225,7 @@ final class ContentTarget implements AutoCloseable {
 
     private String foundDigest() {
         if (foundDigest == null) {
-            foundDigest = Sha256.text(found.digest());
+            foundDigest = Sha256.text(hasher.digest());
         }
         return foundDigest;
     }
@@ -250,7 +250,7 @@ final class ContentTarget implements AutoCloseable {
         }
     }
 
-    /** In a shared directory, another user could have prepared a file in order to read its successor. */
+    /** Copies permissions only from a file of the same owner: another user could plant a file to gain access. */
     static void inheritAccess(Path replaced, Path successor) throws IOException {
         try {
             if (Files.getOwner(replaced).equals(Files.getOwner(successor))) {
@@ -261,7 +261,7 @@ final class ContentTarget implements AutoCloseable {
         }
     }
 
-    /** Deletes the temporary file unless it was committed, or is worth keeping. */
+    /** Deletes the temporary file unless it was committed, or can be resumed. */
     @Override
     public void close() {
         closed = true;

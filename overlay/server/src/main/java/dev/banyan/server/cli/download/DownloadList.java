@@ -134,7 +134,7 @@ final class DownloadList extends AbstractList<DownloadList.Entry> {
         }
     }
 
-    /** Some file systems ignore case and Unicode normalization. */
+    /** Returns the key that detects duplicates. Some file systems ignore case and Unicode normalization. */
     private String key(Entry entry) {
         HttpUrl url = entry.url();
         return writesFiles
@@ -142,7 +142,7 @@ final class DownloadList extends AbstractList<DownloadList.Entry> {
                 : url.userInfo() + "@" + url.server() + url.target();
     }
 
-    /** Rejects a second entry with the same key unless it repeats the first. */
+    /** Returns whether a repeated entry has a digest. Throws if the entry conflicts with the first one of its key. */
     private static boolean addsDigest(Entry first, Entry second) {
         if (!first.url().equals(second.url()) || !first.name().equals(second.name())) {
             throw invalid(second.line(), "line " + first.line() + " has the same output name; change it with out=NAME");
@@ -155,7 +155,7 @@ final class DownloadList extends AbstractList<DownloadList.Entry> {
         return digest.isPresent();
     }
 
-    /** Applies only with headers. Any header may be a credential, whatever its name. */
+    /** A list with request headers must name a single server, because any header may be a credential. */
     private void requireSameServer(Entry first, Entry entry) {
         if (!options.headers().isEmpty()
                 && !entry.url().server().equals(first.url().server())) {

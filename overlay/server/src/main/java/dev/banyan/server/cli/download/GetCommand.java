@@ -192,7 +192,7 @@ public final class GetCommand implements Runnable {
         }
     }
 
-    /** Other users of this machine could not download such content themselves. */
+    /** Content that needs credentials is kept private, because other users of this machine could not download it. */
     private static boolean hasCredentials(URI uri, FetchOptions options, Netrc netrc) {
         return !Credentials.areAbsent(
                 HttpUrl.of(uri), netrc.addLogin(uri, options).headers());
@@ -289,7 +289,7 @@ public final class GetCommand implements Runnable {
     /** @param file null for stdout */
     private void get(Downloader downloader, URI uri, FetchOptions options, ContentTarget target, @Nullable Path file) {
         long startNanos = System.nanoTime();
-        // First, so that the recipients receive it during the download.
+        // The preload starts first, so that its recipients receive the content during the download.
         Optional<SendReport> preload = !targets.isGiven()
                 ? Optional.empty()
                 : Optional.of(PreloadCommand.begin(

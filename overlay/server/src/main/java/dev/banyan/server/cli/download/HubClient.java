@@ -30,7 +30,7 @@ import java.util.regex.Pattern;
  * Lists a repository with the API of the Hugging Face Hub. Blocking.
  *
  * @param endpoint the hub's URL, without a trailing slash
- * @param options of every request, with the credentials
+ * @param options the options of every request, including the credentials
  */
 record HubClient(Console console, Origin origin, String endpoint, FetchOptions options, HubReference reference) {
     private static final Pattern COMMIT = Pattern.compile("[0-9a-f]{40}");
@@ -47,7 +47,7 @@ record HubClient(Console console, Origin origin, String endpoint, FetchOptions o
     private record Page(JsonNode body, Optional<String> next) {}
 
     /**
-     * Resolves the revision to a commit, and lists that.
+     * Resolves the revision to a commit, and lists the files of the commit.
      *
      * @throws CommandFailedException if the hub refuses, its listing is invalid, or no file is selected
      */

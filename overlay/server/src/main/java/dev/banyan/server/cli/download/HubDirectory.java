@@ -23,7 +23,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
 /**
- * A directory that holds files of one commit at every moment. New files are staged until all are verified; then the outdated files are
+ * A directory that never mixes files of different commits. New files are staged until all are verified; then the outdated files are
  * deleted, and only then do the new ones appear.
  */
 final class HubDirectory {

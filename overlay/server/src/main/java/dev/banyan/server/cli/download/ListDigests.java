@@ -24,7 +24,7 @@ final class ListDigests {
     private static final Pattern IN_NAME = Pattern.compile(
             "(?i)sha256:|\\h" + LABEL + "[:=]\\H|[\\h,;|#@:][-(\\[\"']{0,2}" + ANY + "|\\h\\w++=" + BARE);
 
-    /** A further column of a table. A list of hexadecimal identifiers is part of the URL. */
+    /** A digest appended to the URL as a CSV column. A list of hexadecimal identifiers does not match. */
     private static final Pattern APPENDED =
             Pattern.compile("(?i)[,;|]\"?(?:" + LABELLED + "|(?<!\\p{XDigit}{32}.)" + BARE + ")");
 

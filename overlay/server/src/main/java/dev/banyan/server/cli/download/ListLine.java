@@ -60,7 +60,7 @@ record ListLine(HttpUrl url, Optional<String> digest, String name) {
         if (digests.size() > 1) {
             throw new IllegalArgumentException("the line has different digests; remove the wrong one");
         }
-        if (fields.name().isEmpty() && fields.digest().isEmpty() && continues(url.path(), fields.comment())) {
+        if (fields.name().isEmpty() && fields.digest().isEmpty() && continuesName(url.path(), fields.comment())) {
             throw new IllegalArgumentException("write ' #' in a URL as %20%23, or start the comment with '# '");
         }
         if (!fields.quoted()) {
@@ -106,7 +106,7 @@ record ListLine(HttpUrl url, Optional<String> digest, String name) {
                             ? "; write this option on the line of its URL"
                             : ""));
         }
-        // Archives and proxies take a URL after '/' or '='.
+        // A second URL is valid after '/' or '=', as in the URLs of web archives and proxies.
         if (text.indexOf("://") != text.lastIndexOf("://")) {
             Matcher second = SCHEME.matcher(text);
             if (second.find(1) && second.group(1) != null) {
@@ -124,7 +124,7 @@ record ListLine(HttpUrl url, Optional<String> digest, String name) {
             if (name.startsWith("\"") || OPTION.matcher(name).find()) {
                 throw new IllegalArgumentException("only a comment may follow out=NAME or out=\"NAME\"");
             }
-            if (continues(name, fields.comment())) {
+            if (continuesName(name, fields.comment())) {
                 throw new IllegalArgumentException("quote a name that contains ' #', or start the comment with '# '");
             }
         }
@@ -152,7 +152,7 @@ record ListLine(HttpUrl url, Optional<String> digest, String name) {
     }
 
     /** Whether a comment looks like the rest of the file name before it, as in {@code Track #1.bin}. */
-    private static boolean continues(String name, String comment) {
+    private static boolean continuesName(String name, String comment) {
         return comment.length() > 1
                 && !isMargin(comment.charAt(1))
                 && !EXTENSION.matcher(name).find()

@@ -69,7 +69,7 @@ final class ListOptions {
                     "give either " + spec.positionalParameters().get(0).paramLabel() + " or -i LIST");
         }
         String argument = given.matchedPositionalValue(0, "");
-        // Other names of files are also valid names of images.
+        // Only names that look like a list are rejected, because other file names are also valid image names.
         if (LIST_NAME.matcher(argument).matches() && new File(argument).isFile()) {
             throw new UsageException("'" + argument + "' is a file; to read URLs from it, use -i " + argument);
         }

@@ -3,7 +3,7 @@ package dev.banyan.server.cli.download;
 import java.util.Arrays;
 import java.util.function.IntFunction;
 
-/** Finds the entries of a list by name. It stores only hashes, because the names of a long list do not fit into a small heap. */
+/** A hash table with linear probing from names to list entries. It stores no names, because a long list would not fit a small heap. */
 final class NameIndex {
     static final int NONE = -1;
 

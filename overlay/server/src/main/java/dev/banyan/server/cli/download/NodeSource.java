@@ -44,7 +44,7 @@ final class NodeSource implements ContentSource {
     private final LocalFiles files;
     private boolean bypassReported;
 
-    /** Only one response uses the cache directly, so that a retry does not repeat its failure. */
+    /** The cache file is read directly at most once, so that a retry after a failed read uses the socket. */
     private boolean hasReadCache;
 
     /** False while this command continues the partial file of an earlier one. */

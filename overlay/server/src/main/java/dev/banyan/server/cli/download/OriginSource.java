@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 final class OriginSource implements ContentSource {
     private final Origin origin;
     private final OriginRequest request;
-    /** What the last response described; null before the first. */
+    /** The content that the origin last described; null before the first. */
     private @Nullable OriginContent content;
 
     OriginSource(Origin origin, OriginRequest request) {

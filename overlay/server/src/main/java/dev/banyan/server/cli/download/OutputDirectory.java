@@ -30,7 +30,7 @@ final class OutputDirectory {
     private final Path root;
     private final UnaryOperator<Path> requireOwn;
 
-    /** The spelling of existing names, by directory. Without it, repeating a list would read a directory once for each of its files. */
+    /** The exact names of existing files, by directory. Without this cache, repeating a list would read a directory once for each of its files. */
     private final Map<Path, Set<String>> listed = new HashMap<>();
 
     private int nameCount;
@@ -79,7 +79,7 @@ final class OutputDirectory {
             nameCount += names.size();
             return names;
         } catch (IOException | UncheckedIOException e) {
-            return Set.of(); // The lookup of the single name reports it.
+            return Set.of(); // requireOwn reports the failure.
         }
     }
 

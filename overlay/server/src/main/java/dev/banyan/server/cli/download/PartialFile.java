@@ -14,8 +14,8 @@ import java.nio.file.StandardOpenOption;
 import java.util.Optional;
 
 /**
- * The output of an interrupted download, kept beside its target as {@code .banyan-HASH.partial} for the next command. Commands take and leave
- * it by renaming, so two of them never write to it.
+ * The output of an interrupted download, kept beside its target as {@code .banyan-HASH.partial} for the next command. A command claims and releases
+ * the file by renaming it, so two commands never write to it at once.
  *
  * <p>Format 1: the content, then a line with {@code banyan partial 1}, the SHA-256 of the URL and the content's version.
  */

@@ -84,7 +84,7 @@ public final class PreloadCommand implements Runnable {
 
     private static final int LIST_HASH_CHARS = 12;
 
-    /** The pinned share of a cache from which the command mentions it. */
+    /** The command warns when pins take at least this share of a cache. */
     private static final int PERCENT_NOTED = 50;
 
     private final Console console;
@@ -174,7 +174,7 @@ public final class PreloadCommand implements Runnable {
                 ? targets.others(isNumber || to.equals(List.of(ALL)) ? List.of() : to, console, node.client())
                 : List.of();
         if (isNumber && names.isEmpty() && !noPin) {
-            // All files of a set go to the same members.
+            // All files of a pin go to the same members.
             String self = node.client().status().name();
             names = node.client().members().stream()
                     .map(MemberLine::name)
@@ -201,7 +201,7 @@ public final class PreloadCommand implements Runnable {
             } else if (content.contains("://")) {
                 URI uri = Origin.requireUri(content);
                 FetchOptions login = Netrc.read(console, System.getenv()).addLogin(uri, options);
-                pinned(
+                runPinned(
                         address(HttpUrl.of(uri)),
                         "",
                         List.of(PinRequest.File.of(uri, login, Optional.empty())),
@@ -241,7 +241,7 @@ public final class PreloadCommand implements Runnable {
                 .map(entry -> PinRequest.File.of(
                         entry.url().toUri(), netrc.addLogin(entry.url().toUri(), entry.options()), bytes.apply(entry)))
                 .toList();
-        pinned(name, version, files, () -> {
+        runPinned(name, version, files, () -> {
             try (Progress bar = console.progress("sending", 1)) {
                 new ListRunner(console, entries, bar).run(list.parallel(), (entry, progress) -> {
                     URI uri = entry.url().toUri();
@@ -263,12 +263,12 @@ public final class PreloadCommand implements Runnable {
     }
 
     /**
-     * Runs the transfers of a set, after pinning it unless {@code --no-pin} was given.
+     * Runs the transfers of the files, after pinning them unless {@code --no-pin} was given.
      *
-     * @param defaultName of the pin
-     * @param version identifies the content, so that further parts of it extend the pin; empty if nothing does
+     * @param defaultName the name of the pin without {@code --pin}
+     * @param version a commit or digest, so that further parts of the same content extend the pin; empty if unknown
      */
-    private void pinned(String defaultName, String version, List<PinRequest.File> files, Runnable transfers) {
+    private void runPinned(String defaultName, String version, List<PinRequest.File> files, Runnable transfers) {
         if (noPin || files.isEmpty()) {
             transfers.run();
             return;
@@ -276,7 +276,7 @@ public final class PreloadCommand implements Runnable {
         String name = Objects.requireNonNullElse(pinName, defaultName);
         Function<String, PinRequest> named =
                 as -> new PinRequest(as, Optional.of(version), files, RecipientFields.of(names));
-        if (waiting.detaches() || !pinBeside(name, named.apply(name + INCOMING))) {
+        if (waiting.detaches() || !pinTemporarily(name, named.apply(name + INCOMING))) {
             pinAndSend(named.apply(name), transfers);
             return;
         }
@@ -288,8 +288,11 @@ public final class PreloadCommand implements Runnable {
         }
     }
 
-    /** Pins a set beside the one that it will replace, so that a failed preload costs nothing. Returns false if there is none, or no room for both. */
-    private boolean pinBeside(String name, PinRequest incoming) {
+    /**
+     * Pins new content under a temporary name, so that a failed preload leaves the existing pin intact. Returns false if
+     * no pin has that name, or if there is no room for both.
+     */
+    private boolean pinTemporarily(String name, PinRequest incoming) {
         StorageClient storage = node.client().storage();
         try {
             return storage.pins(name).members().values().stream()
@@ -297,7 +300,7 @@ public final class PreloadCommand implements Runnable {
                             .anyMatch(pin -> pin.name().equals(name))
                     && storage.pin(incoming).isPresent();
         } catch (CommandFailedException e) {
-            // The replacement reports any other cause.
+            // Pinning under the final name reports any cause other than a lack of room.
             return false;
         }
     }
@@ -416,7 +419,7 @@ public final class PreloadCommand implements Runnable {
             List<PinRequest.File> files = contents.parts().stream()
                     .map(part -> PinRequest.File.of(part.uri(), part.options(), part.bytes()))
                     .toList();
-            pinned(
+            runPinned(
                     image.toString(),
                     contents.digest(),
                     files,

@@ -97,7 +97,7 @@ final class StorageText {
         return lines;
     }
 
-    /** Other members and senders choose these texts. */
+    /** Replaces control characters, because these texts come from other members. */
     static String printable(String text) {
         return text.replaceAll("\\p{Cc}", " ");
     }

@@ -289,7 +289,7 @@ public final class StoreCommand {
         }
     }
 
-    /** The entries, with the keys that a node gives them when it upgrades the cache: those of earlier releases can hold secrets. */
+    /** Returns the entries with their keys in the current format, because the keys of earlier releases can hold secrets. */
     private List<Item> items(ContentCache store) {
         SharingRules rules = node.originSettings().http().sharing();
         return store.items().stream()

@@ -25,7 +25,6 @@ public record CommandGroup(String heading, Map<String, Class<?>> commands, Map<S
         prominence = Map.copyOf(prominence);
     }
 
-    /** Creates an empty group. */
     public CommandGroup(String heading) {
         this(heading, Map.of(), Map.of());
     }

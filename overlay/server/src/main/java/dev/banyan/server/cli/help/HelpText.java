@@ -44,7 +44,7 @@ public final class HelpText implements IHelpSectionRenderer {
         return String.join(System.lineSeparator(), lines) + System.lineSeparator();
     }
 
-    /** Fits one screen, so it has no blank lines and only names the global options. */
+    /** The overview must fit one screen, so it has no blank lines and only names the global options. */
     private List<String> overview(CommandHelp root) {
         List<String> lines = new ArrayList<>();
         String options = root.globalOptions().stream()

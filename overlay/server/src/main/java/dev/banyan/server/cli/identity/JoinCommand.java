@@ -127,7 +127,7 @@ public final class JoinCommand implements Runnable {
             Duration left = timeout.minusSeconds(
                     Math.min(timeout.toSeconds(), TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - startNanos)));
             ListenSettings link = setup.link(token.issuer().addresses(), route);
-            boolean obtains =
+            boolean needsCertificate =
                     isNew || identity.certificate().getNotAfter().toInstant().isBefore(Instant.now());
             if (isNew) {
                 // Once the certificate exists, a repeated command only uses the recorded route.
@@ -140,8 +140,9 @@ public final class JoinCommand implements Runnable {
                     }
                 }
             } else {
-                obtains = obtains || !identity.isAccepted(token.issuer(), route, setup.declaration(link));
-                if (obtains) {
+                needsCertificate =
+                        needsCertificate || !identity.isAccepted(token.issuer(), route, setup.declaration(link));
+                if (needsCertificate) {
                     identity.join(
                             token,
                             route,
@@ -158,7 +159,7 @@ public final class JoinCommand implements Runnable {
                 console.error(
                         "warning: only links use the proxy; a core node also needs direct connections to the other core nodes");
             }
-            return new Outcome(obtains, JoinRoute.describe(route, token.issuer()));
+            return new Outcome(needsCertificate, JoinRoute.describe(route, token.issuer()));
         } catch (IOException e) {
             throw new CommandFailedException(e);
         }
@@ -175,12 +176,12 @@ public final class JoinCommand implements Runnable {
         setup.requireUnchanged();
     }
 
-    private void enrol(NodeSetup setup, JoinToken token, ListenSettings link, ProxySettings route, Duration patience)
+    private void enrol(NodeSetup setup, JoinToken token, ListenSettings link, ProxySettings route, Duration limit)
             throws IOException {
         String name = setup.givenName().orElseGet(() -> LocalMachine.name(link.advertisedHost()));
         Declaration declaration = setup.declaration(link);
         try {
-            setup.identity().join(token, route, name, declaration, patience, console::error);
+            setup.identity().join(token, route, name, declaration, limit, console::error);
         } catch (EnrolException e) {
             if (e.kind() != EnrolResponse.Cause.NAME_TAKEN
                     || setup.givenName().isPresent()
@@ -191,7 +192,7 @@ public final class JoinCommand implements Runnable {
             String other =
                     LocalMachine.label(name + "-" + declaration.linkAddress().replaceFirst(":7360$", ""));
             console.error("the name " + name + " is taken; using " + other);
-            setup.identity().join(token, route, other, declaration, patience, console::error);
+            setup.identity().join(token, route, other, declaration, limit, console::error);
         }
     }
 

@@ -31,7 +31,7 @@ final class JoinRoute {
     /**
      * @param link the section {@code banyan.link} of the existing configuration
      * @param url the value of {@code --proxy}
-     * @throws CommandFailedException if that is malformed, or contradicts the configuration
+     * @throws CommandFailedException if the URL is malformed, or contradicts the configuration
      */
     JoinRoute(Section link, Optional<String> url, Map<String, String> environment, Consumer<String> notes) {
         this.link = link;
@@ -78,7 +78,7 @@ final class JoinRoute {
         return routes.size() == 1 ? ProxySettings.DIRECT : search(issuer, routes, timeout);
     }
 
-    /** A new password or proxy keeps the recorded exceptions. */
+    /** A new password or proxy keeps the recorded no-proxy list. */
     private static ProxySettings replacing(ProxySettings recorded, ProxySettings asked) {
         return recorded.proxy().isEmpty() ? asked : new ProxySettings(asked.proxy(), recorded.noProxy());
     }

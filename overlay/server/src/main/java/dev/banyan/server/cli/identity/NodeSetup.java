@@ -143,13 +143,12 @@ final class NodeSetup {
         return options.address != null;
     }
 
-    /** Where other nodes reach this one, for a node without peers. */
+    /** Returns the link address of a node without peers. */
     ListenSettings link() {
         return link(List.of(), ProxySettings.DIRECT);
     }
 
-    /**
-     * Where other nodes reach this one.
+    /** Returns the link address, at which other nodes reach this one.
      *
      * @param peers addresses that this machine must reach on that route
      */
@@ -195,7 +194,10 @@ final class NodeSetup {
         return isConfigured() && host.equals(existing.getString("link.host")) && Hosts.isAbsent(host);
     }
 
-    /** Earlier releases have not recorded this. Their address counts as chosen until it is lost and the command is repeated without one. */
+    /**
+     * Whether the address is detected rather than chosen by the operator. Earlier releases did not record this, so their
+     * address counts as detected only once the machine has lost it.
+     */
     private boolean isDetected() {
         return options.address == null
                 && (configuredHost().isEmpty() || wasDetected().orElseGet(this::hasLostAddress));
@@ -322,7 +324,7 @@ final class NodeSetup {
         append(lines);
     }
 
-    /** Only one node of a machine can have the standard admin port. The others have their own directories, and other addresses or ports. */
+    /** Whether this node gets the standard admin port. Further nodes on a machine differ in directory, address or port. */
     private boolean isMainNode(ListenSettings link) {
         if (options.directory == null) {
             return options.address == null || !link.host().matches("127\\.(?!0\\.0\\.1$).*");
@@ -342,7 +344,7 @@ final class NodeSetup {
         if (!isEdge) {
             lines.add(listen("control", control(link)));
         } else if (existing.getString("control.host").isEmpty()) {
-            // A reset has cleared it. An edge node does not use it, but it must be valid.
+            // A reset has cleared control.host. An edge node does not use the setting, but it must be valid.
             lines.add("control.host = " + quoted("127.0.0.1"));
         }
         return lines;
@@ -406,7 +408,7 @@ final class NodeSetup {
         return ConfigUtil.quoteString(value.toString());
     }
 
-    /** Prints what the configuration says, and how to start the node. */
+    /** Prints a summary of the configuration, and the command that starts the node. */
     void report(Console console, String outcome, Optional<String> route) {
         Config config = NodeConfig.raw(file);
         ListenSettings link = ListenSettings.from(Section.at(config, "banyan.link"));
@@ -435,7 +437,7 @@ final class NodeSetup {
         return options.directory == null ? "" : " --node " + ShellWord.of(file);
     }
 
-    /** How a shell in the current directory runs this installation. */
+    /** Returns the command with which a shell in the current directory runs this installation. */
     static String command() {
         String home = System.getProperty("banyan.home");
         if (home == null) {

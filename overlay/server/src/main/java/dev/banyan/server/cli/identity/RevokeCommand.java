@@ -124,12 +124,12 @@ public final class RevokeCommand implements Runnable {
         }
         try {
             if (imported != null) {
-                DurableRecord record = enforce(read(imported));
+                DurableRecord record = applyOnIssuer(read(imported));
                 submit(node.client(), record);
                 requireCovered(record);
             } else if (name != null && exported != null && caDirectory != null) {
                 if (Files.isRegularFile(exported) && Files.size(exported) > 0) {
-                    // Only an earlier export may be replaced; the CA's files are in reach of a mistyped name.
+                    // Only an earlier export may be replaced, because a mistyped name could overwrite a file of the CA.
                     read(exported);
                 }
                 DurableRecord record =
@@ -159,10 +159,10 @@ public final class RevokeCommand implements Runnable {
     }
 
     /**
-     * On the issuer, submits a revocation, and deletes or keeps the node's token. Returns the revocation with the key that the node has
-     * obtained since it was signed, so that the confirmations include it.
+     * On the issuer, submits a revocation, and deletes or keeps the node's token. If the node has obtained a new key since
+     * the revocation was signed, returns a revocation that covers that key too.
      */
-    private DurableRecord enforce(DurableRecord record) throws IOException {
+    private DurableRecord applyOnIssuer(DurableRecord record) throws IOException {
         IssuerDirectory issuer = IssuerDirectory.in(node.stateDirectory());
         Revocation revocation = RecordSignatures.revocationIn(record).orElse(null);
         if (revocation == null || !issuer.exists() || !NodeConfig.isNodeName(revocation.name())) {
@@ -244,7 +244,7 @@ public final class RevokeCommand implements Runnable {
                 target, RecordFiles.in(node.stateDirectory()).load());
         DurableRecord record =
                 sign(target, caDirectory == null ? issuer.ca() : new CaDirectory(caDirectory), issuer, isMember, kept);
-        submit(client, enforce(record));
+        submit(client, applyOnIssuer(record));
     }
 
     private DurableRecord sign(

@@ -85,7 +85,6 @@ public final class TokenCommand {
         }
     }
 
-    /** The options of {@code create}. */
     static final class CreateOptions {
         @Option(
                 names = "--ttl",
@@ -173,7 +172,7 @@ public final class TokenCommand {
             } else {
                 boolean hasOneName =
                         terms.names().size() == 1 && !terms.names().get(0).contains("*");
-                // Shells run echo themselves, so the token appears in no process list.
+                // echo is a shell builtin, so the token appears in no process list.
                 console.print(
                         "echo " + token.text() + " | " + NodeSetup.command().replaceFirst(".*/.*", "./banyan")
                                 + " join -" + (hasOneName ? " --name " + options.names.get(0) : ""));

@@ -19,9 +19,9 @@ public final class LimitsText {
         return words.isEmpty() ? "no limit" : "limited to " + String.join(", ", words);
     }
 
-    private static void add(List<String> words, long bitsPerSecond, String what) {
+    private static void add(List<String> words, long bitsPerSecond, String direction) {
         if (bitsPerSecond > 0) {
-            words.add(Format.bitRate(bitsPerSecond) + " " + what);
+            words.add(Format.bitRate(bitsPerSecond) + " " + direction);
         }
     }
 }

@@ -148,7 +148,7 @@ public final class StatusText {
         }
     }
 
-    /** Adds nothing for a group of core nodes, which the cluster's members describe. */
+    /** Adds nothing for a group without edge nodes, because the membership line then lists all members. */
     private void roles(NodeStatus status) {
         Map<String, Integer> members = status.groupMembers();
         int edges = members.getOrDefault(NodeRole.EDGE.text(), 0);

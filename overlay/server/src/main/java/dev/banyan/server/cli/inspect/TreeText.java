@@ -16,8 +16,7 @@ import java.util.Set;
 final class TreeText {
     private static final String CHILD = "CHILD";
 
-    /**
-     * What to draw.
+    /** The part of the tree to draw.
      *
      * @param top the member whose subtree is drawn; empty for the whole group
      * @param depth the number of levels below the top; if empty, as many as the listing allows

@@ -15,13 +15,13 @@ final class WhyText {
     private WhyText() {}
 
     /** @param width the maximum line length */
-    static List<String> of(WhyReport report, EventText journal, int width) {
+    static List<String> of(WhyReport report, EventText events, int width) {
         JournalEntry change = report.change();
         if (change == null) {
             return List.of(report.member() + " is not attached to the tree yet");
         }
         List<String> lines = new ArrayList<>(Wrapping.lines(
-                report.member() + inSite(report) + " " + place(change) + " since " + journal.time(change.at()),
+                report.member() + inSite(report) + " " + position(change) + " since " + events.time(change.at()),
                 width,
                 2));
         String reason = EventText.reason(change);
@@ -29,7 +29,7 @@ final class WhyText {
             lines.addAll(Wrapping.lines("reason: " + reason, width, 2));
         }
         if (change.reason() != null && change.to() != null) {
-            lines.addAll(options(change.to(), change, change.reason(), report.sites())
+            lines.addAll(candidates(change.to(), change, change.reason(), report.sites())
                     .lines(width));
         }
         return lines;
@@ -40,14 +40,14 @@ final class WhyText {
         return site == null ? "" : " (site " + site + ")";
     }
 
-    private static String place(JournalEntry change) {
+    private static String position(JournalEntry change) {
         if (change.kind().equals("ORPHANED")) {
             return "has been looking for a parent";
         }
         return change.to() == null ? "has been the root" : "has been a child of " + change.to();
     }
 
-    private static Table options(
+    private static Table candidates(
             String parent, JournalEntry change, JournalEntry.Reason reason, Map<String, String> sites) {
         Table table = new Table()
                 .name("")

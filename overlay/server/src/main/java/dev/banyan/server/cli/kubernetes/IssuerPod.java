@@ -34,10 +34,10 @@ final class IssuerPod {
         this.issuer = IssuerDirectory.in(pod.state());
     }
 
-    /** Returns what the pod must wait for; empty if the node can start. */
+    /** Returns the reason why the pod must wait; empty if the node can start. */
     Optional<String> prepare() throws IOException {
         if (!pod.identity().exists()) {
-            // A new CA would replace the cluster without any error.
+            // Creating a new CA here would silently replace the existing cluster.
             if (pod.awaitsRestore()
                     || pod.hasOperatorToken()
                     || secret(pod.core()).ca().isPresent()) {
@@ -76,7 +76,7 @@ final class IssuerPod {
         // A constant ID lets each token replace that of an earlier installation.
         String id = JoinToken.idOf(workload.secret());
         Optional<JoinToken> token = secret.token();
-        // An installation with the manual Secrets of an earlier chart gets no token that its operator does not know of.
+        // If the operator supplies the tokens, as earlier charts required, no further token is created.
         if (workload.hasOperatorToken()
                 || (pod.hasOperatorToken() && !pod.core().hasOperatorToken() && token.isEmpty())) {
             issuer.deleteToken(id);

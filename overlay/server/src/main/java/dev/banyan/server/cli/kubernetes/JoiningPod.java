@@ -29,7 +29,7 @@ final class JoiningPod {
 
     /** Obtains the pod's certificate with a token that is bound to its service account. */
     interface Joiner {
-        /** Returns what the pod must wait for; empty if it has a certificate. */
+        /** Returns the reason why the pod must wait; empty if it has a certificate. */
         Optional<String> join(JoinToken token) throws IOException;
     }
 
@@ -39,7 +39,7 @@ final class JoiningPod {
         this.console = console;
     }
 
-    /** Returns what the pod must wait for; empty if the node can start. */
+    /** Returns the reason why the pod must wait; empty if the node can start. */
     Optional<String> prepare(Joiner joiner) throws IOException {
         if (pod.hasOperatorToken()) {
             return Optional.empty();
@@ -79,7 +79,7 @@ final class JoiningPod {
         return Optional.empty();
     }
 
-    /** A rotation changes only the CA, and a move of the issuer only the issuer's key. */
+    /** Whether the identity is from another cluster, so that both the CA and the issuer's key differ. A rotation or a move changes one. */
     private boolean isForeign(JoinToken token, Optional<String> ca) throws IOException {
         IdentityDirectory identity = pod.identity();
         return ca.isPresent()

@@ -30,13 +30,13 @@ public final class PodCommand {
     private static final Duration POLL_MIN = Duration.ofSeconds(1);
     private static final Duration POLL_MAX = Duration.ofSeconds(10);
 
-    /** The pause between attempts is this part of the time waited, which limits the load of thousands of waiting pods on the API server. */
+    /** The pause between attempts is the time waited divided by this, so that thousands of pods do not overload the API server. */
     private static final int POLL_DIVISOR = 15;
 
     /** After this time, the container fails, and the kubelet starts it again. */
     private static final Duration WAIT_MAX = Duration.ofDays(1);
 
-    /** The same for errors, so that the pod's status shows them. */
+    /** After errors for this long, the container fails, so that the pod's status shows them. */
     private static final Duration FAILING_MAX = Duration.ofMinutes(1);
 
     /** A machine that is down must not block the uninstallation. */
@@ -45,7 +45,7 @@ public final class PodCommand {
     private final Console console;
 
     private interface Step {
-        /** Returns what to wait for; empty once the step is complete. */
+        /** Returns the reason to wait; empty once the step is complete. */
         Optional<String> attempt() throws IOException;
     }
 
@@ -77,7 +77,7 @@ public final class PodCommand {
         }
     }
 
-    /** Makes one attempt to write {@code pod.conf}, which the node's configuration includes. Returns what to wait for. */
+    /** Makes one attempt to write {@code pod.conf}, which the node's configuration includes. Returns the reason to wait, if any. */
     static Optional<String> prepare(Pod pod, KubernetesApi api, Console console, JoiningPod.Joiner joiner)
             throws IOException {
         Optional<String> pending = pod.isIssuer()
@@ -131,7 +131,7 @@ public final class PodCommand {
                 : Optional.empty();
     }
 
-    /** Returns what the step still waits for after the time limit. */
+    /** Repeats a step until it is complete. If the time limit passes first, returns the reason why it still waits. */
     private Optional<String> repeat(Step step, Duration limit) throws InterruptedException {
         long began = System.nanoTime();
         long lastWithoutError = began;

@@ -23,7 +23,7 @@ final class MessageProgram {
     private static final Set<Integer> SIGNALLED =
             Set.of(ExitCode.ofSignal("SIGHUP"), ExitCode.ofSignal("SIGINT"), ExitCode.ofSignal("SIGTERM"));
 
-    /** The command has not run, which says nothing about the message. */
+    /** The command could not be started. This does not count as a delivery of the message. */
     static final class NotStarted extends RuntimeException {
         private static final long serialVersionUID = 1;
 

@@ -9,7 +9,10 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Acknowledges the events of one connection that the reader has taken. It has a thread of its own, because a slow reader blocks the one that prints. Thread-safe. */
+/**
+ * Acknowledges the events of one connection once they have been read from stdout. It has its own thread, because a slow
+ * reader blocks the thread that prints. Thread-safe.
+ */
 final class PositionSaver implements AutoCloseable {
     private static final Duration INTERVAL = Duration.ofSeconds(1);
 

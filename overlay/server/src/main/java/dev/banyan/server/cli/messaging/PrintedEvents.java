@@ -9,7 +9,10 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** The events of a durable subscription that have been printed but not acknowledged. Those still in a pipe would be lost with their reader. Thread-safe, with one thread that acknowledges at a time. */
+/**
+ * The events of a durable subscription that have been printed but not acknowledged. An event that is still in the pipe is
+ * not acknowledged, because it is lost if the reader exits. Thread-safe, but only one thread may acknowledge at a time.
+ */
 final class PrintedEvents {
     private static final long POLL_NANOS = 1_000_000;
 
@@ -39,7 +42,7 @@ final class PrintedEvents {
         unread.add(new Event(printedBytes, ack));
     }
 
-    /** Waits while the reader takes a further event within each {@code pause}, and returns whether it has taken all. */
+    /** Waits until all events have been read, or none has been for {@code pause}. Returns whether all have been read. */
     boolean awaitReader(Duration pause) {
         long progressNanos = System.nanoTime();
         while (!isRead() && System.nanoTime() - progressNanos < pause.toNanos()) {

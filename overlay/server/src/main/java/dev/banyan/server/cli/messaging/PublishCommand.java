@@ -182,7 +182,7 @@ public final class PublishCommand implements Runnable {
                 : to -> to.accept(text.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** Reads at once, because the size of a pipe says nothing. */
+    /** Reads the whole file first, because it may be a pipe, whose size is unknown. */
     private MessageSocket.Messages fileContent(Path path) {
         try (InputStream in = Files.newInputStream(path)) {
             byte[] content = in.readNBytes(MessageSocket.MESSAGE_BYTES_MAX + 1);

@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** What {@code subscribe} carries from one connection to the next. Not thread-safe. */
+/** The position that {@code subscribe} keeps across reconnections. Not thread-safe. */
 final class Resumption {
     /** Messages of further publishers may be printed again. */
     private static final int PUBLISHERS_MAX = 10_000;

@@ -175,7 +175,7 @@ public final class SubscribeCommand implements Runnable {
     private boolean ready;
 
     /** Whether stored messages may still be outstanding. */
-    private boolean replays;
+    private boolean isReplaying;
 
     private boolean delayExplained;
 
@@ -207,7 +207,7 @@ public final class SubscribeCommand implements Runnable {
             stop.listen();
         }
         left = count;
-        replays = durable != null || !start.equals("latest");
+        isReplaying = durable != null || !start.equals("latest");
         lastEventNanos = System.nanoTime();
         Map<String, String> parameters = parameters(start);
         while (true) {
@@ -223,7 +223,7 @@ public final class SubscribeCommand implements Runnable {
                                             : "; it will be delivered again, and --max-deliveries limits that"),
                             e);
                 }
-                // The node repeats the message on the next connection, or moves it.
+                // The node redelivers the message on the next connection, or moves it to the dead-letter topic.
                 console.note("banyan: " + e.getMessage());
             }
         }
@@ -353,7 +353,7 @@ public final class SubscribeCommand implements Runnable {
         lastEventNanos = System.nanoTime();
         ready |= TopicLine.READY.equals(event.type());
         wasReady |= ready;
-        replays &= !TopicLine.REPLAYED.equals(event.type());
+        isReplaying &= !TopicLine.REPLAYED.equals(event.type());
         stop.check();
         if (lossCause != null && TopicLine.MESSAGE.equals(event.type())) {
             finish(saver);
@@ -380,9 +380,9 @@ public final class SubscribeCommand implements Runnable {
         return true;
     }
 
-    /** A durable name first reads all consecutive gaps of its replay, so that they fail only one run. */
+    /** Whether a gap ends the command now. A durable replay first reads all consecutive gaps, so that only one run fails. */
     private boolean isLossComplete() {
-        return lossCause != null && (durable == null || !replays);
+        return lossCause != null && (durable == null || !isReplaying);
     }
 
     /** Saves the position, and fails if messages were missing. */
@@ -437,7 +437,7 @@ public final class SubscribeCommand implements Runnable {
 
     /** Says once why the subscription is not ready, or its replay has not ended. */
     private void explainDelay() {
-        if (delayExplained || (ready && !replays) || System.nanoTime() - lastEventNanos < EXPLAIN_AFTER.toNanos()) {
+        if (delayExplained || (ready && !isReplaying) || System.nanoTime() - lastEventNanos < EXPLAIN_AFTER.toNanos()) {
             return;
         }
         delayExplained = true;
@@ -445,7 +445,7 @@ public final class SubscribeCommand implements Runnable {
             AdminClient admin = node.client();
             if (!admin.status().place().attached()) {
                 console.note("banyan: waiting for this node to join the tree; see 'banyan doctor'");
-            } else if (replays) {
+            } else if (isReplaying) {
                 List<String> offline = admin.durableTopics().stores().stream()
                         .filter(store -> !store.online())
                         .map(DurableReport.StoringNode::node)

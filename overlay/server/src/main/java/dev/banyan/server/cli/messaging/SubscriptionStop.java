@@ -39,7 +39,7 @@ final class SubscriptionStop {
         endSubscription = action;
     }
 
-    /** The main thread may be blocked on its connection or on stdout, so this one ends the process. */
+    /** The main thread may be blocked on its connection or on stdout, so the signal's thread ends the process. */
     private void received(String name, int number) {
         exitCode = ExitCode.ofSignal(number);
         signalled.countDown();

@@ -65,7 +65,7 @@ public final class NodeCommand implements Runnable, OwnLogging {
     private final Console console;
     private final NodeRunner runner;
     private final Signals signals;
-    private final Executor late;
+    private final Executor afterStartTime;
     private final CompletableFuture<String> signal = new CompletableFuture<>();
     private final StartReport report = new StartReport(System.getenv(), Systemd::send, System::nanoTime);
     private volatile boolean starting;
@@ -110,12 +110,12 @@ public final class NodeCommand implements Runnable, OwnLogging {
                 CompletableFuture.delayedExecutor(START_TIME.toSeconds(), TimeUnit.SECONDS));
     }
 
-    /** @param late runs a task after {@link #START_TIME} */
-    NodeCommand(Console console, NodeRunner runner, Signals signals, Executor late) {
+    /** @param afterStartTime runs a task after {@link #START_TIME} */
+    NodeCommand(Console console, NodeRunner runner, Signals signals, Executor afterStartTime) {
         this.console = console;
         this.runner = runner;
         this.signals = signals;
-        this.late = late;
+        this.afterStartTime = afterStartTime;
     }
 
     /** Logs at info until the configuration has been read. */
@@ -208,7 +208,7 @@ public final class NodeCommand implements Runnable, OwnLogging {
 
     private void leave(String signalName) {
         signal.complete(signalName);
-        late.execute(() -> {
+        afterStartTime.execute(() -> {
             if (starting) {
                 signals.halt(ExitCode.ofSignal(signalName));
             }

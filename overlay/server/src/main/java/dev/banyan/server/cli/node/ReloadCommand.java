@@ -57,7 +57,7 @@ public final class ReloadCommand implements Runnable {
         return value == null ? "unset" : value.isEmpty() ? "\"\"" : value;
     }
 
-    private static String was(@Nullable String value, String how) {
-        return value == null ? "" : " (" + how + shown(value) + ")";
+    private static String was(@Nullable String value, String label) {
+        return value == null ? "" : " (" + label + shown(value) + ")";
     }
 }

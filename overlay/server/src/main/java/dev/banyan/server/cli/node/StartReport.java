@@ -18,11 +18,11 @@ import java.util.function.LongSupplier;
 import picocli.CommandLine.TypeConversionException;
 
 /**
- * Tells systemd when the node is ready, or why it is not. Does nothing unless the unit has {@code Type=notify}. Used by one thread; blocking.
+ * Notifies systemd when the node is ready, or why it is not. Does nothing unless the unit has {@code Type=notify}. Used by one thread; blocking.
  *
  * <p>The unit is never active without its cluster: a start fails if the node does not reach it in time. The restarts that follow wait longer, because
- * a node whose seeds are down still serves its cache. They also have a limit, because commands and other units may be waiting for them. A file in the
- * unit's runtime directory links the attempts.
+ * a node whose seeds are down still serves its cache. They also have a limit, because commands and other units may be waiting for them. A marker file in the
+ * unit's runtime directory records that an earlier start has failed.
  */
 final class StartReport {
     private static final String TIMEOUT_VARIABLE = "BANYAN_READY_TIMEOUT";

@@ -23,7 +23,7 @@ public final class VersionCommand implements Runnable, IVersionProvider {
      * @param banyan version of Banyan
      * @param commit the Git commit of the build; see {@link BuildCommit#get}
      * @param java version of the JVM
-     * @param javaVendor who built the JVM
+     * @param javaVendor vendor of the JVM
      * @param os name, version and architecture of the operating system
      */
     record Versions(String banyan, String commit, String java, String javaVendor, String os) {

@@ -47,7 +47,7 @@ public final class DirectoryArguments {
                     + " the last value; at first, 1). A previous version always remains for at least 10 minutes.")
     private @Nullable Integer keepVersions;
 
-    /** Throws {@link UsageException} if a directory's own name would not tell its application from others. */
+    /** Throws {@link UsageException} if a directory has a generic name, such as {@code dist}, that many projects use. */
     public void requireDistinctName(Path path) {
         String name = String.valueOf(path.getFileName());
         if (BUILD_DIRECTORIES.contains(name) && Files.isDirectory(path)) {
@@ -57,7 +57,6 @@ public final class DirectoryArguments {
         }
     }
 
-    /** Whether {@code --owner} is given. */
     public boolean withOwners() {
         return withOwners;
     }

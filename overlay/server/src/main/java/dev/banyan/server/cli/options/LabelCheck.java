@@ -33,7 +33,7 @@ public final class LabelCheck {
         }
     }
 
-    /** Throws {@link CommandFailedException} if the selector would choose otherwise if inferred sites were labels. */
+    /** Throws {@link CommandFailedException} if treating inferred sites as labels would change the selection. */
     public static void refuseInferredSites(Selector selector, List<MemberLine> members) {
         List<String> misjudged = members.stream()
                 .filter(member -> isMisjudged(selector, member))

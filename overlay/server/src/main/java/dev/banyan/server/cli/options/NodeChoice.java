@@ -13,13 +13,13 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Chooses between a remote node and the local one, for a command without {@code --node}. An access token in the environment always applies. Nothing else may
- * redirect or break a script that uses the local node.
+ * Chooses between a remote node and the local one, for a command without {@code --node}. An access token in the environment always applies. A stored
+ * login applies only without a local node, so that it cannot redirect or break local scripts.
  *
  * @param config the default configuration file, which need not exist
  */
 public record NodeChoice(Path config, Map<String, String> environment) {
-    private static final String VARIABLE = "the token in " + AccessToken.VARIABLE;
+    private static final String TOKEN_SOURCE = "the token in " + AccessToken.VARIABLE;
 
     /** Whether a node that this user can control has been set up here. Packages and checkouts come with configuration files, so these alone prove nothing. */
     public boolean hasLocalNode() {
@@ -70,7 +70,7 @@ public record NodeChoice(Path config, Map<String, String> environment) {
             throw CommandFailedException.usage(
                     AccessToken.VARIABLE + " is empty; check that the secret is available to this job, or unset it");
         }
-        return new RemoteNode(RemoteNode.parse(text, VARIABLE), VARIABLE, console);
+        return new RemoteNode(RemoteNode.parse(text, TOKEN_SOURCE), TOKEN_SOURCE, console);
     }
 
     /** Explains why a command that needs a local node cannot run for a user who has only a token. */

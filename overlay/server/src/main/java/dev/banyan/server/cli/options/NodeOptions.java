@@ -50,7 +50,7 @@ public final class NodeOptions {
                     "Override a setting of CONFIG. Pass the overrides that the node was started with." + " Repeatable.")
     private List<String> overrides = new ArrayList<>();
 
-    /** Whether {@code --node} has prevailed over a token, as it must in suggested commands too. */
+    /** Whether {@code --node} has overridden an access token, so that suggested commands need the option too. */
     private boolean overridesToken;
 
     /** Kept so that a command has one connection and one session. */
@@ -79,7 +79,6 @@ public final class NodeOptions {
                 .equals(installed().toAbsolutePath().normalize());
     }
 
-    /** The selected configuration file. */
     public Path file() {
         return config;
     }
@@ -153,7 +152,6 @@ public final class NodeOptions {
         return NodeConfig.load(config, overrides);
     }
 
-    /** Returns the settings of the node's registry mirror. */
     public MirrorSettings mirror() {
         return MirrorSettings.from(Section.at(settings().config(), "banyan").section("mirror"));
     }

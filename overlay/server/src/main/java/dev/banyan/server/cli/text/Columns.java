@@ -6,7 +6,6 @@ import java.util.List;
 
 /** Aligns text in columns, two spaces apart. */
 public final class Columns {
-    /** The alignment of a column. */
     public enum Align {
         LEFT,
         RIGHT

@@ -69,7 +69,6 @@ public final class TreeDrawing {
         }
     }
 
-    /** The lines of the drawing. */
     public List<String> text() {
         return text(Integer.MAX_VALUE);
     }

@@ -5,7 +5,7 @@ import java.util.List;
 
 /** Fits text into a width without truncating numbers. */
 public final class Wrapping {
-    private static final String GAP = "~";
+    private static final String ELLIPSIS = "~";
     /** A shorter abbreviation would not identify a name. */
     static final int NAME_MIN = 8;
 
@@ -24,9 +24,9 @@ public final class Wrapping {
         while (left.length() > width) {
             int start = lines.isEmpty() ? 0 : indent;
             int end = left.lastIndexOf(' ', width);
-            int pause = Math.max(left.lastIndexOf(", ", width - 1), left.lastIndexOf("; ", width - 1));
-            if (pause > start + (width - start) / 2) {
-                end = pause + 1;
+            int punctuation = Math.max(left.lastIndexOf(", ", width - 1), left.lastIndexOf("; ", width - 1));
+            if (punctuation > start + (width - start) / 2) {
+                end = punctuation + 1;
             }
             if (end <= start) {
                 end = left.indexOf(' ', Math.max(start, width));
@@ -60,11 +60,13 @@ public final class Wrapping {
 
     /** Shortens a name in the middle. More of its end is kept, since that often has a date or a number. */
     public static String name(String name, int length) {
-        int most = Math.max(length, NAME_MIN);
-        if (name.length() <= most) {
+        int lengthMax = Math.max(length, NAME_MIN);
+        if (name.length() <= lengthMax) {
             return name;
         }
-        int front = (most - GAP.length()) * 2 / 5;
-        return name.substring(0, front) + GAP + name.substring(name.length() - (most - GAP.length() - front));
+        int front = (lengthMax - ELLIPSIS.length()) * 2 / 5;
+        return name.substring(0, front)
+                + ELLIPSIS
+                + name.substring(name.length() - (lengthMax - ELLIPSIS.length() - front));
     }
 }

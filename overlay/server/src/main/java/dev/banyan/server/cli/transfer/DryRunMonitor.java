@@ -22,7 +22,6 @@ final class DryRunMonitor {
     private final Console console;
     private final boolean json;
 
-    /** @param json whether to print the result as JSON */
     DryRunMonitor(Console console, boolean json) {
         this.console = console;
         this.json = json;
@@ -47,20 +46,18 @@ final class DryRunMonitor {
         require(report, client.isRemote());
     }
 
-    private void print(SendReport report, SendReport.DryRun rehearsal) {
-        String time = rehearsal.seconds() == null
+    private void print(SendReport report, SendReport.DryRun dryRun) {
+        String time = dryRun.seconds() == null
                 ? "no time estimate until a transfer has been measured"
-                : "about " + Format.estimate(rehearsal.seconds());
+                : "about " + Format.estimate(dryRun.seconds());
         console.print(report.fileName() + ", " + Format.bytes(report.fileBytes()) + ": "
-                + Format.count(rehearsal.lacking().size(), "member", "members") + " would receive it; " + time);
+                + Format.count(dryRun.lacking().size(), "member", "members") + " would receive it; " + time);
         CrossSiteText.of(report.crossSite()).ifPresent(text -> console.print("  " + text));
         List<List<String>> rows = new ArrayList<>();
-        rehearsal
-                .lacking()
+        dryRun.lacking()
                 .forEach(lack -> rows.add(List.of(
                         lack.member(), lack.bytes() == 0 ? "up to date" : "needs " + Format.bytes(lack.bytes()), "")));
-        rehearsal
-                .older()
+        dryRun.older()
                 .forEach(member -> rows.add(List.of(
                         member,
                         "OLDER",
@@ -69,12 +66,11 @@ final class DryRunMonitor {
         Listing listing = new Listing(console.outIsTerminal());
         if (listing.shortens(rows.size())) {
             // Problems first.
-            Collections.rotate(rows, -rehearsal.lacking().size());
-            long current = rehearsal.lacking().stream()
-                    .filter(lack -> lack.bytes() == 0)
-                    .count();
+            Collections.rotate(rows, -dryRun.lacking().size());
+            long current =
+                    dryRun.lacking().stream().filter(lack -> lack.bytes() == 0).count();
             long bytes =
-                    rehearsal.lacking().stream().mapToLong(lack -> lack.bytes()).sum();
+                    dryRun.lacking().stream().mapToLong(lack -> lack.bytes()).sum();
             console.print("  " + current + " up to date; the others need " + Format.bytes(bytes) + " in total");
         }
         listing.lines(rows, "see --json").forEach(line -> console.print("  " + line));

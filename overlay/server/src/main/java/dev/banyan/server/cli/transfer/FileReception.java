@@ -86,21 +86,21 @@ final class FileReception {
         Group group = join(request.group());
         requireAdmission();
         pause(ANNOUNCEMENT_DELAY);
-        TransferStatus first = first(group);
-        try (Progress progress = console.steadyProgress("receiving " + first.fileName(), first.fileBytes(), "")) {
-            TransferStatus status = first;
+        TransferStatus transfer = awaitTransfer(group);
+        try (Progress progress = console.steadyProgress("receiving " + transfer.fileName(), transfer.fileBytes(), "")) {
+            TransferStatus status = transfer;
             while (status.state() != TransferStatus.State.COMPLETE) {
                 requireNotFailed(status);
                 show(status, progress);
-                requireTime(() -> first.fileName() + " is still incomplete");
+                requireTime(() -> transfer.fileName() + " is still incomplete");
                 pause(POLL_INTERVAL);
-                status = find(group, first.id()).orElse(status);
+                status = find(group, transfer.id()).orElse(status);
             }
             show(status, progress);
             return new Result(
-                    first.id(),
-                    first.source(),
-                    moved(first.fileName()).toString(),
+                    transfer.id(),
+                    transfer.source(),
+                    moveToTarget(transfer.fileName()).toString(),
                     status.fileBytes(),
                     (System.nanoTime() - startNanos) / 1e9);
         }
@@ -117,7 +117,7 @@ final class FileReception {
         }
     }
 
-    private Path moved(String fileName) {
+    private Path moveToTarget(String fileName) {
         Path target = FileNames.requireOwn(request.directory().resolve(fileName));
         if (Files.isDirectory(staging.resolve(fileName)) && Files.exists(target, LinkOption.NOFOLLOW_LINKS)) {
             throw new CommandFailedException("received the directory " + fileName + ", but " + target
@@ -186,15 +186,15 @@ final class FileReception {
         }
     }
 
-    private TransferStatus first(Group group) {
+    private TransferStatus awaitTransfer(Group group) {
         boolean warned = false;
         while (true) {
-            Optional<TransferStatus> first = group.transfers().stream()
+            Optional<TransferStatus> transfer = group.transfers().stream()
                     .filter(FileReception::isRelevant)
                     .filter(t -> request.fileName().map(t.fileName()::equals).orElse(true))
                     .reduce((older, newer) -> newer);
-            if (first.isPresent()) {
-                return first.get();
+            if (transfer.isPresent()) {
+                return transfer.get();
             }
             Optional<String> groupMismatch = groupMismatch();
             if (!warned && groupMismatch.isPresent()) {
@@ -251,15 +251,15 @@ final class FileReception {
         }
     }
 
-    private void requireTime(Supplier<String> what) {
+    private void requireTime(Supplier<String> problem) {
         if (remainingNanos() <= 0) {
-            throw timedOut(what.get(), "increase it and try again");
+            throw timedOut(problem.get(), "increase it and try again");
         }
     }
 
-    private CommandFailedException timedOut(String what, String advice) {
+    private CommandFailedException timedOut(String problem, String advice) {
         return new CommandFailedException(
-                "timed out after " + Durations.text(request.timeout()) + " (--timeout): " + what + "; " + advice);
+                "timed out after " + Durations.text(request.timeout()) + " (--timeout): " + problem + "; " + advice);
     }
 
     private long remainingNanos() {

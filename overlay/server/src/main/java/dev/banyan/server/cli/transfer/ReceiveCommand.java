@@ -180,7 +180,7 @@ public final class ReceiveCommand implements Runnable {
         return directory;
     }
 
-    /** It is inside the target directory, so that the file can be moved atomically. Other files are deleted with it. */
+    /** Creates the staging directory inside the target directory, so that the file can be moved atomically. */
     private static Path staging(Path directory) {
         try {
             return Scratch.createStagingDirectory(directory, ".banyan-receive-");

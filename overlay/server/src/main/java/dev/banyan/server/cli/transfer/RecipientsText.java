@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 
-/** Formats each recipient's progress in a transfer. Verified recipients come first, so that problems are at the end; in a shortened list they come last. */
+/** Formats each recipient's progress in a transfer. Problems are listed last, or first if the list is shortened. */
 final class RecipientsText {
     private static final String VERIFIED = "VERIFIED";
 
@@ -23,7 +23,7 @@ final class RecipientsText {
         TransferReport transfer = found.transfer();
         List<String> lines = new ArrayList<>(Wrapping.lines(
                 transfer.fileName() + ", " + TransferTable.size(transfer) + ", from " + transfer.source() + ": "
-                        + how(transfer) + verifiedCount(transfer),
+                        + stateAndDetail(transfer) + verifiedCount(transfer),
                 width,
                 2));
         CrossSiteText.of(found.crossSite()).ifPresent(text -> lines.addAll(Wrapping.lines("  " + text, width, 4)));
@@ -67,7 +67,7 @@ final class RecipientsText {
     }
 
     /** As in {@code sending}, {@code failed, no space left} or {@code cancelled by an operator at node-1}. */
-    private static String how(TransferReport transfer) {
+    private static String stateAndDetail(TransferReport transfer) {
         String state = TransferTable.state(transfer);
         String detail = TransferTable.note(transfer);
         return detail.startsWith(state) ? detail : state + (detail.isEmpty() ? "" : ", " + detail);

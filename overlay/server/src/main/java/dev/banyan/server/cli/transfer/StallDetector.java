@@ -18,7 +18,7 @@ final class StallDetector {
     private long progressNanos;
     private long warnAfterNanos = FIRST_WARNING.toNanos();
 
-    private record Snapshot(int members, int verified, int failed, long verifiedBytes, int through) {
+    private record Snapshot(int members, int verified, int failed, long verifiedBytes, int succeeded) {
         static Snapshot of(SendReport report) {
             return new Snapshot(
                     report.members(), report.verified(), report.failed(), report.verifiedBytes(), report.succeeded());

@@ -24,12 +24,12 @@ import java.util.function.Supplier;
 public final class TransferMonitor {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
-    /** Polls start at this interval and slow down, so that a short transfer is not reported much later than it ends. */
+    /** The first poll interval. It grows by the time waited divided by {@link #POLL_DIVISOR}, so short transfers end promptly. */
     private static final long POLL_NANOS_MIN = 20_000_000;
 
-    private static final int POLL_PARTS = 16;
+    private static final int POLL_DIVISOR = 16;
     /** Larger files are never sent inline with their announcement, regardless of banyan.bulk.inline-limit. */
-    private static final int ANNOUNCED_BYTES_MAX = 32 << 10;
+    private static final int INLINE_BYTES_MAX = 32 << 10;
 
     /** The maximum number of members in an error message. */
     private static final int FAILURES_MAX = 5;
@@ -45,7 +45,6 @@ public final class TransferMonitor {
     private Optional<Duration> limit = Optional.empty();
     private String advice = "; members that return within the source's banyan.bulk.keep still receive it";
 
-    /** @param json whether to print the result as JSON */
     public TransferMonitor(Console console, Signals signals, NodeOptions node, WaitTarget wait, boolean json) {
 
         this.console = console;
@@ -137,7 +136,7 @@ public final class TransferMonitor {
         return VersionId.abbreviate(String.valueOf(rollback.rollbackVersion()));
     }
 
-    /** A plain second rollback may be refused. */
+    /** Returns the command that repeats a rollback. It names the version, because the node may refuse a second one without it. */
     private static String retry(SendReport rollback) {
         return "'banyan rollback " + ShellWord.of(rollback.fileName()) + " --version-id " + shortVersion(rollback)
                 + "'";
@@ -150,7 +149,7 @@ public final class TransferMonitor {
             try (Progress progress = begun.rollbackVersion() != null
                     ? bytes -> {}
                     : console.steadyProgress("sending", begun.fileBytes(), "per recipient")) {
-                // Piped input has been on its way since its first bytes.
+                // The transfer of piped input has been running since its first bytes were read.
                 progress.ranFor(Duration.ofMillis(Math.round(begun.seconds() * 1000)));
                 try {
                     return watch(client, begun, progress);
@@ -170,7 +169,7 @@ public final class TransferMonitor {
         long nextPollNanos = startNanos;
         while (true) {
             progress.remark(report.verified() + " of " + report.members() + " verified" + hooks(report));
-            shown = Math.max(shown, bytesEach(report));
+            shown = Math.max(shown, averageBytes(report));
             // Piped input grows.
             progress.total(report.fileBytes());
             progress.reached(shown);
@@ -182,7 +181,7 @@ public final class TransferMonitor {
             stall.check(System.nanoTime(), report).ifPresent(line -> console.note("banyan: " + line));
             Waiting.pause(Duration.ofNanos(Math.max(0, nextPollNanos - System.nanoTime())));
             nextPollNanos = System.nanoTime()
-                    + Math.min(POLL_INTERVAL.toNanos(), POLL_NANOS_MIN + waited.toNanos() / POLL_PARTS);
+                    + Math.min(POLL_INTERVAL.toNanos(), POLL_NANOS_MIN + waited.toNanos() / POLL_DIVISOR);
             boolean onlyEndMatters = wait.members() >= report.members()
                     && limit.filter(time -> time.minus(waited).compareTo(TransferClient.END_WAIT) < 0)
                             .isEmpty();
@@ -197,7 +196,7 @@ public final class TransferMonitor {
     }
 
     /** Returns the average progress of the recipients that have not failed. */
-    private static long bytesEach(SendReport report) {
+    private static long averageBytes(SendReport report) {
         int alive = report.members() - report.failed();
         return alive <= 0 ? 0 : Math.min(report.fileBytes(), report.verifiedBytes() / alive);
     }
@@ -209,7 +208,7 @@ public final class TransferMonitor {
                 (complete(report) && report.succeeded() == report.members()) || report.succeeded() >= wait.members();
         console.print(console.styled(enough ? "fg(green)" : "fg(red)", line));
         CrossSiteText.of(report.crossSite()).ifPresent(text -> console.note("banyan: " + text));
-        if (complete(report) && report.fileBytes() > ANNOUNCED_BYTES_MAX && hadContent(report)) {
+        if (complete(report) && report.fileBytes() > INLINE_BYTES_MAX && hadContent(report)) {
             console.note("banyan: no data was sent: the recipients already had this content");
         } else {
             SavingsText.of(report.savings()).ifPresent(text -> console.note("banyan: " + text));
@@ -232,7 +231,7 @@ public final class TransferMonitor {
                 .forEach(missing -> console.print("  " + missing));
     }
 
-    /** An idle source proves nothing by itself: recipients supply each other, and a patch travels in a transfer of its own. */
+    /** Whether all recipients reused their own copies. Even if the source sent nothing, peers or a patch may have supplied data. */
     private static boolean hadContent(SendReport report) {
         return report.bytesSent() == 0 && report.savings().reuseBytes() >= report.members() * report.fileBytes();
     }

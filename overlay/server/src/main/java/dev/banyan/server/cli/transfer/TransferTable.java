@@ -20,7 +20,7 @@ final class TransferTable {
      * @param width the maximum line length
      */
     static List<String> of(List<TransferReport> transfers, int width) {
-        boolean whole = width == Integer.MAX_VALUE;
+        boolean isUnlimited = width == Integer.MAX_VALUE;
         boolean rejected = transfers.stream().anyMatch(t -> t.rejectedChunks() > 0);
         boolean saved = transfers.stream().anyMatch(t -> t.savings().totalBytes() > 0);
         Table table = new Table()
@@ -51,10 +51,10 @@ final class TransferTable {
                     t.limitBitsPerSecond() == 0 ? "-" : Format.bitRate(t.limitBitsPerSecond()),
                     Format.bytes(t.resumedBytes()),
                     saved ? Format.bytes(t.savings().totalBytes()) : "",
-                    whole ? note(t) : ""));
+                    isUnlimited ? note(t) : ""));
         }
         List<String> lines = table.lines(width);
-        return whole ? lines : withNotes(lines, transfers, width);
+        return isUnlimited ? lines : withNotes(lines, transfers, width);
     }
 
     private static List<String> withNotes(List<String> table, List<TransferReport> transfers, int width) {
@@ -93,7 +93,7 @@ final class TransferTable {
                 || (transfer.hook() != null && transfer.hook().state().equals("FAILED"));
     }
 
-    /** Why it failed or ended early, and the hooks that have not succeeded; may be empty. */
+    /** Returns why a transfer failed or ended early, and the hooks that have not succeeded; may be empty. */
     static String note(TransferReport transfer) {
         List<String> parts = new ArrayList<>();
         if (!transfer.detail().isEmpty()) {
