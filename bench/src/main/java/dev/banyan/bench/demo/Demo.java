@@ -22,7 +22,7 @@ import org.apache.pekko.stream.SystemMaterializer;
 
 /** One run of the demo. Used once, by one thread. */
 public final class Demo {
-    /** What is sent when the running Java has no {@code lib/modules}. */
+    /** The size of the random file that is sent if the running JDK has no {@code lib/modules}. */
     private static final long GENERATED_BYTES = 64L * 1024 * 1024;
 
     /** For more nodes, the copies of {@code lib/modules} would take more than 8 GB of disk. */
