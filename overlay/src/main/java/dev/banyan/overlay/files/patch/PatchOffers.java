@@ -8,7 +8,6 @@ import dev.banyan.overlay.engine.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.engine.bulk.transfer.TransferId;
 import dev.banyan.overlay.files.transfers.OutgoingTransfer;
 import dev.banyan.overlay.files.transfers.PatchHandler;
-import dev.banyan.overlay.files.transfers.TransferWiring;
 import dev.banyan.overlay.group.GroupContext;
 import dev.banyan.overlay.group.GroupHost;
 import java.io.IOException;
@@ -19,29 +18,14 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Supplier;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Finds the bases for a transfer that this node is about to announce. Any thread. */
-final class PatchOffers implements PatchHandler.Offers {
+record PatchOffers(Patches.Wiring wiring, Bases stored, PatchMaker maker) implements PatchHandler.Offers {
     private static final Logger LOG = LoggerFactory.getLogger(PatchOffers.class);
-
-    private final PatchResources resources;
-    private final TransferWiring transfers;
-    private final Supplier<? extends Map<String, String>> sites;
-    private final Bases stored;
-    private final PatchMaker maker;
-
-    PatchOffers(Patches.Wiring wiring, Bases stored, PatchMaker maker) {
-        this.resources = wiring.resources();
-        this.transfers = wiring.transfers();
-        this.sites = wiring.sites();
-        this.stored = stored;
-        this.maker = maker;
-    }
 
     @Override
     public boolean hasSent(String name) {
@@ -65,7 +49,8 @@ final class PatchOffers implements PatchHandler.Offers {
             // Another node may have sent the last version.
             List<Base> received = received(name, target);
             bases.addAll(Math.min(bases.size(), Offer.BASES_MAX - 1), received);
-            transfer.onRetention(() -> resources.sent.ifPresent(versions -> versions.retain(name, target, content)));
+            transfer.onRetention(
+                    () -> wiring.resources().sent.ifPresent(versions -> versions.retain(name, target, content)));
             offer(new Subject(header, name, target, Optional.of(content)), bases.stream(), limitBitsPerSecond)
                     .ifPresent(job -> {
                         var unused = job.chosen.thenRun(transfer::retain);
@@ -78,7 +63,7 @@ final class PatchOffers implements PatchHandler.Offers {
     private void retainIfSlow(OutgoingTransfer transfer, PatchPolicy.Source self) {
         TransferHeader header = transfer.header();
         Duration delay = PatchPolicy.retentionDelay(self, header.fileBytes());
-        GroupContext group = transfers.group();
+        GroupContext group = wiring.transfers().group();
         group.later(() -> {
             if (delay.isZero() || crossesSites(header)) {
                 transfer.retain();
@@ -94,7 +79,7 @@ final class PatchOffers implements PatchHandler.Offers {
     }
 
     private boolean crossesSites(TransferHeader header) {
-        Map<String, String> siteOf = sites.get();
+        Map<String, String> siteOf = wiring.sites().get();
         String own = siteOf.getOrDefault(header.source().name(), "");
         return siteOf.entrySet().stream()
                 .anyMatch(member ->
@@ -118,7 +103,7 @@ final class PatchOffers implements PatchHandler.Offers {
 
     @Override
     public void sharing(TransferHeader header, List<String> bases, long limitBitsPerSecond) {
-        if (resources.mode != PatchMode.NEVER) {
+        if (wiring.resources().mode != PatchMode.NEVER) {
             offer(
                     new Subject(header, "", header.kind().cacheKey().orElseThrow(), Optional.empty()),
                     bases.stream().limit(Offer.BASES_MAX).flatMap(key -> stored.cached(key).stream()),
@@ -128,12 +113,12 @@ final class PatchOffers implements PatchHandler.Offers {
 
     @Override
     public void withdraw(TransferId id) {
-        transfers.group().later(() -> maker.ended(id));
+        wiring.transfers().group().later(() -> maker.ended(id));
     }
 
     /** Empty if the transfer gets no patches. */
     private Optional<String> fingerprint(TransferHeader header, SourceContent content) {
-        if (resources.mode == PatchMode.NEVER
+        if (wiring.resources().mode == PatchMode.NEVER
                 || !header.isWorthReusing()
                 || !header.kind().sendsChunks()) {
             return Optional.empty();
@@ -173,14 +158,14 @@ final class PatchOffers implements PatchHandler.Offers {
     }
 
     private PatchPolicy.Source describeSelf(long transferLimit) {
-        GroupHost host = transfers.group().host();
+        GroupHost host = wiring.transfers().group().host();
         long limit = LongStream.of(
                         transferLimit,
-                        transfers.factory().sourceLimitBitsPerSecond(),
+                        wiring.transfers().factory().sourceLimitBitsPerSecond(),
                         host.links().upLimitBitsPerSecond())
                 .filter(rate -> rate > 0)
                 .min()
                 .orElse(0);
-        return new PatchPolicy.Source(resources.mode == PatchMode.ALWAYS, host.isOnLoopback(), limit);
+        return new PatchPolicy.Source(wiring.resources().mode == PatchMode.ALWAYS, host.isOnLoopback(), limit);
     }
 }

@@ -162,10 +162,8 @@ final class SignedOrders {
                 }
                 boolean wasInterrupted = !last.done() && positions.indexOf(last) == positions.size() - 1;
                 if (isSame ? !wasInterrupted : next.isBefore(last)) {
-                    throw new StoreException(
-                            StoreException.Kind.NAME_REFUSED,
-                            "rejected as a replay: this node has already received " + signed.name() + " in transfer "
-                                    + last.id() + "; send it again if this is intended");
+                    throw StoreException.refused("rejected as a replay: this node has already received " + signed.name()
+                            + " in transfer " + last.id() + "; send it again if this is intended");
                 }
                 positions.remove(last);
             }

@@ -305,6 +305,6 @@ public final class SourcePolicy {
     }
 
     private static StoreException rejected(String reason) {
-        return new StoreException(StoreException.Kind.NAME_REFUSED, "rejected: " + reason);
+        return StoreException.refused("rejected: " + reason);
     }
 }

@@ -45,6 +45,11 @@ public final class StoreException extends IOException {
         this.kind = kind;
     }
 
+    /** Returns a failure of the kind {@link Kind#NAME_REFUSED}. */
+    public static StoreException refused(String message) {
+        return new StoreException(Kind.NAME_REFUSED, message);
+    }
+
     public Kind kind() {
         return kind;
     }

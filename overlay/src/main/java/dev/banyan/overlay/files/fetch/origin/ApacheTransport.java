@@ -213,7 +213,7 @@ final class ApacheTransport implements HttpTransport {
         } catch (IOException e) {
             throw explain(url, route, timeout, e);
         } catch (IllegalStateException e) {
-            throw new OriginException(Kind.PERMANENT, url + " cannot be downloaded: " + e.getMessage(), e);
+            throw OriginException.permanent(url + " cannot be downloaded: " + e.getMessage(), e);
         } finally {
             answered.complete(true);
             CURRENT.remove();
@@ -257,22 +257,19 @@ final class ApacheTransport implements HttpTransport {
 
     private static OriginException explain(HttpUrl url, Routes.Route route, Duration timeout, IOException failure) {
         if (failure instanceof SSLPeerUnverifiedException) {
-            return new OriginException(
-                    Kind.PERMANENT,
+            return OriginException.permanent(
                     "the certificate of " + url.authority() + " is not valid for that name: " + failure.getMessage(),
                     failure);
         }
         if (hasCause(failure, CertificateExpiredException.class)
                 || hasCause(failure, CertificateNotYetValidException.class)) {
-            return new OriginException(
-                    Kind.PERMANENT,
+            return OriginException.permanent(
                     "the certificate of " + url.authority()
                             + " has expired or is not valid yet; renew it, or check this" + " machine's clock",
                     failure);
         }
         if (hasCause(failure, CertificateException.class)) {
-            return new OriginException(
-                    Kind.PERMANENT,
+            return OriginException.permanent(
                     "the certificate of " + url.authority() + " is not trusted; add its CA to the PEM file that"
                             + " banyan.origin.ca-file or SSL_CERT_FILE names",
                     failure);

@@ -350,8 +350,7 @@ public final class Origin implements AutoCloseable {
      */
     public OriginContent checkSegments(OriginContent content) throws OriginException {
         if (ranges.connections() == 1) {
-            throw new OriginException(
-                    OriginException.Kind.PERMANENT, "banyan.origin.connections = 1 disables range requests");
+            throw OriginException.permanent("banyan.origin.connections = 1 disables range requests");
         }
         OriginContent whole = content;
         if (content.request().digest().isPresent()) {
@@ -361,16 +360,13 @@ public final class Origin implements AutoCloseable {
         }
         Optional<String> obstacle = whole.representation().restriction();
         if (obstacle.isPresent() || whole.bytes() != content.bytes()) {
-            throw new OriginException(
-                    OriginException.Kind.PERMANENT, obstacle.orElse("the origin reports different lengths for it"));
+            throw OriginException.permanent(obstacle.orElse("the origin reports different lengths for it"));
         }
         try {
             close(rangeRequests(whole, timeout).open(0, 1));
             return whole;
         } catch (OriginException e) {
-            throw e.isOutage()
-                    ? e
-                    : new OriginException(OriginException.Kind.PERMANENT, "the origin does not serve ranges of it", e);
+            throw e.isOutage() ? e : OriginException.permanent("the origin does not serve ranges of it", e);
         }
     }
 

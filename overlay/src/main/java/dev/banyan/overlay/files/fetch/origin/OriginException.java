@@ -74,6 +74,14 @@ public final class OriginException extends IOException {
                 isElsewhere ? response.url() : null);
     }
 
+    static OriginException permanent(String message) {
+        return new OriginException(Kind.PERMANENT, message);
+    }
+
+    static OriginException permanent(String message, Throwable cause) {
+        return new OriginException(Kind.PERMANENT, message, cause);
+    }
+
     public static OriginException disconnected(HttpUrl url, IOException cause) {
         String reason = cause.getMessage() == null ? cause.getClass().getSimpleName() : cause.getMessage();
         return new OriginException(Kind.UNREACHABLE, url + " cannot be downloaded: " + reason, cause);

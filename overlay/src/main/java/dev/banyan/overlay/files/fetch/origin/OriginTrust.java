@@ -132,7 +132,7 @@ final class OriginTrust {
             }
             return context.build();
         } catch (GeneralSecurityException | IOException e) {
-            throw new OriginException(OriginException.Kind.PERMANENT, "cannot set up TLS for origins: " + e, e);
+            throw OriginException.permanent("cannot set up TLS for origins: " + e, e);
         }
     }
 
@@ -161,8 +161,7 @@ final class OriginTrust {
         try {
             return read(file);
         } catch (IOException e) {
-            throw new OriginException(
-                    OriginException.Kind.PERMANENT,
+            throw OriginException.permanent(
                     "cannot read CA certificates from " + file + " (banyan.origin.ca-file or SSL_CERT_FILE): "
                             + SecretFiles.reason(e),
                     e);

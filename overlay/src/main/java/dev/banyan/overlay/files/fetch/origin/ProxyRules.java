@@ -54,8 +54,7 @@ public final class ProxyRules {
         try {
             return proxy.map(ProxyUrls::parse).or(() -> ofJvm(url));
         } catch (IllegalArgumentException e) {
-            throw new OriginException(
-                    OriginException.Kind.PERMANENT,
+            throw OriginException.permanent(
                     "the environment variable " + name + " does not name an HTTP or SOCKS5 proxy: " + e.getMessage()
                             + "; correct it, or set banyan.origin.proxy",
                     e);

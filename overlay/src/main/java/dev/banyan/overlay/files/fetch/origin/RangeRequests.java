@@ -61,8 +61,8 @@ final class RangeRequests {
                 position + content.segment().map(OriginContent.Segment::offset).orElse(0L);
         long end = offset + bytes;
         JoinedParts.Requests parts = from -> find(new Span(from, OptionalInt.of((int) (end - from))))
-                .orElseThrow(() -> new OriginException(
-                        OriginException.Kind.PERMANENT, content.request() + " did not return the requested range"));
+                .orElseThrow(
+                        () -> OriginException.permanent(content.request() + " did not return the requested range"));
         return new JoinedParts(parts.from(offset), offset, end, parts);
     }
 

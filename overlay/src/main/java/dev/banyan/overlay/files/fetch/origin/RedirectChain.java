@@ -1,6 +1,5 @@
 package dev.banyan.overlay.files.fetch.origin;
 
-import dev.banyan.overlay.files.fetch.origin.OriginException.Kind;
 import dev.banyan.overlay.files.fetch.origin.core.OriginRequest;
 import dev.banyan.overlay.files.fetch.origin.core.ResponseHead;
 import dev.banyan.overlay.net.url.HttpUrl;
@@ -122,8 +121,8 @@ final class RedirectChain {
             cookies.store(url, answer.headers("Set-Cookie"));
             url = next(url, location.get());
         }
-        throw new OriginException(
-                Kind.PERMANENT, request + " is redirected more than " + REDIRECTS_MAX + " times, perhaps in a loop");
+        throw OriginException.permanent(
+                request + " is redirected more than " + REDIRECTS_MAX + " times, perhaps in a loop");
     }
 
     private void requireValidHeaders() throws OriginException {
@@ -131,14 +130,13 @@ final class RedirectChain {
             String name = header.getKey();
             if (!HEADER_NAME.matcher(name).matches()) {
                 // The name is not shown: a misplaced colon can make a token part of it.
-                throw new OriginException(Kind.PERMANENT, "a header name contains a space or a delimiter; correct it");
+                throw OriginException.permanent("a header name contains a space or a delimiter; correct it");
             }
             if (RESERVED.contains(name.toLowerCase(Locale.ROOT))) {
-                throw new OriginException(Kind.PERMANENT, "the header '" + name + "' cannot be set; omit it");
+                throw OriginException.permanent("the header '" + name + "' cannot be set; omit it");
             }
             if (header.getValue().chars().anyMatch(character -> character < ' ' && character != '\t')) {
-                throw new OriginException(
-                        Kind.PERMANENT, "the header '" + name + "' cannot be sent: its value has a line break");
+                throw OriginException.permanent("the header '" + name + "' cannot be sent: its value has a line break");
             }
         }
     }
@@ -148,7 +146,7 @@ final class RedirectChain {
         try {
             target = url.resolve(location);
         } catch (IllegalArgumentException e) {
-            throw new OriginException(Kind.PERMANENT, url + " has an invalid redirect: " + e.getMessage(), e);
+            throw OriginException.permanent(url + " has an invalid redirect: " + e.getMessage(), e);
         }
         if (url.isSecure() && !target.isSecure()) {
             LOG.warn("{} redirects to {}, which is not encrypted; specify a digest to verify the content", url, target);

@@ -67,14 +67,12 @@ public final class Routes {
         boolean isAllowed = settings.linkLocalHosts().contains(url.host())
                 || settings.linkLocalHosts().contains(url.bareHost());
         if (!isAllowed && addresses.stream().anyMatch(Routes::isMetadata)) {
-            throw new OriginException(
-                    Kind.PERMANENT,
+            throw OriginException.permanent(
                     url.host() + " has a link-local or cloud metadata address, where clouds serve machine credentials;"
                             + " to allow it, add it to banyan.origin.link-local-hosts");
         }
         if (!mayBePrivate && addresses.stream().anyMatch(Routes::isPrivate)) {
-            throw new OriginException(
-                    Kind.PERMANENT,
+            throw OriginException.permanent(
                     "a public server redirects to " + url.host() + ", which has a private address; to allow it, add it"
                             + " to banyan.origin.private-redirect-hosts");
         }

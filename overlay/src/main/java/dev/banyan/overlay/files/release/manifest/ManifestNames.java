@@ -58,8 +58,6 @@ public final class ManifestNames {
     private record Siblings(String parent, Map<String, String> byFolded) {}
 
     private static StoreException refused(ManifestEntry entry, String reason) {
-        return new StoreException(
-                StoreException.Kind.NAME_REFUSED,
-                "rejected the directory because of '" + entry.text() + "': " + reason);
+        return StoreException.refused("rejected the directory because of '" + entry.text() + "': " + reason);
     }
 }

@@ -165,8 +165,6 @@ public final class ManifestReader {
     }
 
     public static StoreException damaged(String reason) {
-        return new StoreException(
-                StoreException.Kind.NAME_REFUSED,
-                "rejected the directory: its manifest is corrupt or malicious: " + reason);
+        return StoreException.refused("rejected the directory: its manifest is corrupt or malicious: " + reason);
     }
 }

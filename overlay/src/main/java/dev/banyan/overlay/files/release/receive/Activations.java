@@ -1,7 +1,6 @@
 package dev.banyan.overlay.files.release.receive;
 
 import dev.banyan.overlay.engine.bulk.disk.StoreException;
-import dev.banyan.overlay.engine.bulk.disk.StoreException.Kind;
 import dev.banyan.overlay.engine.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.engine.bulk.transfer.TransferKind;
 import dev.banyan.overlay.files.release.core.History;
@@ -37,17 +36,13 @@ record Activations(Versions versions, TransferHeader header, Activation.Listener
      */
     boolean isRepeat(History history) throws StoreException {
         if (!ReleaseClock.isPlausible(header.stamp().millis(), clock.millis())) {
-            throw new StoreException(
-                    Kind.NAME_REFUSED,
-                    "the timestamp " + header.stamp().millis() + " from "
-                            + header.id().source() + " is implausible; check the clock of that node");
+            throw StoreException.refused("the timestamp " + header.stamp().millis() + " from "
+                    + header.id().source() + " is implausible; check the clock of that node");
         }
         Verdict verdict = history.judge(header.stamp());
         if (verdict == Verdict.SUPERSEDED) {
-            throw new StoreException(
-                    Kind.NAME_REFUSED,
-                    "superseded by a later release or rollback ("
-                            + history.applied().transfer() + "); run the command again to make this version current");
+            throw StoreException.refused("superseded by a later release or rollback ("
+                    + history.applied().transfer() + "); run the command again to make this version current");
         }
         return verdict == Verdict.REPEAT;
     }
@@ -55,8 +50,7 @@ record Activations(Versions versions, TransferHeader header, Activation.Listener
     /** Reports a release that took effect earlier, and returns the exception that stops a second copy from being stored. */
     StoreException repeated() throws IOException {
         reportRepeat();
-        return new StoreException(
-                Kind.NAME_REFUSED, versions.target() + " was received earlier and has been modified since");
+        return StoreException.refused(versions.target() + " was received earlier and has been modified since");
     }
 
     private void reportRepeat() throws IOException {
@@ -139,8 +133,7 @@ record Activations(Versions versions, TransferHeader header, Activation.Listener
             versions.identify(id.manifest());
         }
         if (versions.history().isAmbiguous(id)) {
-            throw new StoreException(
-                    Kind.NAME_REFUSED,
+            throw StoreException.refused(
                     "several versions differ only in their contents, and the rollback does not tell them apart;"
                             + " send the directory again");
         }
@@ -149,10 +142,8 @@ record Activations(Versions versions, TransferHeader header, Activation.Listener
 
     StoredVersion requireTarget() throws IOException {
         return findTarget()
-                .orElseThrow(() -> new StoreException(
-                        Kind.NAME_REFUSED,
-                        "this member does not have version " + targetOf(header).shortText() + " of " + header.fileName()
-                                + "; send the directory again"));
+                .orElseThrow(() -> StoreException.refused("this member does not have version "
+                        + targetOf(header).shortText() + " of " + header.fileName() + "; send the directory again"));
     }
 
     /** Verifies the version of a rollback and makes it current. A modified copy is activated too, because it is the best there is. */

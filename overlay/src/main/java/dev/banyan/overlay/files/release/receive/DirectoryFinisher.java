@@ -145,10 +145,8 @@ final class DirectoryFinisher {
     }
 
     private static StoreException sameNames(String detail) {
-        return new StoreException(
-                Kind.NAME_REFUSED,
-                "rejected the directory: " + detail
-                        + "; the recipient's file system does not distinguish some of its names, such as a and A");
+        return StoreException.refused("rejected the directory: " + detail
+                + "; the recipient's file system does not distinguish some of its names, such as a and A");
     }
 
     /**

@@ -105,7 +105,7 @@ public final class ReceiveCompletion implements Activation.Listener {
         Optional<String> refusal =
                 reservations.refusal(target.resolveSibling(""), String.valueOf(target.getFileName()));
         if (refusal.isPresent()) {
-            throw new StoreException(StoreException.Kind.NAME_REFUSED, refusal.get());
+            throw StoreException.refused(refusal.get());
         }
     }
 

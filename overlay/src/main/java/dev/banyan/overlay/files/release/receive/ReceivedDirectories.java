@@ -8,7 +8,6 @@ import dev.banyan.overlay.engine.bulk.disk.DirectoryStore;
 import dev.banyan.overlay.engine.bulk.disk.FileOpener;
 import dev.banyan.overlay.engine.bulk.disk.SourceContent;
 import dev.banyan.overlay.engine.bulk.disk.StoreException;
-import dev.banyan.overlay.engine.bulk.disk.StoreException.Kind;
 import dev.banyan.overlay.engine.bulk.disk.StoredName;
 import dev.banyan.overlay.engine.bulk.transfer.DirectoryHeader;
 import dev.banyan.overlay.engine.bulk.transfer.TransferHeader;
@@ -148,7 +147,7 @@ public final class ReceivedDirectories implements DirectoryStore {
     private Activations activations(Path target, TransferHeader header) throws StoreException {
         Path name = nameOf(target, header);
         if (header.kind().isRequestedCopy() && name.equals(target)) {
-            throw new StoreException(Kind.NAME_REFUSED, header.fileName() + " does not name a version of a directory");
+            throw StoreException.refused(header.fileName() + " does not name a version of a directory");
         }
         return new Activations(new Versions(name, opener), header, listener, pruning.clock());
     }
@@ -162,10 +161,8 @@ public final class ReceivedDirectories implements DirectoryStore {
         DirectoryHeader directory = TransferKind.Directory.of(header).directory();
         int format = directory.format();
         if (format != DirectoryHeader.FORMAT) {
-            throw new StoreException(
-                    Kind.NAME_REFUSED,
-                    "cannot receive the directory " + header.fileName() + ": it was sent in the newer format " + format
-                            + "; upgrade Banyan on this node");
+            throw StoreException.refused("cannot receive the directory " + header.fileName()
+                    + ": it was sent in the newer format " + format + "; upgrade Banyan on this node");
         }
         try {
             Activations activations = activations(target, header);
@@ -181,7 +178,7 @@ public final class ReceivedDirectories implements DirectoryStore {
                 }
                 Optional<String> refusal = ownersRefusal(directory.withOwners() && !isRepeat);
                 if (refusal.isPresent()) {
-                    throw new StoreException(Kind.NAME_REFUSED, refusal.get());
+                    throw StoreException.refused(refusal.get());
                 }
             }
         } catch (IOException e) {
@@ -202,8 +199,7 @@ public final class ReceivedDirectories implements DirectoryStore {
         String versions = String.valueOf(StoredName.hiddenVersions(target).getFileName());
         int bytesMax = bytes + NAME_BYTES_MAX - versions.getBytes(StandardCharsets.UTF_8).length;
         if (bytes > bytesMax) {
-            throw new StoreException(
-                    Kind.NAME_REFUSED,
+            throw StoreException.refused(
                     "cannot receive the directory " + name.substring(0, Math.min(name.length(), SHOWN_NAME_CHARS))
                             + "...: its name has " + bytes + " bytes, the maximum is " + bytesMax
                             + "; send it under a shorter name");

@@ -3,7 +3,6 @@ package dev.banyan.overlay.files.release.receive;
 import dev.banyan.overlay.base.platform.Permissions;
 import dev.banyan.overlay.engine.bulk.disk.CommitGuard;
 import dev.banyan.overlay.engine.bulk.disk.StoreException;
-import dev.banyan.overlay.engine.bulk.disk.StoreException.Kind;
 import dev.banyan.overlay.engine.bulk.transfer.HookRun;
 import dev.banyan.overlay.engine.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.files.release.core.FileOrder;
@@ -172,24 +171,20 @@ public final class ReceivedFiles {
             Outcome outcome = outcome(key).orElse(null);
             if (outcome == null) {
                 if (outcomes.isPresent() && outcomes.get().has(key)) {
-                    throw new StoreException(
-                            Kind.NAME_REFUSED,
+                    throw StoreException.refused(
                             key.target()
                                     + " is left as it is, because the stored outcome of this transfer is damaged; check the disk, and send the file again");
                 }
                 return;
             }
             if (!outcome.isFinished()) {
-                throw new StoreException(
-                        Kind.NAME_REFUSED,
-                        "superseded by a later send (" + outcome.supersededBy()
-                                + "); run the command again to deliver this file");
+                throw StoreException.refused("superseded by a later send (" + outcome.supersededBy()
+                        + "); run the command again to deliver this file");
             }
             repeat = true;
             String now = fingerprint(key.target());
             if (!mayBeThere || now.isEmpty() || !now.equals(outcome.fingerprint())) {
-                throw new StoreException(
-                        Kind.NAME_REFUSED, key.target() + " was received earlier and is left as it is");
+                throw StoreException.refused(key.target() + " was received earlier and is left as it is");
             }
         }
 

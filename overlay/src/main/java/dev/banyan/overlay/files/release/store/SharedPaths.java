@@ -131,10 +131,8 @@ public record SharedPaths(Path holder) {
     }
 
     private static StoreException notDirectory(Path shared, Path parent) {
-        return new StoreException(
-                StoreException.Kind.NAME_REFUSED,
-                "cannot share " + shared + ": " + parent
-                        + " is a link or a file in this version; share that path instead");
+        return StoreException.refused("cannot share " + shared + ": " + parent
+                + " is a link or a file in this version; share that path instead");
     }
 
     /**

@@ -62,17 +62,13 @@ public final class SharedStorage {
                 && !Files.exists(root.resolve(path), LinkOption.NOFOLLOW_LINKS)
                 && Files.exists(files.resolve(path))
                 && !isPlain(files, Path.of(path))) {
-            throw new StoreException(
-                    StoreException.Kind.NAME_REFUSED,
-                    "cannot share " + path + ": the running version links it to "
-                            + files.resolve(path).toRealPath() + "; create " + root.resolve(path)
-                            + " as a link to that, or as a copy");
+            throw StoreException.refused("cannot share " + path + ": the running version links it to "
+                    + files.resolve(path).toRealPath() + "; create " + root.resolve(path)
+                    + " as a link to that, or as a copy");
         }
         if (StoredName.isReceivedDirectory(root)) {
-            throw new StoreException(
-                    StoreException.Kind.NAME_REFUSED,
-                    "cannot keep shared paths in " + root
-                            + ": it is a directory that was sent; delete the link, or replace it with a copy");
+            throw StoreException.refused("cannot keep shared paths in " + root
+                    + ": it is a directory that was sent; delete the link, or replace it with a copy");
         }
     }
 

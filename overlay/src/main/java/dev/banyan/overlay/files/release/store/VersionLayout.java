@@ -5,7 +5,6 @@ import dev.banyan.overlay.base.platform.AtomicFile;
 import dev.banyan.overlay.base.platform.Permissions;
 import dev.banyan.overlay.engine.bulk.disk.FileOpener;
 import dev.banyan.overlay.engine.bulk.disk.StoreException;
-import dev.banyan.overlay.engine.bulk.disk.StoreException.Kind;
 import dev.banyan.overlay.engine.bulk.disk.StoredName;
 import dev.banyan.overlay.engine.bulk.transfer.ReleaseStamp;
 import dev.banyan.overlay.files.release.core.History;
@@ -118,17 +117,13 @@ public final class VersionLayout {
     /** @throws StoreException if something else has the name, or versions would be written through a link */
     void requireName() throws IOException {
         if (Files.isSymbolicLink(home())) {
-            throw new StoreException(
-                    Kind.NAME_REFUSED,
-                    "cannot receive the directory " + target + ": its version directory " + home()
-                            + " is a symbolic link; remove the link");
+            throw StoreException.refused("cannot receive the directory " + target + ": its version directory " + home()
+                    + " is a symbolic link; remove the link");
         }
         if (Files.exists(target, LinkOption.NOFOLLOW_LINKS) && !StoredName.isReceivedDirectory(target)) {
             String what = isDirectory(target) ? "a directory" : Files.isSymbolicLink(target) ? "a link" : "a file";
-            throw new StoreException(
-                    Kind.NAME_REFUSED,
-                    "cannot receive the directory " + target + ": " + what
-                            + " with this name exists and is not managed by Banyan; move or remove it");
+            throw StoreException.refused("cannot receive the directory " + target + ": " + what
+                    + " with this name exists and is not managed by Banyan; move or remove it");
         }
     }
 
