@@ -179,7 +179,7 @@ final class ChaosRun {
         Pause.of(TICK);
     }
 
-    /** Does what a service manager would. The node's exit is a violation nevertheless. */
+    /** Restarts the nodes that have exited, as a service manager would. The exit remains a violation. */
     private void restartExited() {
         for (Node node : cluster.nodes()) {
             if (node.control().tryLock()) {

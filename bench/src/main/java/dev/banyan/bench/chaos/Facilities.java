@@ -63,7 +63,7 @@ final class Facilities implements AutoCloseable {
             try {
                 isolate(count);
             } catch (BenchException e) {
-                lack(ISOLATED, String.valueOf(e.getMessage()));
+                markUnavailable(ISOLATED, String.valueOf(e.getMessage()));
                 network.ifPresent(HostNetwork::close);
                 network = Optional.empty();
                 hosts.clear();
@@ -89,7 +89,7 @@ final class Facilities implements AutoCloseable {
             try {
                 hosts.forEach(Firewall::installThrottle);
             } catch (BenchException e) {
-                lack(Set.of(FaultKind.SLOW_LINK), "requires tc with htb and tbf: " + e.getMessage());
+                markUnavailable(Set.of(FaultKind.SLOW_LINK), "requires tc with htb and tbf: " + e.getMessage());
             }
         }
     }
@@ -138,7 +138,7 @@ final class Facilities implements AutoCloseable {
             Shell.run("unshare", "--mount", "sh", "-c", DISK_PROBE, "sh", scratch.toString());
             return true;
         } catch (BenchException e) {
-            lack(OF_DISKS, "requires loop devices and ext4: " + e.getMessage());
+            markUnavailable(OF_DISKS, "requires loop devices and ext4: " + e.getMessage());
             return false;
         }
     }
@@ -146,7 +146,7 @@ final class Facilities implements AutoCloseable {
     private Optional<String> clockLibrary(Path scratch) {
         Optional<String> library = Optional.empty();
         if (scratch.startsWith(Cluster.SHARED_MEMORY)) {
-            lack(Set.of(FaultKind.CLOCK_JUMP), "it requires a --dir outside " + Cluster.SHARED_MEMORY);
+            markUnavailable(Set.of(FaultKind.CLOCK_JUMP), "it requires a --dir outside " + Cluster.SHARED_MEMORY);
             return library;
         }
         try (Stream<Path> multiarch = Files.list(Path.of("/usr/lib"))) {
@@ -159,10 +159,10 @@ final class Facilities implements AutoCloseable {
                     .map(Path::toString)
                     .findFirst();
         } catch (IOException e) {
-            lack(Set.of(FaultKind.CLOCK_JUMP), "cannot look for libfaketime: " + e);
+            markUnavailable(Set.of(FaultKind.CLOCK_JUMP), "cannot look for libfaketime: " + e);
         }
         if (library.isEmpty()) {
-            lack(Set.of(FaultKind.CLOCK_JUMP), "libfaketime is not installed");
+            markUnavailable(Set.of(FaultKind.CLOCK_JUMP), "libfaketime is not installed");
         }
         return library;
     }
@@ -175,7 +175,7 @@ final class Facilities implements AutoCloseable {
         }
     }
 
-    private void lack(Set<FaultKind> kinds, String reason) {
+    private void markUnavailable(Set<FaultKind> kinds, String reason) {
         kinds.stream().filter(wanted::contains).forEach(kind -> unavailable.putIfAbsent(kind, reason));
     }
 

@@ -76,48 +76,51 @@ final class BenchCommand implements Runnable {
 
     BenchCommand(Console console) {
         this.console = console;
-        CommandSpec distribute = command(
-                        DistributeOptions.class,
-                        (options, watcher) -> new DistributeBench(options, watcher).run(),
-                        text(DistributeReport::lines))
-                .addTo(benchmarks);
-        command(
-                        NetworksOptions.class,
-                        (options, watcher) -> new NetworksBench(options, watcher).run(),
-                        BenchCommand::networks)
-                .addTo(distribute);
-        command(RebuiltOptions.class, RebuiltBench::run, text(RebuiltReport::lines))
-                .addTo(distribute);
-        command(
-                        ReceiveOptions.class,
-                        (options, watcher) -> new ReceiveBench(options, watcher).run(),
-                        text(ReceiveReport::lines))
-                .addTo(benchmarks);
-        command(FetchBenchOptions.class, FetchBench::run, text(FetchReport::lines))
-                .addTo(benchmarks);
-        command(
-                        RelayOptions.class,
-                        (options, watcher) -> new RelayBench(options, watcher).run(),
-                        text(RelayReport::lines))
-                .addTo(benchmarks);
-        command(
-                        FanoutOptions.class,
-                        (options, watcher) -> new FanoutBench(options, watcher).run(),
-                        text(FanoutReport::lines))
-                .addTo(benchmarks);
-        command(NodeBenchOptions.class, (options, watcher) -> new NodeBench(options, watcher).run(), BenchCommand::node)
-                .addTo(benchmarks);
-        command(FleetOptions.class, (options, watcher) -> new FleetBench(options, watcher).run(), BenchCommand::fleet)
-                .addTo(benchmarks);
+        CommandSpec distribute = add(
+                benchmarks,
+                DistributeOptions.class,
+                (options, watcher) -> new DistributeBench(options, watcher).run(),
+                text(DistributeReport::lines));
+        add(
+                distribute,
+                NetworksOptions.class,
+                (options, watcher) -> new NetworksBench(options, watcher).run(),
+                BenchCommand::networks);
+        add(distribute, RebuiltOptions.class, RebuiltBench::run, text(RebuiltReport::lines));
+        add(
+                benchmarks,
+                ReceiveOptions.class,
+                (options, watcher) -> new ReceiveBench(options, watcher).run(),
+                text(ReceiveReport::lines));
+        add(benchmarks, FetchBenchOptions.class, FetchBench::run, text(FetchReport::lines));
+        add(
+                benchmarks,
+                RelayOptions.class,
+                (options, watcher) -> new RelayBench(options, watcher).run(),
+                text(RelayReport::lines));
+        add(
+                benchmarks,
+                FanoutOptions.class,
+                (options, watcher) -> new FanoutBench(options, watcher).run(),
+                text(FanoutReport::lines));
+        add(
+                benchmarks,
+                NodeBenchOptions.class,
+                (options, watcher) -> new NodeBench(options, watcher).run(),
+                BenchCommand::node);
+        add(
+                benchmarks,
+                FleetOptions.class,
+                (options, watcher) -> new FleetBench(options, watcher).run(),
+                BenchCommand::fleet);
         new BenchmarkCommand<>(console, ChaosOptions.class, BenchCommand::runChaos, BenchCommand::chaos)
                 .addTo(benchmarks);
-        command(RepairOptions.class, RepairBench::run, text(RepairReport::lines))
-                .addTo(benchmarks);
-        command(
-                        OverloadOptions.class,
-                        (options, watcher) -> new OverloadBench(options, watcher).run(),
-                        BenchCommand::overload)
-                .addTo(benchmarks);
+        add(benchmarks, RepairOptions.class, RepairBench::run, text(RepairReport::lines));
+        add(
+                benchmarks,
+                OverloadOptions.class,
+                (options, watcher) -> new OverloadBench(options, watcher).run(),
+                BenchCommand::overload);
     }
 
     /** Runs only if no benchmark was named. */
@@ -129,10 +132,11 @@ final class BenchCommand implements Runnable {
                         + String.join(", ", spec.subcommands().keySet()));
     }
 
-    private <O extends BenchOptions, R> BenchmarkCommand<O, R> command(
-            Class<O> type, BiFunction<O, Watcher, R> measure, Reporter<O, R> reporter) {
+    private <O extends BenchOptions, R> CommandSpec add(
+            CommandSpec parent, Class<O> type, BiFunction<O, Watcher, R> measure, Reporter<O, R> reporter) {
         return new BenchmarkCommand<>(
-                console, type, (options, watcher, typed) -> measure.apply(options, watcher), reporter);
+                        console, type, (options, watcher, commandLine) -> measure.apply(options, watcher), reporter)
+                .addTo(parent);
     }
 
     private static <O, R> Reporter<O, R> text(Function<R, List<String>> lines) {

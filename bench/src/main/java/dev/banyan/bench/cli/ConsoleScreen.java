@@ -15,7 +15,7 @@ final class ConsoleScreen implements Screen {
     }
 
     @Override
-    public void tell(Tone tone, String line) {
+    public void print(Tone tone, String line) {
         if (toStderr) {
             console.note(line);
         } else {

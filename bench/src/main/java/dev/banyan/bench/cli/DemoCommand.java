@@ -48,7 +48,7 @@ final class DemoCommand implements Runnable {
         DemoOptions options = options();
         // Nodes are killed here, and their peers' ActorSystems warn of it.
         LogLevel.expectWarningsOf("org.apache.pekko");
-        DemoOutcome outcome = play(options);
+        DemoOutcome outcome = runDemo(options);
         if (options.json()) {
             console.printJson(outcome.report());
         }
@@ -65,7 +65,7 @@ final class DemoCommand implements Runnable {
         }
     }
 
-    private DemoOutcome play(DemoOptions options) {
+    private DemoOutcome runDemo(DemoOptions options) {
         try {
             return new Demo(options, starter, OverlaySettings.load(), new ConsoleScreen(console, options.json())).run();
         } catch (DemoException | OverlayException e) {

@@ -3,72 +3,66 @@ package dev.banyan.bench.cli;
 import dev.banyan.bench.harness.Watcher;
 import dev.banyan.server.cli.Console;
 import dev.banyan.server.cli.Progress;
+import io.netty.util.concurrent.DefaultThreadFactory;
 import java.time.Duration;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Shows on stderr how far a benchmark is: by a line of progress in a terminal, elsewhere by a line of text now and then, so that a log shows that
- * it works.
- */
+/** Shows a benchmark's progress on stderr: as a progress line on a terminal, and otherwise as periodic log lines. */
 final class ProgressWatcher implements Watcher, AutoCloseable {
-    private static final Duration TELL_EVERY = Duration.ofSeconds(15);
+    private static final Duration LOG_INTERVAL = Duration.ofSeconds(15);
 
     private final Console console;
     private final String task;
-    private final @Nullable ScheduledExecutorService telling;
+    private final @Nullable ScheduledExecutorService logTimer;
     private @Nullable Progress progress;
-    private volatile @Nullable String now;
+    private volatile @Nullable String status;
 
-    /** @param task what is going on, a few words */
     ProgressWatcher(Console console, String task) {
-        this(console, task, TELL_EVERY);
+        this(console, task, LOG_INTERVAL);
     }
 
-    /** @param tellEvery how often a line is written where stderr is no terminal */
+    /** @param logInterval the time between two lines if stderr is not a terminal */
     @SuppressWarnings("FutureReturnValueIgnored") // the periodic task ends with its executor
-    ProgressWatcher(Console console, String task, Duration tellEvery) {
+    ProgressWatcher(Console console, String task, Duration logInterval) {
         this.console = console;
         this.task = task;
         if (console.errIsTerminal()) {
-            telling = null;
+            logTimer = null;
         } else {
-            telling = Executors.newSingleThreadScheduledExecutor(run -> {
-                Thread thread = new Thread(run, "bench-progress");
-                thread.setDaemon(true);
-                return thread;
-            });
-            telling.scheduleAtFixedRate(this::tell, tellEvery.toNanos(), tellEvery.toNanos(), TimeUnit.NANOSECONDS);
+            logTimer = Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("bench-progress", true));
+            logTimer.scheduleAtFixedRate(
+                    this::logStatus, logInterval.toNanos(), logInterval.toNanos(), TimeUnit.NANOSECONDS);
         }
     }
 
-    private void tell() {
-        String line = now;
+    private void logStatus() {
+        String line = status;
         if (line != null) {
             console.note(line);
         }
     }
 
     @Override
-    public void doing(int done, int total, String what) {
-        boolean first = now == null;
-        now = task + ": " + done + " of " + total + " done; " + what;
-        if (telling == null) {
-            show(done, total, what);
+    public void doing(int done, int total, String activity) {
+        boolean first = status == null;
+        status = task + ": " + done + " of " + total + " done; " + activity;
+        if (logTimer == null) {
+            show(done, total, activity);
         } else if (first) {
-            tell();
+            logStatus();
         }
     }
 
-    private void show(int done, int total, String what) {
+    private void show(int done, int total, String activity) {
         Progress shown = progress;
         if (shown == null) {
             shown = console.runProgress(task, total);
             progress = shown;
         }
-        shown.remark(what);
+        shown.remark(activity);
         shown.reached(done);
     }
 
@@ -79,8 +73,8 @@ final class ProgressWatcher implements Watcher, AutoCloseable {
 
     @Override
     public void close() {
-        if (telling != null) {
-            telling.shutdownNow();
+        if (logTimer != null) {
+            logTimer.shutdownNow();
         }
         if (progress != null) {
             progress.close();

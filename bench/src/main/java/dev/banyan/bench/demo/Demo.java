@@ -28,16 +28,16 @@ public final class Demo {
     /** For more nodes, the copies of {@code lib/modules} would take more than 8 GB of disk. */
     private static final int MODULES_NODES_MAX = 64;
 
-    /** What is sent to more nodes instead: 250 copies are as large as 16 of {@code lib/modules}. */
+    /** The size of the random file for more nodes: 250 copies are as large as 16 of {@code lib/modules}. */
     private static final long LARGE_DEMO_BYTES = 8L * 1024 * 1024;
 
-    private static final Duration CALM = Duration.ofSeconds(6);
+    private static final Duration QUIET_PERIOD = Duration.ofSeconds(6);
 
     private final DemoOptions options;
     private final Function<OverlaySettings, Overlay> starter;
     private final OverlaySettings settings;
     private final Screen screen;
-    private final Duration calm;
+    private final Duration quietPeriod;
     private final Waits waits;
 
     /**
@@ -46,80 +46,81 @@ public final class Demo {
      */
     public Demo(
             DemoOptions options, Function<OverlaySettings, Overlay> starter, OverlaySettings settings, Screen screen) {
-        this(options, starter, settings, screen, CALM, Waits.STANDSTILL);
+        this(options, starter, settings, screen, QUIET_PERIOD, Waits.STALL_TIMEOUT);
     }
 
     /**
-     * @param calm the tree counts as formed when nobody has moved for this time
-     * @param standstill the demo gives up when what it waits for has not moved for this time
+     * @param quietPeriod the time without a parent change after which the tree counts as stable
+     * @param stallTimeout the time without progress after which a wait fails
      */
     Demo(
             DemoOptions options,
             Function<OverlaySettings, Overlay> starter,
             OverlaySettings settings,
             Screen screen,
-            Duration calm,
-            Duration standstill) {
+            Duration quietPeriod,
+            Duration stallTimeout) {
         this.options = options;
         this.starter = starter;
         this.settings = settings;
         this.screen = screen;
-        this.calm = calm;
-        waits = new Waits(Deadline.in(options.timeout()), standstill, screen);
+        this.quietPeriod = quietPeriod;
+        waits = new Waits(Deadline.in(options.timeout()), stallTimeout, screen);
     }
 
     /**
-     * Starts the nodes, sends the file, kills, checks the copies and cleans up, also when the JVM is told to end meanwhile.
+     * Starts the nodes, sends the file while it kills some of them, and verifies the copies. It cleans up even if the
+     * JVM shuts down during the run.
      *
-     * @throws DemoException if it does not come to a transfer: too little disk, a file that cannot be read, nodes that do not
-     *     start or find no place in the tree
+     * @throws DemoException if the transfer cannot start, because disk space is short, the file is unreadable, or a
+     *     node does not start or attach
      */
     public DemoOutcome run() {
-        long fileBytes = sizeOfWhatIsSent();
+        long fileBytes = sizeToSend();
         Workspace.requireSpace(options.directory(), options.nodes(), fileBytes);
         Workspace workspace = Workspace.create(options.directory(), options.keep());
         Fleet fleet = new Fleet(starter);
-        Thread player = Thread.currentThread();
-        ShutdownHook onExit = new ShutdownHook("demo-exit", () -> cleanUp(player, workspace, fleet));
+        Thread runner = Thread.currentThread();
+        ShutdownHook onExit = new ShutdownHook("demo-exit", () -> cleanUp(runner, workspace, fleet));
         try (onExit;
                 workspace;
                 fleet) {
-            return playWithStreams(fleet, workspace);
+            return runWithStreams(fleet, workspace);
         }
     }
 
-    private DemoOutcome playWithStreams(Fleet fleet, Workspace workspace) {
+    private DemoOutcome runWithStreams(Fleet fleet, Workspace workspace) {
         ActorSystem streams = streams();
         try {
-            return play(fleet, workspace, SystemMaterializer.get(streams).materializer());
+            return runScenario(fleet, workspace, SystemMaterializer.get(streams).materializer());
         } finally {
             streams.terminate();
         }
     }
 
-    private DemoOutcome play(Fleet fleet, Workspace workspace, Materializer materializer) {
+    private DemoOutcome runScenario(Fleet fleet, Workspace workspace, Materializer materializer) {
         Path file = fileToSend(workspace);
         long fileBytes = sizeOf(file);
         CompletableFuture<String> sha256 = CompletableFuture.supplyAsync(() -> digestOf(file));
-        List<Location> places = Location.choose(CityTable.standard(), options.nodes(), options.seed());
-        TreeHistory journal = new TreeHistory(places, screen);
-        introduce(file, fileBytes, places.get(0));
-        DemoSettings nodeSettings = new DemoSettings(settings, places, options);
+        List<Location> locations = Location.choose(CityTable.standard(), options.nodes(), options.seed());
+        TreeHistory history = new TreeHistory(locations, screen);
+        introduce(file, fileBytes, locations.get(0));
+        DemoSettings nodeSettings = new DemoSettings(settings, locations, options);
         List<DemoNode> nodes = fleet.start(
-                places, nodeSettings, workspace, waits, screen, node -> follow(node, journal, materializer));
+                locations, nodeSettings, workspace, waits, screen, node -> follow(node, history, materializer));
         nodes.subList(1, nodes.size()).forEach(node -> node.group().receiveInto(node.directory()));
-        Formation formation = new Formation(journal, calm, waits);
+        Formation formation = new Formation(history, quietPeriod, waits);
         formation.awaitWholeTree(nodes);
-        nodes.forEach(node -> node.group().tree().thenAccept(journal::standing));
+        nodes.forEach(node -> node.group().tree().thenAccept(history::addSnapshot));
         showTree("Tree, with the measured round-trip time to each parent:", nodes);
         String digest = join(sha256);
         KillPlan kills = new KillPlan(options.kills(), options.seed());
-        DemoTransfer.Outcome delivery = new DemoTransfer(nodes, kills, journal, screen, waits).run(file, fileBytes);
+        DemoTransfer.Outcome delivery = new DemoTransfer(nodes, kills, history, screen, waits).run(file, fileBytes);
         List<DemoNode> survivors = nodes.stream().filter(DemoNode::alive).toList();
         List<String> unrepaired = formation.awaitRepair(survivors);
         showTree("Tree after the transfer:", survivors);
         DemoOutcome outcome =
-                new Verdict(options, nodes, journal, screen).give(delivery, unrepaired, file, fileBytes, digest);
+                new Verdict(options, nodes, history, screen).verify(delivery, unrepaired, file, fileBytes, digest);
         if (options.keep()) {
             screen.note("the received copies are in " + workspace.root());
         }
@@ -127,33 +128,34 @@ public final class Demo {
     }
 
     private void introduce(Path file, long fileBytes, Location source) {
-        screen.tell("Starting " + options.nodes() + " nodes in this JVM, in cities around the world: 1 core node and "
+        screen.print("Starting " + options.nodes() + " nodes in this JVM, in cities around the world: 1 core node and "
                 + Format.count(options.nodes() - 1, "edge node", "edge nodes") + ".");
-        screen.tell("Network delays and " + DemoSettings.UPLINK_BITS_PER_SECOND / 1_000_000
+        screen.print("Network delays and " + DemoSettings.UPLINK_BITS_PER_SECOND / 1_000_000
                 + " Mbit/s uplinks are emulated.");
-        screen.tell(source.city().name() + " sends " + file + " (" + Format.bytes(fileBytes) + ") to all other nodes.");
+        screen.print(
+                source.city().name() + " sends " + file + " (" + Format.bytes(fileBytes) + ") to all other nodes.");
     }
 
-    private static void follow(DemoNode node, TreeHistory journal, Materializer materializer) {
+    private static void follow(DemoNode node, TreeHistory history, Materializer materializer) {
         node.group()
                 .events()
-                .runForeach(event -> journal.happened(node.name(), event), materializer)
+                .runForeach(event -> history.addEvent(node.name(), event), materializer)
                 .exceptionally(error -> {
-                    journal.broken(node.name());
+                    history.streamFailed(node.name());
                     return Done.getInstance();
                 });
-        node.group().tree().thenAccept(journal::standing);
+        node.group().tree().thenAccept(history::addSnapshot);
     }
 
     private void showTree(String title, List<DemoNode> living) {
-        screen.tell("");
-        screen.tell(title);
+        screen.print("");
+        screen.print(title);
         TreePicture.draw(ObservedTree.of(living, waits.deadline()), living, screen.unicode())
-                .forEach(screen::tell);
-        screen.tell("");
+                .forEach(screen::print);
+        screen.print("");
     }
 
-    private long sizeOfWhatIsSent() {
+    private long sizeToSend() {
         return existingFile().map(Demo::sizeOf).orElse(generatedBytes());
     }
 
@@ -216,7 +218,7 @@ public final class Demo {
         }
     }
 
-    /** Streams of the public API run where the application wants; this application has no other use for an actor system. */
+    /** Creates the actor system that runs the nodes' event streams, which the API leaves to the application. */
     private static ActorSystem streams() {
         return ActorSystem.create(
                 "banyan-demo",
@@ -226,9 +228,9 @@ public final class Demo {
                         .withFallback(ConfigFactory.load()));
     }
 
-    /** On Ctrl-C: the copies go first, since a second Ctrl-C may follow; again after the nodes are dead and create no more. */
-    private static void cleanUp(Thread player, Workspace workspace, Fleet fleet) {
-        player.interrupt();
+    /** Deletes the copies first, in case of a second Ctrl-C, and again after the nodes have stopped writing. */
+    private static void cleanUp(Thread runner, Workspace workspace, Fleet fleet) {
+        runner.interrupt();
         removeQuietly(workspace);
         fleet.close();
         removeQuietly(workspace);

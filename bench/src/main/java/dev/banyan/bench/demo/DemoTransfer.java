@@ -147,7 +147,7 @@ final class DemoTransfer {
         kills.next(tree, livingReceivers()).ifPresent(victim -> {
             List<String> children =
                     tree.childrenOf(victim.name()).stream().map(DemoNode::city).toList();
-            screen.tell(
+            screen.print(
                     Screen.Tone.BAD,
                     Format.percent(fraction) + ": killing " + victim.city() + describeChildren(children));
             victim.markKilled();

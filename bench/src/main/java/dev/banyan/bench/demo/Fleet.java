@@ -72,7 +72,7 @@ final class Fleet implements AutoCloseable {
             nodes.put(location, start.thenCompose(overlay -> join(overlay, location, workspace, joined)));
         }
         awaitAll(starts, "start", "not started", waits);
-        screen.tell(locations.size() + " nodes started");
+        screen.print(locations.size() + " nodes started");
         awaitAll(nodes, "join", "not attached to the tree", waits);
         return nodes.values().stream().map(CompletableFuture::join).toList();
     }

@@ -11,16 +11,16 @@ public interface Screen {
     }
 
     /** Prints a line of the main output. */
-    void tell(Tone tone, String line);
+    void print(Tone tone, String line);
 
-    default void tell(String line) {
-        tell(Tone.PLAIN, line);
+    default void print(String line) {
+        print(Tone.PLAIN, line);
     }
 
     /** Prints a diagnostic message about the demo itself. */
     void note(String line);
 
-    /** Whether {@link #tell} shows characters beyond ASCII. */
+    /** Whether {@link #print} shows characters beyond ASCII. */
     boolean unicode();
 
     /** Starts a progress indicator. At most one is open at a time. */

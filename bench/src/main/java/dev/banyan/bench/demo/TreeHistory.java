@@ -67,7 +67,7 @@ final class TreeHistory {
     }
 
     /** Adds a snapshot, which covers the changes before the subscription to the events of the node. */
-    synchronized void standing(TreeSnapshot snapshot) {
+    synchronized void addSnapshot(TreeSnapshot snapshot) {
         if (deaths.containsKey(snapshot.self())) {
             return;
         }
@@ -84,7 +84,7 @@ final class TreeHistory {
     }
 
     /** Adds an event. The events of one node arrive in order. */
-    synchronized void happened(String node, OverlayEvent event) {
+    synchronized void addEvent(String node, OverlayEvent event) {
         if (deaths.containsKey(node)) {
             return;
         }
@@ -106,7 +106,7 @@ final class TreeHistory {
     }
 
     /** Records the failure of a node's event stream, which counts as a missed event unless the node was killed. */
-    synchronized void broken(String node) {
+    synchronized void streamFailed(String node) {
         missed += deaths.containsKey(node) ? 0 : 1;
     }
 
@@ -140,7 +140,7 @@ final class TreeHistory {
             state.reattached++;
             state.slowest = state.slowest.compareTo(since) < 0 ? since : state.slowest;
         }
-        screen.tell(Screen.Tone.GOOD, line(node, former, changed, since));
+        screen.print(Screen.Tone.GOOD, line(node, former, changed, since));
     }
 
     private String line(String node, Optional<String> former, OverlayEvent.ParentChanged changed, Duration since) {

@@ -34,7 +34,8 @@ final class Verdict {
      * @param unrepaired the problems of the tree at the end
      * @param sha256 of the original before it was sent, in hex
      */
-    DemoOutcome give(DemoTransfer.Outcome delivery, List<String> unrepaired, Path file, long fileBytes, String sha256) {
+    DemoOutcome verify(
+            DemoTransfer.Outcome delivery, List<String> unrepaired, Path file, long fileBytes, String sha256) {
         List<DemoNode> survivors = nodes.stream().filter(DemoNode::alive).toList();
         Map<String, String> faults = Copies.faults(copies(survivors, delivery.transfer(), file), sha256);
         List<String> problems = new ArrayList<>(delivery.problems());
@@ -49,7 +50,7 @@ final class Verdict {
                     + " no correct copy");
         }
         DemoReport report = report(delivery, survivors, survivors.size() - faults.size(), fileBytes);
-        tell(report, delivery, sha256, problems);
+        printResult(report, delivery, sha256, problems);
         return new DemoOutcome(report, problems);
     }
 
@@ -109,15 +110,15 @@ final class Verdict {
         return ascending.get(Math.max(0, (int) Math.ceil(fraction * ascending.size()) - 1));
     }
 
-    private void tell(DemoReport report, DemoTransfer.Outcome delivery, String sha256, List<String> problems) {
+    private void printResult(DemoReport report, DemoTransfer.Outcome delivery, String sha256, List<String> problems) {
         delivery.result()
-                .ifPresent(result -> screen.tell(Screen.Tone.FAINT, "Source: " + DemoTransfer.summary(result, nodes)));
-        screen.tell(Screen.Tone.FAINT, repairs(report));
-        screen.tell(
+                .ifPresent(result -> screen.print(Screen.Tone.FAINT, "Source: " + DemoTransfer.summary(result, nodes)));
+        screen.print(Screen.Tone.FAINT, repairs(report));
+        screen.print(
                 Screen.Tone.FAINT,
                 "Longest stall of a survivor: " + report.longestStallMillis() + " ms; largest fan-out: "
                         + report.maxFanOut() + " (limit " + report.fanOut() + ")");
-        screen.tell(
+        screen.print(
                 Screen.Tone.FAINT,
                 "Delay along the tree: " + Format.decimal(report.stretchP50(), 2) + " times the direct delay (median), "
                         + Format.decimal(report.stretchP90(), 2) + " times (p90)");
@@ -125,9 +126,9 @@ final class Verdict {
             screen.note(
                     history.missed() + " events were missed, so the counts of orphans and re-attachments are too low");
         }
-        problems.forEach(problem -> screen.tell(Screen.Tone.BAD, problem));
+        problems.forEach(problem -> screen.print(Screen.Tone.BAD, problem));
         boolean good = problems.isEmpty() && report.verified() == report.survivors();
-        screen.tell(good ? Screen.Tone.GOOD : Screen.Tone.BAD, summary(report, sha256));
+        screen.print(good ? Screen.Tone.GOOD : Screen.Tone.BAD, summary(report, sha256));
     }
 
     private String repairs(DemoReport report) {

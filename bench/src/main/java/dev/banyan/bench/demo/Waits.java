@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /** Waits that time out only if there is no progress, because a busy machine slows everything down. Not thread-safe. */
 final class Waits {
     /** The default time without progress after which a wait fails. */
-    static final Duration STANDSTILL = Duration.ofMinutes(2);
+    static final Duration STALL_TIMEOUT = Duration.ofMinutes(2);
 
     /** The interval at which a long wait prints the nodes that it is waiting for. */
     private static final Duration NOTE_INTERVAL = Duration.ofSeconds(20);

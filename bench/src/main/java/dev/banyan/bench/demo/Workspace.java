@@ -25,10 +25,10 @@ final class Workspace implements AutoCloseable {
     }
 
     /**
-     * Makes the directory.
+     * Creates the directory.
      *
-     * @param keep whether it stays after {@link #close}
-     * @throws DemoException if it cannot be made
+     * @param keep whether it remains after {@link #close}
+     * @throws DemoException if it cannot be created
      */
     static Workspace create(Path parent, boolean keep) {
         try {
@@ -42,7 +42,7 @@ final class Workspace implements AutoCloseable {
         }
     }
 
-    /** @throws DemoException if so many copies do not fit */
+    /** @throws DemoException if the copies do not fit */
     static void requireSpace(Path parent, int copies, long fileBytes) {
         try {
             Files.createDirectories(parent);
@@ -67,7 +67,7 @@ final class Workspace implements AutoCloseable {
         return directory.root();
     }
 
-    /** The directory of one receiver, made now. */
+    /** Creates the directory of one receiver. */
     Path directoryOf(String node) {
         try {
             return Files.createDirectory(root().resolve(node));
@@ -76,7 +76,7 @@ final class Workspace implements AutoCloseable {
         }
     }
 
-    /** A file of random bytes, the same for the same seed. */
+    /** Creates a file of random bytes that depend only on the seed. */
     Path generate(long bytes, long seed) {
         Path file = root().resolve("random.bin");
         RandomGenerator random = new SplittableRandom(seed);
@@ -92,7 +92,7 @@ final class Workspace implements AutoCloseable {
         return file;
     }
 
-    /** Removes everything, unless it is to be kept; more than once does no harm. */
+    /** Deletes the directory, unless it is to be kept. Idempotent. */
     @Override
     public void close() {
         try {

@@ -30,7 +30,7 @@ class DemoTest {
 
     private final FakeWorld world = new FakeWorld();
     private int nodes = NODES;
-    private Duration standstill = Waits.STANDSTILL;
+    private Duration standstill = Waits.STALL_TIMEOUT;
     private final RecordingScreen screen = new RecordingScreen();
     private Path file;
     private Path directory;

@@ -17,7 +17,7 @@ final class RecordingScreen implements Screen {
     }
 
     @Override
-    public void tell(Tone tone, String line) {
+    public void print(Tone tone, String line) {
         story.add(line);
     }
 

@@ -31,8 +31,8 @@ class TreeHistoryTest {
     @Test
     void tellsWhoLostWhomAndWhereItWentAfterTheDeathHowSoon() {
         history.markKilled("bogota", NOW);
-        history.happened("lima", new OverlayEvent.Orphaned(NOW.plusMillis(30), "bogota", "PARENT_LOST", "reset"));
-        history.happened("lima", moved(NOW.plusMillis(412), "bogota", "zurich", true));
+        history.addEvent("lima", new OverlayEvent.Orphaned(NOW.plusMillis(30), "bogota", "PARENT_LOST", "reset"));
+        history.addEvent("lima", moved(NOW.plusMillis(412), "bogota", "zurich", true));
 
         assertThat(screen.story()).isEqualTo("Lima lost its parent Bogota; re-attached to Zurich after 412 ms");
         assertThat(history.orphans()).isEqualTo(1);
@@ -42,7 +42,7 @@ class TreeHistoryTest {
 
     @Test
     void aMoveToABetterParentIsNoRepair() {
-        history.happened("lima", moved(NOW, "bogota", "zurich", false));
+        history.addEvent("lima", moved(NOW, "bogota", "zurich", false));
 
         assertThat(history.reattachments()).isZero();
         assertThat(screen.story()).isEmpty();
@@ -50,9 +50,9 @@ class TreeHistoryTest {
 
     @Test
     void anOrphanIsRepairedWhateverTheCauseSays() {
-        history.happened("lima", new OverlayEvent.Orphaned(NOW, "bogota", "PARENT_LOST", ""));
-        history.happened("lima", new OverlayEvent.Orphaned(NOW, "bogota", "PARENT_LOST", ""));
-        history.happened("lima", moved(NOW, "bogota", "zurich", false));
+        history.addEvent("lima", new OverlayEvent.Orphaned(NOW, "bogota", "PARENT_LOST", ""));
+        history.addEvent("lima", new OverlayEvent.Orphaned(NOW, "bogota", "PARENT_LOST", ""));
+        history.addEvent("lima", moved(NOW, "bogota", "zurich", false));
 
         assertThat(history.orphans()).isEqualTo(1);
         assertThat(history.reattachments()).isEqualTo(1);
@@ -60,8 +60,8 @@ class TreeHistoryTest {
 
     @Test
     void whatHappenedBeforeCountingIsNotCounted() {
-        history.happened("lima", new OverlayEvent.Orphaned(NOW, "bogota", "PARENT_LOST", ""));
-        history.happened("lima", moved(NOW, "bogota", "zurich", true));
+        history.addEvent("lima", new OverlayEvent.Orphaned(NOW, "bogota", "PARENT_LOST", ""));
+        history.addEvent("lima", moved(NOW, "bogota", "zurich", true));
         history.startCounting();
 
         assertThat(history.orphans()).isZero();
@@ -70,9 +70,9 @@ class TreeHistoryTest {
 
     @Test
     void whatHappenedToTheDeadIsNotCounted() {
-        history.happened("lima", new OverlayEvent.Orphaned(NOW, "bogota", "PARENT_LOST", ""));
+        history.addEvent("lima", new OverlayEvent.Orphaned(NOW, "bogota", "PARENT_LOST", ""));
         history.markKilled("lima", NOW);
-        history.happened("lima", moved(NOW, "bogota", "zurich", true));
+        history.addEvent("lima", moved(NOW, "bogota", "zurich", true));
 
         assertThat(history.orphans()).isZero();
         assertThat(history.reattachments()).isZero();
@@ -80,24 +80,24 @@ class TreeHistoryTest {
 
     @Test
     void theMostChildrenAtOnceAreRememberedAlsoThoseBeforeTheFirstEvent() {
-        history.standing(standing("zurich", Optional.empty(), "lima"));
-        history.happened("zurich", new OverlayEvent.ChildAttached(NOW, "bogota"));
-        history.happened("zurich", new OverlayEvent.ChildDetached(NOW, "lima", "MOVED"));
-        history.standing(standing("zurich", Optional.empty(), "lima"));
+        history.addSnapshot(standing("zurich", Optional.empty(), "lima"));
+        history.addEvent("zurich", new OverlayEvent.ChildAttached(NOW, "bogota"));
+        history.addEvent("zurich", new OverlayEvent.ChildDetached(NOW, "lima", "MOVED"));
+        history.addSnapshot(standing("zurich", Optional.empty(), "lima"));
 
         assertThat(history.childrenMax()).isEqualTo(2);
     }
 
     @Test
     void aNodeAgreesOnceItsEventsHaveToldWhatItSays() {
-        history.standing(standing("lima", Optional.of("bogota")));
+        history.addSnapshot(standing("lima", Optional.of("bogota")));
         assertThat(history.agreesWith(standing("lima", Optional.of("bogota")))).isTrue();
 
         history.markKilled("bogota", NOW);
         assertThat(history.agreesWith(standing("lima", Optional.of("bogota")))).isFalse();
-        history.happened("lima", new OverlayEvent.Orphaned(NOW, "bogota", "PARENT_LOST", ""));
+        history.addEvent("lima", new OverlayEvent.Orphaned(NOW, "bogota", "PARENT_LOST", ""));
         assertThat(history.agreesWith(standing("lima", Optional.of("zurich")))).isFalse();
-        history.happened("lima", moved(NOW, "bogota", "zurich", true));
+        history.addEvent("lima", moved(NOW, "bogota", "zurich", true));
         assertThat(history.agreesWith(standing("lima", Optional.of("zurich")))).isTrue();
     }
 

@@ -26,10 +26,10 @@ final class OrderChecks {
     private static final long LAG_MILLIS = 3_000;
 
     /**
-     * The messages that were acknowledged by some time.
+     * A summary of the messages that were acknowledged by some time.
      *
-     * @param position the delivery position of the one that the subscription delivered last; {@link Integer#MAX_VALUE} if one is missing
-     * @param batch the batch of that last message
+     * @param position the highest of their positions in the replay; {@link Integer#MAX_VALUE} if one is missing
+     * @param batch of the message at that position
      */
     private record Earlier(long count, int position, Event<Published> batch) {}
 
@@ -50,10 +50,7 @@ final class OrderChecks {
                 batch ->
                         Published.LEDGER.contains(batch.fact().topic()) && batch.end() - batch.start() >= FENCE_MILLIS);
         skewedAt = Stream.concat(
-                        history.all(Incident.Skewed.class).stream(),
-                        history
-                                .all(Incident.Fault.class, fault -> fault.fact().kind() == FaultKind.CLOCK_JUMP)
-                                .stream())
+                        history.all(Incident.Skewed.class).stream(), history.faults(FaultKind.CLOCK_JUMP).stream())
                 .mapToLong(Event::start)
                 .min()
                 .orElse(Long.MAX_VALUE);

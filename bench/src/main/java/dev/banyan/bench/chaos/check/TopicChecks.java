@@ -52,7 +52,7 @@ final class TopicChecks {
     }
 
     void run() {
-        subscribers.forEach(this::inOrder);
+        subscribers.forEach(this::checkOrder);
         Map<String, List<Subscriber>> byTopic = new HashMap<>();
         for (Event<Published> batch : history.all(Published.class)) {
             List<Subscriber> own = byTopic.computeIfAbsent(
@@ -65,19 +65,19 @@ final class TopicChecks {
                     if (subscriber.opened().fact().start() == Start.LATEST
                             && subscriber.readyBefore(batch.start())
                             && subscriber.closedAt() > batch.start()) {
-                        arrives(batch, index, subscriber, own);
+                        checkArrival(batch, index, subscriber, own);
                     }
                 }
                 if (batch.fact().ack() == Ack.ALL) {
-                    counted(batch, index, own);
+                    checkReceipt(batch, index, own);
                 } else if (batch.fact().ack() == Ack.STORED) {
-                    stored(batch, new Message(batch.fact().batch(), index), own);
+                    checkStored(batch, new Message(batch.fact().batch(), index), own);
                 }
             }
         }
     }
 
-    private void inOrder(Subscriber subscriber) {
+    private void checkOrder(Subscriber subscriber) {
         Map<String, Event<Delivered>> last = new HashMap<>();
         Map<Message, Event<Delivered>> seen = new HashMap<>();
         for (Event<Delivered> event : subscriber.deliveries()) {
@@ -111,7 +111,7 @@ final class TopicChecks {
     }
 
     /** Lists the allowed outcomes of one message in one subscription. */
-    private void arrives(Event<Published> batch, int index, Subscriber subscriber, List<Subscriber> all) {
+    private void checkArrival(Event<Published> batch, int index, Subscriber subscriber, List<Subscriber> all) {
         Message message = new Message(batch.fact().batch(), index);
         long due = due(batch, subscriber);
         Function<String, Supplier<String>> summary = problem -> () ->
@@ -193,7 +193,7 @@ final class TopicChecks {
     }
 
     /** A message can reach a node and not its subscriber if the subscription is slow, is new or ends. */
-    private void counted(Event<Published> batch, int index, List<Subscriber> all) {
+    private void checkReceipt(Event<Published> batch, int index, List<Subscriber> all) {
         Message message = new Message(batch.fact().batch(), index);
         long number = batch.fact().firstNumber() + index;
         long possible = all.stream()
@@ -217,7 +217,7 @@ final class TopicChecks {
                 batch);
     }
 
-    private void stored(Event<Published> batch, Message message, List<Subscriber> all) {
+    private void checkStored(Event<Published> batch, Message message, List<Subscriber> all) {
         Optional<Subscriber> replay = all.stream()
                 .filter(subscriber -> subscriber.opened().fact().start() == Start.EARLIEST)
                 .reduce((earlier, later) -> later.replayed() || !earlier.replayed() ? later : earlier);

@@ -17,7 +17,7 @@ public final class Period {
         return ended.getCount() == 0;
     }
 
-    /** Waits for the given time, or until the period ends. Returns whether it continues. */
+    /** Waits for the given time, or until the period ends. Returns false if it has ended. */
     public boolean continuesAfter(Duration time) {
         try {
             return !ended.await(time.toMillis(), TimeUnit.MILLISECONDS);

@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
 
 /** Joins a new machine, lets it run, revokes it, and watches it for a while longer. Also observes the membership. */
 final class Administrator extends Workload {
-    private static final Duration STAY = Duration.ofSeconds(10);
+    private static final Duration OBSERVATION_TIME = Duration.ofSeconds(10);
     private static final Duration RETRY = Duration.ofSeconds(5);
     private static final Duration BETWEEN_GUESTS = Duration.ofSeconds(60);
 
@@ -38,18 +38,18 @@ final class Administrator extends Workload {
             return;
         }
         Node guest = cluster.newGuest("guest-" + ++guests);
-        long start = clients.recorder().now();
+        long start = clients.now();
         Reply joined = cluster.join(guest);
-        clients.recorder().add(start, guest.name(), new Operation.Joined(joined.result()));
+        clients.record(start, guest, new Operation.Joined(joined.result()));
         Period period = clients.faults();
         if (joined.result().succeeded()) {
             guest.start();
-            period.continuesAfter(STAY);
+            period.continuesAfter(OBSERVATION_TIME);
             // Also after the faults, because every send fails while a lost member is not revoked.
             for (int late = 0; !revoke(guest) && late < LATE_RETRIES_MAX; late += period.ended() ? 1 : 0) {
                 Pause.of(RETRY);
             }
-            period.continuesAfter(STAY);
+            period.continuesAfter(OBSERVATION_TIME);
         }
         cluster.dismiss(guest);
         period.continuesAfter(joined.result().succeeded() ? BETWEEN_GUESTS : Duration.ZERO);
@@ -57,24 +57,24 @@ final class Administrator extends Workload {
 
     private boolean revoke(Node guest) {
         Node issuer = clients.cluster().issuer();
-        long start = clients.recorder().now();
+        long start = clients.now();
         Reply reply = clients.command(issuer, "revoke", guest.name(), "--timeout", "15s", "--json");
-        boolean everywhere = reply.json().path("confirmed").asInt()
-                >= clients.cluster().nodes().size() - 1;
-        clients.recorder().add(start, issuer.name(), new Operation.Revoked(guest.name(), reply.result(), everywhere));
+        boolean everywhere =
+                reply.json().path("confirmed").asInt() >= clients.nodes().size() - 1;
+        clients.record(start, issuer, new Operation.Revoked(guest.name(), reply.result(), everywhere));
         return reply.result().succeeded();
     }
 
     @Override
     void observe() {
-        for (Node node : clients.cluster().nodes()) {
-            long start = clients.recorder().now();
+        for (Node node : clients.nodes()) {
+            long start = clients.now();
             Observation.View view = view(clients.cluster(), node);
-            clients.recorder().add(start, node.name(), view);
+            clients.record(start, node, view);
         }
     }
 
-    /** Returns what a node reports about its cluster. */
+    /** Returns a node's view of its cluster. */
     static Observation.View view(Cluster cluster, Node node) {
         Reply health = node.get("/health");
         JsonNode status = node.get("/v1/status").json();

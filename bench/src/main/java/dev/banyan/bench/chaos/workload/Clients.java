@@ -5,6 +5,7 @@ import dev.banyan.bench.chaos.cluster.Cluster;
 import dev.banyan.bench.chaos.cluster.Node;
 import dev.banyan.bench.chaos.cluster.Period;
 import dev.banyan.bench.chaos.cluster.Reply;
+import dev.banyan.bench.chaos.history.Fact;
 import dev.banyan.bench.chaos.history.Recorder;
 import java.time.Duration;
 import java.util.List;
@@ -24,6 +25,23 @@ record Clients(Cluster cluster, Recorder recorder, ReceivedFiles files, Period f
 
     /** Without faults, a command must succeed, even on a busy machine. */
     private static final Duration CALM_COMMAND_TIMEOUT = Duration.ofMinutes(3);
+
+    List<Node> nodes() {
+        return cluster.nodes();
+    }
+
+    List<Node> writers() {
+        return cluster.writers();
+    }
+
+    long now() {
+        return recorder.now();
+    }
+
+    /** Records a fact about a node that began at {@code start} and ends now. */
+    void record(long start, Node node, Fact fact) {
+        recorder.add(start, node.name(), fact);
+    }
 
     /** Runs a command that talks to a node. */
     Reply command(Node node, String... arguments) {

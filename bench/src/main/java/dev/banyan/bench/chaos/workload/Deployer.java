@@ -46,7 +46,7 @@ final class Deployer extends Workload {
 
     @Override
     void step() throws IOException {
-        Optional<Node> deployer = clients.any(clients.cluster().writers());
+        Optional<Node> deployer = clients.any(clients.writers());
         if (deployer.isEmpty()) {
             return;
         }
@@ -75,42 +75,37 @@ final class Deployer extends Workload {
         words.addAll(List.of("--batch", percent + "%", "--supersede", "--json"));
         words.addAll(HEALTH_GATE);
         words.addAll(List.of("--canary", Integer.toString(waves.canaries())));
-        long start = clients.recorder().now();
+        long start = clients.now();
         Reply reply = clients.command(deployer, words.toArray(String[]::new));
         withdrawn = SHOP.broken(version) && reply.json().path("finished").asBoolean();
         stable += reply.result().succeeded() ? 1 : 0;
-        clients.recorder()
-                .add(
-                        start,
-                        deployer.name(),
-                        new Operation.Deployed(
-                                NAME,
-                                version,
-                                selector,
-                                targets,
-                                waves,
-                                SHOP.broken(version),
-                                reply.result(),
-                                List.copyOf(current(reply).keySet())));
+        clients.record(
+                start,
+                deployer,
+                new Operation.Deployed(
+                        NAME,
+                        version,
+                        selector,
+                        targets,
+                        waves,
+                        SHOP.broken(version),
+                        reply.result(),
+                        List.copyOf(current(reply).keySet())));
         recordStatus(start, deployer, reply, true);
         clients.files().read(SHOP);
     }
 
     private void rollBack(Node deployer) throws IOException {
-        long start = clients.recorder().now();
+        long start = clients.now();
         Reply reply = clients.command(deployer, "rollback", NAME, "--json");
         stable--;
         withdrawn = reply.result().succeeded();
         rolledBack |= reply.result().succeeded();
-        clients.recorder()
-                .add(
-                        start,
-                        deployer.name(),
-                        new Operation.RolledBack(
-                                NAME,
-                                reply.result(),
-                                reply.json().path("succeeded").asBoolean(),
-                                current(reply)));
+        clients.record(
+                start,
+                deployer,
+                new Operation.RolledBack(
+                        NAME, reply.result(), reply.json().path("succeeded").asBoolean(), current(reply)));
         recordStatus(start, deployer, reply, true);
         clients.files().read(SHOP);
     }
@@ -125,8 +120,8 @@ final class Deployer extends Workload {
 
     @Override
     void observe() throws IOException {
-        for (Node node : clients.cluster().writers()) {
-            long start = clients.recorder().now();
+        for (Node node : clients.writers()) {
+            long start = clients.now();
             recordStatus(start, node, node.get("/v1/deployments/" + NAME), false);
         }
         clients.files().read(SHOP);
@@ -147,16 +142,15 @@ final class Deployer extends Workload {
                             member.path("detail").asText()));
         }
         JsonNode generation = status.path("generation");
-        clients.recorder()
-                .add(
-                        start,
-                        node.name(),
-                        new Observation.Rollout(
-                                NAME,
-                                generation.path("id").asText(),
-                                generation.path("state").asText(reply.result().toString()),
-                                members,
-                                ofCommand));
+        clients.record(
+                start,
+                node,
+                new Observation.Rollout(
+                        NAME,
+                        generation.path("id").asText(),
+                        generation.path("state").asText(reply.result().toString()),
+                        members,
+                        ofCommand));
     }
 
     /** Deploys a working version and then a broken one, so that every run checks waves and a rollback without excuses. */
@@ -164,7 +158,7 @@ final class Deployer extends Workload {
     void finish() throws IOException {
         for (boolean broken : List.of(false, true)) {
             skipTo(broken);
-            deploy(clients.oneOf(clients.cluster().writers()), Cluster.ALL, broken ? 0 : 1, BATCH_PERCENTS.get(0));
+            deploy(clients.oneOf(clients.writers()), Cluster.ALL, broken ? 0 : 1, BATCH_PERCENTS.get(0));
         }
     }
 

@@ -25,14 +25,14 @@ final class Downloader extends Workload {
     private static final List<Content> FILES =
             List.of(new Content("data-a", BYTES, false), new Content("data-b", Content.PATCHED_BYTES, false));
     private static final Content DAMAGED = new Content("damaged", BYTES / 4, false);
-    private static final Content KEPT = new Content("kept", BYTES, false);
+    private static final Content CACHED = new Content("kept", BYTES, false);
     private static final int CHANGE_ONE_IN = 20;
     private static final int DAMAGED_ONE_IN = 12;
     private static final int COMMAND_ONE_IN = 8;
 
     private final Origin origin;
     private final Map<Content, Integer> versions = new HashMap<>();
-    /** The nodes that must have {@link #KEPT} in their caches. */
+    /** The nodes that must have {@link #CACHED} in their caches. */
     private final List<Node> holders = new ArrayList<>();
 
     /** Starts the origin, and has every node cache one file. */
@@ -40,9 +40,9 @@ final class Downloader extends Workload {
         super(clients, Duration.ofSeconds(1), Feature.DOWNLOAD);
         origin = new Origin(clients.cluster().clientAddress());
         FILES.forEach(this::change);
-        change(KEPT);
-        for (Node node : clients.cluster().nodes()) {
-            if (fetch(node, KEPT, Optional.of(digest(KEPT)), false).succeeded()) {
+        change(CACHED);
+        for (Node node : clients.nodes()) {
+            if (fetch(node, CACHED, Optional.of(digest(CACHED)), false).succeeded()) {
                 holders.add(node);
             }
         }
@@ -52,7 +52,7 @@ final class Downloader extends Workload {
 
     @Override
     void step() throws IOException {
-        Optional<Node> node = clients.any(clients.cluster().nodes());
+        Optional<Node> node = clients.any(clients.nodes());
         if (node.isEmpty()) {
             return;
         }
@@ -92,7 +92,7 @@ final class Downloader extends Workload {
         if (stored) {
             request.put("onlyFromGroup", true);
         }
-        long start = clients.recorder().now();
+        long start = clients.now();
         Result result;
         Copy output = Copy.NONE;
         try {
@@ -111,8 +111,7 @@ final class Downloader extends Workload {
             result = new Result(Result.UNKNOWN, String.valueOf(e.getMessage()));
         }
         String text = "POST /v1/fetch " + file.name() + (digest.isPresent() ? " with its digest" : "");
-        clients.recorder()
-                .add(start, node.name(), new Operation.Downloaded(text, version(file), stored, result, output));
+        clients.record(start, node, new Operation.Downloaded(text, version(file), stored, result, output));
         return result;
     }
 
@@ -120,22 +119,18 @@ final class Downloader extends Workload {
         Path target = clients.cluster().scratch().resolve("download");
         List<String> words = new ArrayList<>(List.of("get", origin.url(file.name()), "-o", target.toString()));
         digest.ifPresent(value -> words.addAll(List.of("--digest", value)));
-        long start = clients.recorder().now();
+        long start = clients.now();
         Result result = clients.command(node, words.toArray(String[]::new)).result();
         String text = "get " + file.name() + (digest.isPresent() ? " --digest" : "");
-        clients.recorder()
-                .add(
-                        start,
-                        node.name(),
-                        new Operation.Downloaded(text, version(file), false, result, file.read(target)));
+        clients.record(start, node, new Operation.Downloaded(text, version(file), false, result, file.read(target)));
         Files.deleteIfExists(target);
     }
 
     @Override
     void finish() throws IOException {
-        for (Node node : clients.cluster().nodes()) {
+        for (Node node : clients.nodes()) {
             if (holders.contains(node) && !mayBeEvicted()) {
-                fetch(node, KEPT, Optional.of(digest(KEPT)), true);
+                fetch(node, CACHED, Optional.of(digest(CACHED)), true);
             }
             fetch(node, FILES.get(0), Optional.empty(), false);
         }

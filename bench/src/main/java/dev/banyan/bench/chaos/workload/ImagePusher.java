@@ -40,7 +40,7 @@ final class ImagePusher extends Workload {
 
     @Override
     void step() throws IOException {
-        Optional<Node> deployer = clients.any(clients.cluster().writers());
+        Optional<Node> deployer = clients.any(clients.writers());
         if (deployer.isPresent()) {
             observe();
             push(deployer.get());
@@ -53,7 +53,7 @@ final class ImagePusher extends Workload {
         OciImage image = OciImage.write(layout, List.of(BASE.file(1), TOP.file(version)), false);
         versionsByDigest.put(OciImage.digest(image.manifest()), version);
         sources.add(layout);
-        long start = clients.recorder().now();
+        long start = clients.now();
         Reply reply = clients.command(
                 deployer,
                 "image",
@@ -69,20 +69,16 @@ final class ImagePusher extends Workload {
                 .toList();
         long failed = Clients.members(reply, "FAILED").count()
                 + Clients.members(reply, "REFUSED").count();
-        clients.recorder()
-                .add(start, deployer.name(), new Operation.Pushed(NAME, version, reply.result(), failed, ready));
+        clients.record(start, deployer, new Operation.Pushed(NAME, version, reply.result(), failed, ready));
         observe();
     }
 
     @Override
     void observe() {
-        Parallel.forEach(
-                clients.cluster().nodes().stream().filter(Node::serving).toList(), node -> {
-                    long start = clients.recorder().now();
-                    pull(node)
-                            .ifPresent(copy ->
-                                    clients.recorder().add(start, node.name(), new Observation.Pulled(NAME, copy)));
-                });
+        Parallel.forEach(clients.nodes().stream().filter(Node::serving).toList(), node -> {
+            long start = clients.now();
+            pull(node).ifPresent(copy -> clients.record(start, node, new Observation.Pulled(NAME, copy)));
+        });
     }
 
     /** Returns the image if all its parts arrive completely. A pull that fails promises nothing. */
@@ -122,6 +118,6 @@ final class ImagePusher extends Workload {
 
     @Override
     void finish() throws IOException {
-        push(clients.oneOf(clients.cluster().writers()));
+        push(clients.oneOf(clients.writers()));
     }
 }

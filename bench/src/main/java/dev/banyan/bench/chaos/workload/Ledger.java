@@ -44,10 +44,10 @@ final class Ledger extends Workload {
 
     /** Publishes and replays with skewed clocks. It precedes the faults, which excuse most disorder in a short run. */
     void open() throws IOException {
-        List<Node> nodes = clients.cluster().nodes();
+        List<Node> nodes = clients.nodes();
         Parallel.forEach(nodes, node -> publishers.forEach(publisher -> publisher.post(node)));
         Pause.of(WARM_UP_PAUSE);
-        long start = clients.recorder().now();
+        long start = clients.now();
         for (int round = 0; round < SKEW_ROUNDS; round++) {
             for (int i = 0; i < nodes.size(); i++) {
                 nodes.get(i).offsetClock(SKEW.multipliedBy((i + round) % SKEW_STEPS + round));
@@ -81,14 +81,14 @@ final class Ledger extends Workload {
 
     @Override
     void step() {
-        clients.any(clients.cluster().nodes()).ifPresent(clients.oneOf(publishers)::post);
+        clients.any(clients.nodes()).ifPresent(clients.oneOf(publishers)::post);
     }
 
     @Override
     void observe() {
         if (replay.isDone()) {
             Parallel.join(List.of(replay));
-            Node reader = clients.oneOf(clients.cluster().nodes());
+            Node reader = clients.oneOf(clients.nodes());
             replay = Parallel.start("ledger", () -> subscriptions.replay(reader, Published.LEDGER_PATTERN, () -> {}));
         }
     }

@@ -53,7 +53,7 @@ final class Publisher extends Workload {
 
     @Override
     void step() {
-        Optional<Node> node = clients.any(clients.cluster().nodes());
+        Optional<Node> node = clients.any(clients.nodes());
         if (node.isPresent()) {
             publish(node.get(), 1 + clients.random().nextInt(style.countMax()));
         }
@@ -61,7 +61,7 @@ final class Publisher extends Workload {
 
     @Override
     void finish() {
-        publish(clients.oneOf(clients.cluster().nodes()), 1);
+        publish(clients.oneOf(clients.nodes()), 1);
     }
 
     private void publish(Node node, int wanted) {
@@ -70,7 +70,7 @@ final class Publisher extends Workload {
         boolean command = clients.oneIn(COMMAND_ONE_IN);
         boolean post = !command && ack == Ack.STORED && clients.oneIn(2);
         int count = command || post ? 1 : wanted;
-        long start = clients.recorder().now();
+        long start = clients.now();
         Receipts receipts =
                 command ? byCommand(node, ack, batch) : post ? byPost(node, batch) : bySocket(node, ack, batch, count);
         record(node, start, batch, count, ack, receipts);
@@ -79,7 +79,7 @@ final class Publisher extends Workload {
     /** Stores one message by POST. Thread-safe. */
     void post(Node node) {
         long batch = batches.incrementAndGet();
-        long start = clients.recorder().now();
+        long start = clients.now();
         record(node, start, batch, 1, Ack.STORED, byPost(node, batch));
     }
 
@@ -89,20 +89,19 @@ final class Publisher extends Workload {
                         .map(each -> each.path("members").asInt())
                         .toList()
                 : List.of();
-        clients.recorder()
-                .add(
-                        start,
-                        node.name(),
-                        new Operation.Published(
-                                style.feature(),
-                                style.topic(),
-                                batch,
-                                count,
-                                ack,
-                                receipts.result(),
-                                receipts.firstNumber(),
-                                receipts.acknowledged(),
-                                members));
+        clients.record(
+                start,
+                node,
+                new Operation.Published(
+                        style.feature(),
+                        style.topic(),
+                        batch,
+                        count,
+                        ack,
+                        receipts.result(),
+                        receipts.firstNumber(),
+                        receipts.acknowledged(),
+                        members));
     }
 
     private Receipts byCommand(Node node, Ack ack, long batch) {

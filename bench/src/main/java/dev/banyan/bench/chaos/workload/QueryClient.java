@@ -41,7 +41,7 @@ final class QueryClient extends Workload {
 
     @Override
     void step() {
-        clients.any(clients.cluster().nodes()).ifPresent(this::ask);
+        clients.any(clients.nodes()).ifPresent(this::ask);
     }
 
     @Override
@@ -52,7 +52,7 @@ final class QueryClient extends Workload {
     private void ask(Node node) {
         String question = "q" + ++questions;
         int before = memberCount(node);
-        long start = clients.recorder().now();
+        long start = clients.now();
         // A member can depart just before the query, and return while it waits for another one.
         CompletableFuture<Integer> during = CompletableFuture.supplyAsync(
                 () -> memberCount(node), CompletableFuture.delayedExecutor(RECOUNT_MILLIS, TimeUnit.MILLISECONDS));
@@ -69,8 +69,7 @@ final class QueryClient extends Workload {
         int after = memberCount(node);
         during.complete(after);
         int members = Math.min(Math.min(before, during.join()), after);
-        clients.recorder()
-                .add(start, node.name(), new Operation.Asked(question, reply.result(), answers, others, members));
+        clients.record(start, node, new Operation.Asked(question, reply.result(), answers, others, members));
     }
 
     private static int memberCount(Node node) {

@@ -35,7 +35,7 @@ abstract class Sender extends Workload {
 
     @Override
     void step() throws IOException {
-        Optional<Node> source = clients.any(clients.cluster().writers());
+        Optional<Node> source = clients.any(clients.writers());
         if (source.isPresent()) {
             sendFrom(source.get());
         }
@@ -47,7 +47,7 @@ abstract class Sender extends Workload {
         clients.files().sent(content, version);
         List<String> words = new ArrayList<>(List.of("send", path.toString(), "--name", content.name(), "--json"));
         limit().ifPresent(rate -> words.addAll(List.of("--limit", rate)));
-        long start = clients.recorder().now();
+        long start = clients.now();
         Reply reply = clients.command(source, words.toArray(String[]::new));
         JsonNode report = reply.json();
         List<String> confirmed = report.has("id")
@@ -57,27 +57,24 @@ abstract class Sender extends Workload {
                         .toList()
                 : List.of();
         boolean patched = report.path("savings").path("patchBytes").asLong() > 0;
-        clients.recorder()
-                .add(
-                        start,
-                        source.name(),
-                        new Operation.Sent(
-                                patched ? Feature.PATCH : Feature.SEND,
-                                content.name(),
-                                version,
-                                reply.result(),
-                                report.has("id"),
-                                report.path("members").asInt(),
-                                report.path("verified").asInt(),
-                                confirmed));
+        clients.record(
+                start,
+                source,
+                new Operation.Sent(
+                        patched ? Feature.PATCH : Feature.SEND,
+                        content.name(),
+                        version,
+                        reply.result(),
+                        report.has("id"),
+                        report.path("members").asInt(),
+                        report.path("verified").asInt(),
+                        confirmed));
         for (JsonNode missing : report.path("missing")) {
             if (missing.path("outcome").asText().equals("GONE")) {
-                clients.recorder()
-                        .add(
-                                start,
-                                source.name(),
-                                new Observation.ReportedGone(
-                                        missing.path("member").asText()));
+                clients.record(
+                        start,
+                        source,
+                        new Observation.ReportedGone(missing.path("member").asText()));
             }
         }
         clients.files().read(content);
@@ -87,7 +84,7 @@ abstract class Sender extends Workload {
     @Override
     void finish() throws IOException {
         for (Content content : names) {
-            send(clients.oneOf(clients.cluster().writers()), content);
+            send(clients.oneOf(clients.writers()), content);
         }
     }
 
@@ -146,7 +143,7 @@ abstract class Sender extends Workload {
             clients.files().watch(file);
             inbox.add(file);
             List<String> confirmed = send(source, file);
-            for (Node node : clients.cluster().nodes()) {
+            for (Node node : clients.nodes()) {
                 if (confirmed.contains(node.name())) {
                     clients.files().consume(node, file);
                 }
@@ -154,7 +151,7 @@ abstract class Sender extends Workload {
             if (inbox.size() > INBOX_FILES_MAX) {
                 Content oldest = inbox.remove();
                 clients.files().forget(oldest);
-                for (Node node : clients.cluster().nodes()) {
+                for (Node node : clients.nodes()) {
                     clients.files().consume(node, oldest);
                 }
             }

@@ -22,35 +22,35 @@ final class StateClient extends Workload {
 
     @Override
     void step() {
-        clients.any(clients.cluster().nodes()).ifPresent(this::put);
-        clients.any(clients.cluster().nodes()).ifPresent(this::read);
+        clients.any(clients.nodes()).ifPresent(this::put);
+        clients.any(clients.nodes()).ifPresent(this::read);
     }
 
     private void put(Node node) {
-        long start = clients.recorder().now();
+        long start = clients.now();
         Reply reply = node.post(TABLE, Map.of("value", Long.toString(++value)));
-        clients.recorder().add(start, node.name(), new Operation.Put(value, reply.result()));
+        clients.record(start, node, new Operation.Put(value, reply.result()));
     }
 
     private void read(Node node) {
-        long start = clients.recorder().now();
+        long start = clients.now();
         Reply reply = node.get(TABLE);
         if (reply.result().succeeded()) {
             Map<String, Long> values = new TreeMap<>();
             for (JsonNode entry : reply.json().path("values")) {
                 values.put(entry.path("member").asText(), entry.path("value").asLong(-1));
             }
-            clients.recorder().add(start, node.name(), new Observation.Table(values));
+            clients.record(start, node, new Observation.Table(values));
         }
     }
 
     @Override
     void observe() {
-        clients.cluster().nodes().forEach(this::read);
+        clients.nodes().forEach(this::read);
     }
 
     @Override
     void finish() {
-        clients.cluster().nodes().forEach(this::put);
+        clients.nodes().forEach(this::put);
     }
 }

@@ -27,7 +27,7 @@ abstract class Workload {
     /** Performs one operation. It is called repeatedly while faults occur. */
     abstract void step() throws IOException;
 
-    /** Records what the nodes have now. It is called repeatedly after the faults, until they have converged. */
+    /** Records the nodes' current state. It is called repeatedly after the faults, until they have converged. */
     void observe() throws IOException {}
 
     /** Performs a last operation, which must succeed on all members. It is called once, after convergence. */

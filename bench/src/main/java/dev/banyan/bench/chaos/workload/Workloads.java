@@ -173,12 +173,12 @@ public final class Workloads {
         Parallel.join(all.stream().filter(CompletableFuture::isDone).toList());
     }
 
-    /** Returns whether a workload has yet to stop, which all do after the end of the faults. */
+    /** Returns whether any workload is still running. All stop after the faults have ended. */
     public boolean stepping() {
         return !steps.stream().allMatch(CompletableFuture::isDone);
     }
 
-    /** Records what the nodes have now. */
+    /** Records the nodes' current state. */
     public void observe() throws IOException {
         if (replay.isDone()) {
             Node reader = cluster.nodes().get(2);
