@@ -27,6 +27,7 @@ import org.objectweb.asm.FieldVisitor;
 import org.objectweb.asm.Label;
 import org.objectweb.asm.MethodVisitor;
 import org.objectweb.asm.Opcodes;
+import org.objectweb.asm.RecordComponentVisitor;
 import org.objectweb.asm.TypePath;
 
 /**
@@ -188,12 +189,13 @@ public final class SlimClasses {
         return members.values();
     }
 
-    /** Keeps what the codecs read by reflection: annotations, nesting, and the generic types of fields, constructors and accessors of bound classes. */
+    /** Keeps what the codecs read by reflection: annotations other than those of nullness, nesting, and the generic types of fields, constructors and accessors of bound classes. */
     private static final class Stripper extends ClassVisitor {
         private static final int PRIVATE_OR_STATIC = Opcodes.ACC_PRIVATE | Opcodes.ACC_STATIC;
 
         private final boolean bound;
         private String self = "";
+        private boolean isRecord;
 
         Stripper(boolean bound, ClassVisitor writer) {
             super(Opcodes.ASM9, writer);
@@ -203,6 +205,7 @@ public final class SlimClasses {
         @Override
         public void visit(int version, int access, String name, String signature, String parent, String[] interfaces) {
             self = name;
+            isRecord = parent.equals("java/lang/Record");
             super.visit(version, access, name, signature, parent, interfaces);
         }
 
@@ -216,7 +219,26 @@ public final class SlimClasses {
             if (isStatic && constant != null && !name.equals("serialVersionUID")) {
                 return null;
             }
-            return super.visitField(access, name, descriptor, bound && !isStatic ? signature : null, constant);
+            FieldVisitor field =
+                    super.visitField(access, name, descriptor, bound && !isStatic ? signature : null, constant);
+            return new FieldVisitor(api, field) {
+                @Override
+                public AnnotationVisitor visitTypeAnnotation(
+                        int type, TypePath path, String annotation, boolean visible) {
+                    return null;
+                }
+            };
+        }
+
+        @Override
+        public RecordComponentVisitor visitRecordComponent(String name, String descriptor, String signature) {
+            return new RecordComponentVisitor(api, super.visitRecordComponent(name, descriptor, signature)) {
+                @Override
+                public AnnotationVisitor visitTypeAnnotation(
+                        int type, TypePath path, String annotation, boolean visible) {
+                    return null;
+                }
+            };
         }
 
         @Override
@@ -236,7 +258,8 @@ public final class SlimClasses {
                     api, super.visitMethod(access, name, descriptor, reflected ? signature : null, null)) {
                 @Override
                 public void visitParameter(String parameter, int flags) {
-                    if (reflected) {
+                    // The names of a record's parameters are those of its components.
+                    if (reflected && !isRecord) {
                         super.visitParameter(parameter, flags);
                     }
                 }
