@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
@@ -72,7 +73,7 @@ class ReleasedCommandsTest {
                         ? option.longestName()
                         : "#" + ((PositionalParamSpec) argument).index().min();
                 Object value = argument.getValue();
-                parts.add(label + "=" + value);
+                parts.add(label + "=" + (value instanceof Optional<?> present ? present.orElseThrow() : value));
             }
         }
         return String.join(" ", parts);
