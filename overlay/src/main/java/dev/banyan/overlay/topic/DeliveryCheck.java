@@ -146,7 +146,7 @@ final class DeliveryCheck {
         }
         if (members == 0) {
             return Optional.of("has reached no subscriber"
-                    + (wiring.resolver().contact() == RecipientResolver.Contact.ESTABLISHED
+                    + (wiring.resolver().contact() == GroupContact.ESTABLISHED
                             ? ""
                             : ", because this node has not met another member of its group; check its seeds"));
         }

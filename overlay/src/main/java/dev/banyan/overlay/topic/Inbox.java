@@ -6,7 +6,6 @@ import dev.banyan.overlay.engine.live.core.GapReason;
 import dev.banyan.overlay.engine.live.core.StreamId;
 import dev.banyan.overlay.engine.live.core.StreamPosition;
 import io.netty.buffer.ByteBuf;
-import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
@@ -138,11 +137,6 @@ final class Inbox implements SubscriberListener {
     @Override
     public void replayEnded() {
         enqueue(Reception::replayEnded);
-    }
-
-    @Override
-    public void demoted(StreamId stream, Duration stalled) {
-        // Missed messages are reported as gaps.
     }
 
     @Override

@@ -469,12 +469,12 @@ final class LivePublisher<T> implements Publisher<T> {
 
     /** Runs an acknowledgement, which covers all earlier ones, once a member can have the messages. Under the lock. */
     private void acknowledge(Runnable acknowledgement) {
-        RecipientResolver.Contact contact = wiring.resolver().contact();
-        if (contact == RecipientResolver.Contact.ESTABLISHED || storedCopies > 0 || !audience.isEmpty()) {
+        GroupContact contact = wiring.resolver().contact();
+        if (contact == GroupContact.ESTABLISHED || storedCopies > 0 || !audience.isEmpty()) {
             withheld = null;
             acknowledgement.run();
             releaseTimer();
-        } else if (contact == RecipientResolver.Contact.MISSED || (stopReason.isPresent() && receipts.isIdle())) {
+        } else if (contact == GroupContact.MISSED || (stopReason.isPresent() && receipts.isIdle())) {
             fail(
                     receipts.takeAll(),
                     waiting -> new OverlayException(

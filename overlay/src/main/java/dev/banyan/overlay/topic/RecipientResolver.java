@@ -20,16 +20,7 @@ public interface RecipientResolver {
     /** Whether this member has that name or label now. */
     boolean isThisMember(String nameOrLabel);
 
-    /** Whether other members can know of this node. */
-    enum Contact {
-        /** It has met another member, or has no seed but itself. */
-        ESTABLISHED,
-        AWAITED,
-        /** It has left without having met one. */
-        MISSED
-    }
-
-    default Contact contact() {
-        return Contact.ESTABLISHED;
+    default GroupContact contact() {
+        return GroupContact.ESTABLISHED;
     }
 }

@@ -86,7 +86,7 @@ public interface SubscriberListener {
     void ended(StreamId stream, EndCause cause);
 
     /** Called when this subscription is demoted after stalling the stream. It continues, but may miss messages. */
-    void demoted(StreamId stream, Duration stalled);
+    default void demoted(StreamId stream, Duration stalled) {}
 
     /**
      * Called when this node ends the subscription, for example because it was too slow under {@link

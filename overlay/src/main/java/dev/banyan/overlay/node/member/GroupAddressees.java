@@ -1,6 +1,7 @@
 package dev.banyan.overlay.node.member;
 
 import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.topic.GroupContact;
 import dev.banyan.overlay.topic.RecipientResolver;
 import java.util.Collection;
 import java.util.HashSet;
@@ -20,7 +21,7 @@ record GroupAddressees(
         String self,
         MemberLabels labels,
         Supplier<Collection<String>> members,
-        Supplier<Contact> contacts,
+        Supplier<GroupContact> contacts,
         UnaryOperator<List<String>> lost)
         implements RecipientResolver {
     @Override
@@ -58,7 +59,7 @@ record GroupAddressees(
     }
 
     @Override
-    public Contact contact() {
+    public GroupContact contact() {
         return contacts.get();
     }
 }

@@ -6,7 +6,7 @@ import dev.banyan.overlay.deploy.DeploymentService;
 import dev.banyan.overlay.group.GroupContext;
 import dev.banyan.overlay.group.GroupHost;
 import dev.banyan.overlay.group.GroupLifecycle;
-import dev.banyan.overlay.topic.RecipientResolver;
+import dev.banyan.overlay.topic.GroupContact;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -69,11 +69,11 @@ final class MemberLifecycle implements GroupLifecycle.Listener {
         return awaitsContact;
     }
 
-    RecipientResolver.Contact contact() {
+    GroupContact contact() {
         if (!awaitsContact && firstDiscovery.isDone()) {
-            return RecipientResolver.Contact.ESTABLISHED;
+            return GroupContact.ESTABLISHED;
         }
-        return features.sessions.isLeft() ? RecipientResolver.Contact.MISSED : RecipientResolver.Contact.AWAITED;
+        return features.sessions.isLeft() ? GroupContact.MISSED : GroupContact.AWAITED;
     }
 
     TopicStats withEarlierTopics(TopicStats now) {

@@ -142,7 +142,10 @@ public final class SigningDirectory {
                 });
     }
 
-    /** Completes when this node's patterns are declared; if any is new, with all of them, for {@link #require(byte[])}. */
+    /**
+     * Completes when this node's patterns are declared. If any is new to the cluster, the result has them all, encoded
+     * for {@link #require(byte[])}.
+     */
     CompletableFuture<Optional<byte[]>> introduced() {
         return settled()
                 .thenCompose(any -> introduced.get())

@@ -8,7 +8,6 @@ import dev.banyan.overlay.engine.live.core.GapReason;
 import dev.banyan.overlay.engine.live.core.StreamId;
 import dev.banyan.overlay.engine.live.core.StreamPosition;
 import io.netty.buffer.ByteBuf;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -196,11 +195,6 @@ final class ChunkFeed implements SubscriberListener {
     @Override
     public void mayHaveMissed(StreamId stream, long last) {
         later(() -> receiver.mayHaveMissed(StreamKey.of(stream), last));
-    }
-
-    @Override
-    public void demoted(StreamId stream, Duration stalled) {
-        // Missed messages are reported as gaps.
     }
 
     @Override

@@ -63,9 +63,7 @@ final class ResponseSignatures {
         return new SignedResponse(unsigned.response(), unsigned.store(), unsigned.clock(), proof.encode());
     }
 
-    /**
-     * Returns the reason for rejecting a response to a challenge, and counts it; empty if the response is authentic.
-     */
+    /** Returns the reason for rejecting a response, and counts it; empty if the response is authentic. */
     Optional<String> rejection(KnownStore store, Challenge challenge, @Nullable StoreMessage response) {
         Optional<String> reason = Optional.of("it is not signed, which " + ListedStores.SETTING + " requires");
         if (response instanceof SignedResponse signed && signed.isValid()) {

@@ -21,7 +21,10 @@ final class StoreExpiry {
 
     private static final int ROWS_MAX = 512;
 
-    /** At the size limit, a rule with {@code max-messages} is evicted only if it is this many times as large as others. */
+    /**
+     * At the size limit, the bytes of a rule with {@code max-messages} are divided by this, so that eviction prefers
+     * other rules.
+     */
     private static final int COUNTED_WEIGHT = 9;
 
     /** Performs one deletion, and returns its size; 0 if nothing is due. */
