@@ -24,6 +24,8 @@ import org.jspecify.annotations.Nullable;
 /** The live streams of a group on a node with certificates. It signs the topics that any node restricts, and verifies those that this node does. Any thread. */
 public final class SignedStreams implements LiveStreams {
     /**
+     * The dependencies and limits.
+     *
      * @param announce sends patterns to all members for {@link SigningDirectory#require(byte[])}; completes when they have responded or timed out
      * @param isStored whether a known node stores a topic
      * @param heldBytesMax bounds a subscription's messages that wait for a signature, unless its policy is to block

@@ -56,6 +56,8 @@ public final class DurableTopics implements PacketListener {
     private static final Duration DISCOVERY_TIMEOUT = Duration.ofSeconds(2);
 
     /**
+     * The services and settings of the node.
+     *
      * @param directory for this group's files; empty without a state directory
      * @param responseBytesMax the size limit of a response to a query
      * @param awaitsContact whether the node has seeds and has not met another member

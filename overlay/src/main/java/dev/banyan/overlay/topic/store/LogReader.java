@@ -50,6 +50,7 @@ final class LogReader {
     private final Set<MergedStream> awaitingFindStamps = new LinkedHashSet<>();
     /** The streams that lack only one message, whose stamp {@link #findStamps} has found. */
     private final List<Placement> singles = new ArrayList<>();
+
     private final List<Placement> round = new ArrayList<>();
 
     /** The stamp after which the next round starts. */
@@ -67,6 +68,7 @@ final class LogReader {
     private boolean exhausted;
     /** Whether {@link #restart} has been called since the current round began. */
     private boolean outdated;
+
     private boolean asking;
     private boolean paused;
     private boolean cancelled;
