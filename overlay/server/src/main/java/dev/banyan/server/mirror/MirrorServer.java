@@ -62,10 +62,7 @@ public final class MirrorServer implements AutoCloseable {
                                 group,
                                 origins,
                                 stored,
-                                new PushedRegistry(
-                                        settings,
-                                        new PendingImages(
-                                                pushed, key -> group.get().cached(key), origins.blocking()))))
+                                new PushedRegistry(settings, new PendingImages(pushed, group, origins.blocking()))))
                 : new MirrorServer();
         if (!settings.http().isEmpty()) {
             mirror.listen(

@@ -3,6 +3,7 @@ package dev.banyan.overlay.deploy.image;
 import dev.banyan.overlay.base.BlockInputStream;
 import dev.banyan.overlay.base.digest.Sha256;
 import dev.banyan.overlay.engine.bulk.ContentSink;
+import dev.banyan.overlay.engine.bulk.disk.StoreException;
 import dev.banyan.overlay.engine.bulk.disk.VerifiedFile;
 import dev.banyan.overlay.files.release.manifest.ManifestEntry;
 import dev.banyan.overlay.files.release.manifest.ManifestReader;
@@ -14,28 +15,39 @@ import java.io.InterruptedIOException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** The stream of an image while a transfer writes it, from which pulls read blobs. Thread-safe. */
 final class ArrivingImage implements ContentSink {
-    /** The time without progress after which readers turn to another source. */
-    private static final Duration STALL_TIMEOUT = Duration.ofSeconds(30);
+    /** The time without any new chunk after which pulls use another source, until the transfer continues. */
+    static final Duration STALL_TIMEOUT = Duration.ofSeconds(30);
 
     /** The length of the list of files with which the stream begins. */
-    private final long manifestBytes;
+    private final long listBytes;
 
+    private final LongSupplier nanoClock;
     private @Nullable VerifiedFile file;
     private long readableBytes;
+    private long stallDeadlineNanos;
     private boolean hasEnded;
 
-    ArrivingImage(long manifestBytes) {
-        this.manifestBytes = manifestBytes;
+    ArrivingImage(long listBytes, LongSupplier nanoClock) {
+        this.listBytes = listBytes;
+        this.nanoClock = nanoClock;
+        progressed();
+    }
+
+    @Override
+    public synchronized void progressed() {
+        stallDeadlineNanos = nanoClock.getAsLong() + STALL_TIMEOUT.toNanos();
     }
 
     @Override
     public synchronized void readable(VerifiedFile source, long bytes) {
         file = source;
         readableBytes = Math.max(readableBytes, bytes);
+        progressed();
         notifyAll();
     }
 
@@ -50,6 +62,19 @@ final class ArrivingImage implements ContentSink {
         notifyAll();
     }
 
+    synchronized boolean hasEnded() {
+        return hasEnded;
+    }
+
+    /** As {@link MemberImages#isStarting}. */
+    synchronized boolean isStarting() {
+        return readableBytes < listBytes && isRunning();
+    }
+
+    private synchronized boolean isRunning() {
+        return !hasEnded && nanoClock.getAsLong() - stallDeadlineNanos < 0;
+    }
+
     /** As {@link MemberImages#arriving}. */
     Optional<InputStream> open(String digest, long position, boolean mayWait) {
         VerifiedFile source;
@@ -58,16 +83,16 @@ final class ArrivingImage implements ContentSink {
             source = hasEnded ? null : file;
             available = readableBytes;
         }
-        if (source == null || available < manifestBytes) {
+        if (source == null || available < listBytes) {
             return Optional.empty();
         }
         try {
-            for (ManifestReader entries = new ManifestReader(source::read, 0, manifestBytes, 0); entries.hasNext(); ) {
+            for (ManifestReader entries = new ManifestReader(source::read, 0, listBytes, 0); entries.hasNext(); ) {
                 ManifestEntry entry = entries.next();
-                long start = manifestBytes + entries.contentAt();
+                long start = listBytes + entries.contentAt();
                 long end = start + entry.sizeBytes();
                 if (StoredImages.digestOf(entry).map(Sha256.PREFIX::concat).equals(Optional.of(digest))) {
-                    return mayWait || end <= available
+                    return end <= available || (mayWait && isRunning())
                             ? Optional.of(new Reader(source, start + position, end))
                             : Optional.empty();
                 }
@@ -80,15 +105,11 @@ final class ArrivingImage implements ContentSink {
 
     /** Returns the length of the readable prefix, once it exceeds the position. */
     private synchronized long awaitBeyond(long position) throws IOException, InterruptedException {
-        long seen = -1;
-        long deadlineNanos = 0;
         while (readableBytes <= position) {
-            deadlineNanos = readableBytes > seen ? System.nanoTime() + STALL_TIMEOUT.toNanos() : deadlineNanos;
-            seen = readableBytes;
-            if (hasEnded || System.nanoTime() - deadlineNanos >= 0) {
+            if (!isRunning()) {
                 throw new IOException("the download of the image has stopped");
             }
-            TimeUnit.NANOSECONDS.timedWait(this, deadlineNanos - System.nanoTime());
+            TimeUnit.NANOSECONDS.timedWait(this, stallDeadlineNanos - nanoClock.getAsLong());
         }
         return readableBytes;
     }
@@ -117,7 +138,7 @@ final class ArrivingImage implements ContentSink {
                         Unpooled.wrappedBuffer(into, offset, count).clear());
                 position += count;
                 return count;
-            } catch (IOException e) {
+            } catch (StoreException e) {
                 end();
                 throw e;
             } catch (InterruptedException e) {

@@ -48,7 +48,7 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Pushes and removes images, after checking that the members would follow. Thread-safe; no method blocks. */
+/** Pushes and removes images, after checking that the members would accept the change. Thread-safe; no method blocks. */
 public final class ImageCommands {
     private static final Logger LOG = LoggerFactory.getLogger(ImageCommands.class);
     private static final SecureRandom RANDOM = new SecureRandom();
@@ -68,7 +68,7 @@ public final class ImageCommands {
      * The options of a push.
      *
      * @param selector empty for all members
-     * @param keep empty for that of the last push
+     * @param keep the number of images to keep; empty to inherit it from the last push
      * @param maxFailures the number of matching members that may refuse
      * @param precondition runs beforehand and again atomically with the change, and throws to prevent it
      */
@@ -85,7 +85,7 @@ public final class ImageCommands {
      *
      * @param expired the images that have expired with it
      * @param previous the images to which its tags pointed before
-     * @param repeated the earlier images that it repeats
+     * @param repeated the records of earlier pushes of the same images, which it replaces
      */
     public record Result(
             List<PushedImage> added,
@@ -176,7 +176,7 @@ public final class ImageCommands {
         return selector;
     }
 
-    /** The base of an image is the last one of its repository, preferably for the same members. */
+    /** Downloads the patch base of each image: the newest image of its repository, preferably one with the same selector. */
     private CompletableFuture<?> obtainBases(List<Source> sources, String selector) {
         List<CompletableFuture<?>> downloads = new ArrayList<>();
         sources.forEach(source -> {
@@ -351,7 +351,7 @@ public final class ImageCommands {
                 .toList();
     }
 
-    /** One of these images that has another digest as a part, and would go on serving it. Only this node's copies are searched. Blocking. */
+    /** Finds an image that contains this digest as a part, and so would still serve it after a removal. Only this node's copies are searched. Blocking. */
     public Optional<PushedImage> indexOf(String digest, List<PushedImage> images) {
         return images.stream()
                 .filter(image -> !image.digest().equals(digest)
@@ -474,7 +474,7 @@ public final class ImageCommands {
                 members);
     }
 
-    /** Whether an earlier push has delivered the same content to the same targets. The members remember the savings of that push. */
+    /** Whether an earlier push has delivered the same content to the same targets. Their reported savings are then those of that push. */
     private boolean isRetagged(PushedImage image) {
         return catalog().all().stream()
                 .anyMatch(other -> other.push().millis() < image.push().millis()

@@ -30,16 +30,21 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Keeps the images of one repository on this member. Runs no hook or health check. On the images' thread, unless a method states otherwise. */
+/** Keeps the images of one repository on this member. Runs on the context's thread, unless a method states otherwise. */
 final class ImageFollower {
     private static final Logger LOG = LoggerFactory.getLogger(ImageFollower.class);
 
-    /** The state that other threads read. */
+    /**
+     * The state that other threads read.
+     *
+     * @param inspected the wanted images that have been looked for on disk
+     */
     private record Published(Set<PushedImage> inspected, Map<Content, StoredVersion> held, Optional<String> failure) {}
 
     private final DeployContext context;
@@ -58,8 +63,9 @@ final class ImageFollower {
     private final Set<Content> unrecordedDamage = ConcurrentHashMap.newKeySet();
 
     private final WarningBackoff storeWarnings = new WarningBackoff();
-    /** One element for each pull that is fetching a large blob by digest. */
-    private final Set<Object> pulls = ConcurrentHashMap.newKeySet();
+
+    /** The unfinished calls of {@link #postpone}. */
+    private final AtomicInteger postponements = new AtomicInteger();
 
     private final Map<Content, ArrivingImage> arriving = new ConcurrentHashMap<>();
 
@@ -72,7 +78,7 @@ final class ImageFollower {
     /** Whether this member cannot receive images, so that the root must not wait for its demand. */
     private volatile boolean isRefusing;
 
-    /** @param queueChanged runs when other repositories may have a turn, or need to be compared with this one */
+    /** @param queueChanged runs when another repository may have got a turn in the queue, or its layers must be identified */
     ImageFollower(DeployContext context, RootRequests root, String name, DownloadQueue queue, Runnable queueChanged) {
         this.queue = queue;
         this.queueChanged = queueChanged;
@@ -92,7 +98,7 @@ final class ImageFollower {
             return;
         }
         for (PushedImage image : selected) {
-            // Pushing an image again repairs it. One that has only lost its tag keeps its time.
+            // A repeated push repairs the copy. A record that only removes a tag keeps the time of its push.
             if (!known.isEmpty()
                     && !published.inspected().contains(image)
                     && wanted.stream()
@@ -173,7 +179,9 @@ final class ImageFollower {
                 leaveQueue();
                 return;
             }
-            next = takeTurn() && pulls.isEmpty() ? downloads.requestNext(context.nowNanos()) : Optional.empty();
+            next = takeTurn() && postponements.get() == 0
+                    ? downloads.requestNext(context.nowNanos())
+                    : Optional.empty();
         }
         next.ifPresent(content -> root.content(DeployMessages.Want.ofImage(name, content)));
         context.thread().coalesce(this, Duration.ofNanos(Downloads.REQUEST_NANOS), this::request);
@@ -210,7 +218,7 @@ final class ImageFollower {
                 }));
     }
 
-    /** Small images reuse no layer, and need not wait for each other. */
+    /** Small images reuse no layer, so they bypass the queue. */
     private boolean needsTurn() {
         return downloads.lacking().stream()
                 .anyMatch(content -> content.streamBytes() >= TransferHeader.REUSE_BYTES_MIN);
@@ -236,7 +244,7 @@ final class ImageFollower {
     /** Verifies a version in the background, and downloads it again if it is modified. Any thread. */
     void verify(Content content) {
         if (verifying.add(content)) {
-            // Not on the images' thread, which all pushes need.
+            // Not on the context's thread, which all pushes need.
             Callbacks.POOL.execute(() -> {
                 try {
                     new ImageVersions(context, context.directory().orElseThrow(), name).verify(content);
@@ -267,21 +275,23 @@ final class ImageFollower {
     /** As {@link MemberImages#isExpected}. Any thread. */
     boolean isExpected(PushedImage image) {
         synchronized (downloads) {
+            ArrivingImage stream = arriving.get(image.content());
             return !published.inspected().contains(image)
-                    || arriving.containsKey(image.content())
-                    || (downloads.isImminent(image.content()) && !isHeldBack());
+                    || (stream != null ? stream.hasEnded() : downloads.isImminent(image.content()) && !isHeldBack());
         }
     }
 
     private boolean isHeldBack() {
-        return !pulls.isEmpty() || (needsTurn() && !queue.hasTurn(name));
+        return postponements.get() > 0 || (needsTurn() && !queue.hasTurn(name));
     }
 
     /** As {@link MemberImages#postpone}. Any thread. */
     Runnable postpone() {
-        Object pull = new Object();
-        pulls.add(pull);
-        return () -> pulls.remove(pull);
+        // With the lock, a concurrent transfer is either refused or already among the arriving ones.
+        synchronized (downloads) {
+            postponements.incrementAndGet();
+        }
+        return postponements::decrementAndGet;
     }
 
     /** The directory of a version, if the member has it. Any thread. */
@@ -327,11 +337,11 @@ final class ImageFollower {
         }
     }
 
-    /** As {@code FollowerRunner.accept}. Any thread. */
+    /** Accepts an announced transfer if it carries a lacking image, and no pull has postponed the downloads. Any thread. */
     Optional<VersionSupply.Arrival> accept(TransferHeader header) {
         synchronized (downloads) {
             return downloads
-                    .accept(content -> pulls.isEmpty() && DeployedName.announces(header, name, content))
+                    .accept(content -> postponements.get() == 0 && DeployedName.announces(header, name, content))
                     .map(content -> arrival(content, header));
         }
     }
@@ -339,7 +349,7 @@ final class ImageFollower {
     private VersionSupply.Arrival arrival(Content content, TransferHeader header) {
         String holder = header.source().name();
         ArrivingImage stream =
-                new ArrivingImage(TransferKind.Directory.of(header).directory().manifestBytes());
+                new ArrivingImage(TransferKind.Directory.of(header).directory().manifestBytes(), context::nowNanos);
         arriving.put(content, stream);
         queue.receiving(name);
         return new VersionSupply.Arrival(Optional.of(content.digest()), stream, failure -> {

@@ -12,7 +12,6 @@ import dev.banyan.overlay.files.release.VersionSupply;
 import dev.banyan.overlay.files.release.receive.Reservations;
 import dev.banyan.overlay.files.release.store.StoredImages;
 import dev.banyan.overlay.files.release.store.VersionLayout;
-import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
@@ -27,10 +26,11 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** This member's part in the pushed images of a group: keeps an {@link ImageFollower} for each repository, and responds for them. Thread-safe. */
+/** Keeps an {@link ImageFollower} for each repository of a group, and dispatches queries and transfers to them. Thread-safe. */
 public final class ImageFollowers implements MemberImages {
     private static final Logger LOG = LoggerFactory.getLogger(ImageFollowers.class);
 
@@ -53,7 +53,7 @@ public final class ImageFollowers implements MemberImages {
     /** 0 if the member has no mirror. */
     private volatile int mirrorPort;
 
-    /** While a record is missing, a tag could return to an earlier image. */
+    /** Whether the stored records have been restored. Until then, a tag could resolve to an earlier image. */
     private volatile boolean hasRecords;
 
     public ImageFollowers(DeployContext context, RootRequests root, TagChecks checks) {
@@ -83,7 +83,7 @@ public final class ImageFollowers implements MemberImages {
         context.records().images().unlisten(listener);
     }
 
-    /** The records or the labels have changed. */
+    /** Schedules an update after a change of the records or the labels. */
     public void changed() {
         if (hasRecords) {
             context.thread().coalesce(listener, Duration.ZERO, this::update);
@@ -129,7 +129,7 @@ public final class ImageFollowers implements MemberImages {
     }
 
     private void watchRecords() {
-        if (follows()) {
+        if (followsAnyAuthor()) {
             checks.watch();
         }
     }
@@ -148,7 +148,7 @@ public final class ImageFollowers implements MemberImages {
         });
     }
 
-    private boolean follows() {
+    private boolean followsAnyAuthor() {
         return canServe() && !context.settings().from().isEmpty();
     }
 
@@ -173,7 +173,7 @@ public final class ImageFollowers implements MemberImages {
 
     @Override
     public Optional<String> awaitCurrent() throws InterruptedException {
-        if (!follows()) {
+        if (!followsAnyAuthor()) {
             return Optional.empty();
         }
         return hasRecords ? checks.awaitCurrent() : Optional.of("this member is replacing damaged records");
@@ -196,13 +196,23 @@ public final class ImageFollowers implements MemberImages {
     }
 
     @Override
-    public Closeable postpone(String repository) {
-        List<Runnable> ends = selectedWithAuxiliary(repository).stream()
-                .flatMap(image -> of(image.repository()).stream())
-                .distinct()
-                .map(ImageFollower::postpone)
-                .toList();
+    public boolean isStarting(String repository) {
+        return withAuxiliary(repository)
+                .flatMap(follower -> follower.arriving().stream())
+                .anyMatch(ArrivingImage::isStarting);
+    }
+
+    @Override
+    public Runnable postpone(String repository) {
+        List<Runnable> ends =
+                withAuxiliary(repository).map(ImageFollower::postpone).toList();
         return () -> ends.forEach(Runnable::run);
+    }
+
+    private Stream<ImageFollower> withAuxiliary(String repository) {
+        return selectedWithAuxiliary(repository).stream()
+                .flatMap(image -> of(image.repository()).stream())
+                .distinct();
     }
 
     @Override
@@ -236,14 +246,15 @@ public final class ImageFollowers implements MemberImages {
         if (!DeployContext.matches(probe.selector(), context.host().labels())) {
             return ImageState.of(ImageState.Kind.OTHER);
         }
-        Optional<String> obstacle = obstacle(probe.author());
-        if (obstacle.isPresent()) {
+        Optional<String> refusal = refusal(probe.author());
+        if (refusal.isPresent()) {
+            // A push to all members skips those that are not set up to serve images, instead of failing.
             boolean isExempt = context.storage().directory().isEmpty()
                     || probe.author().equalsIgnoreCase(context.self())
                     || (mirrorPort == 0 && context.settings().follows(context.self()));
             return probe.selector().isEmpty() && isExempt
                     ? ImageState.of(ImageState.Kind.OTHER)
-                    : new ImageState(ImageState.Kind.REFUSED, obstacle.get());
+                    : new ImageState(ImageState.Kind.REFUSED, refusal.get());
         }
         List<PushedImage> images = context.images().followed().ofPush(probe.push());
         return images.size() < probe.tagCount()
@@ -254,7 +265,7 @@ public final class ImageFollowers implements MemberImages {
                         .orElseGet(() -> ImageState.of(ImageState.Kind.READY));
     }
 
-    private Optional<String> obstacle(String author) {
+    private Optional<String> refusal(String author) {
         if (context.storage().directory().isEmpty()) {
             return Optional.of("banyan.bulk.receive-directory is not set there; set it");
         }
@@ -291,7 +302,7 @@ public final class ImageFollowers implements MemberImages {
         ImageRecords.View view = context.images();
         String repository = view.repositories().getOrDefault(want.name(), "");
         Predicate<PushedImage> isWanted = image -> image.content().equals(want.content());
-        boolean mayNeed = follows()
+        boolean mayNeed = followsAnyAuthor()
                 && (view.trusted().of(repository).stream().noneMatch(isWanted)
                         || selected(repository).stream().anyMatch(isWanted));
         return of(repository)

@@ -3,14 +3,14 @@ package dev.banyan.overlay.deploy.image;
 /**
  * A member's state in a push.
  *
- * @param detail the cause of a refusal or failure; otherwise empty
+ * @param detail the cause of a refusal, a failure or a wait; may be empty
  */
 public record ImageState(Kind kind, String detail) {
     private static final int DETAIL_CHARS_MAX = 300;
 
-    /** Of the states of several tags, the last constant wins. The names are part of the wire format and the admin API. */
+    /** A push with several tags has the highest of their states. The names are part of the wire format and the admin API. */
     public enum Kind {
-        /** Is no target. */
+        /** Is not a target. */
         OTHER,
         /** Serves the image under its tag, or by digest if the query asks only for that. */
         READY,

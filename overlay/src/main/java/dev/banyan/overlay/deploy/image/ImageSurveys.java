@@ -22,7 +22,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 
-/** Asks all members about a push, and responds for this one. The queries are not signed, so they change nothing. Thread-safe; no method blocks. */
+/** Asks all members about a push, and responds to such queries. The queries are not signed, so they change nothing. Thread-safe; no method blocks. */
 public final class ImageSurveys {
     /**
      * A query about one push.
@@ -113,7 +113,7 @@ public final class ImageSurveys {
                 });
     }
 
-    /** Returns the replies by member, including those that stand for targets that have not responded. */
+    /** Returns the replies by member, with a placeholder for each target that has not responded. */
     CompletableFuture<SortedMap<String, Reply>> ask(Probe probe) {
         return query.query(probe, MemberSurveys.timeout(context.host()), List.of())
                 .thenApply(result -> replies(probe, result))

@@ -70,7 +70,7 @@ final class ImageVersions {
         return missing.isEmpty();
     }
 
-    /** Reads a version, so that it is no longer found if it is modified. */
+    /** Verifies a version. If it is modified, {@link #find} no longer returns it. */
     void verify(Content content) throws IOException {
         Optional<String> unrecorded = deployed.verify(DeployedName.idOf(content));
         if (unrecorded.isPresent()) {
@@ -89,7 +89,7 @@ final class ImageVersions {
     }
 
     /**
-     * Lets all other versions be pruned, and makes the first one current, which is the base of the next transfer.
+     * Pins these versions, so that all others can be pruned. Makes the first held one current, and so the base of the next transfer.
      *
      * @param damaged versions that the member has served, and must remember across a restart until they are repaired
      */

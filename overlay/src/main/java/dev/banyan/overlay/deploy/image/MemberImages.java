@@ -1,6 +1,5 @@
 package dev.banyan.overlay.deploy.image;
 
-import java.io.Closeable;
 import java.io.InputStream;
 import java.util.List;
 import java.util.Optional;
@@ -21,15 +20,21 @@ public interface MemberImages {
      *
      * @param position the offset in the blob
      * @param mayWait whether the stream may wait for bytes that have not arrived
-     * @return empty if no running download has the blob
+     * @return empty if no download has the blob, or if the one that has it has stalled
      */
     Optional<InputStream> arriving(String digest, long position, boolean mayWait);
 
-    /** Whether a background download of a repository is likely to deliver an image's blobs within moments. */
+    /** Whether the background download of an image is about to start, or has ended and the image is about to be served. */
     boolean isExpected(String repository, String imageDigest);
 
-    /** Starts no background download of a repository until the result is closed, so that it can reuse the blobs that a pull fetches. */
-    Closeable postpone(String repository);
+    /** Whether a background download of a repository is running, but has not yet received its list of blobs. */
+    boolean isStarting(String repository);
+
+    /**
+     * Starts no background download of a repository until the result is run, so that the download can reuse a blob that a pull fetches. Does not
+     * affect a download that has started. Run the result exactly once.
+     */
+    Runnable postpone(String repository);
 
     /** Sets the function that maps the digest of an image to those of its large blobs. It must not block. */
     void findLayersWith(Function<String, CompletionStage<Set<String>>> layers);

@@ -25,6 +25,9 @@ public interface ContentSink {
      */
     void readable(VerifiedFile file, long bytes);
 
+    /** Called when more chunks have arrived, even if the readable prefix has not grown. Must not block. */
+    default void progressed() {}
+
     /**
      * Called when all chunks have arrived. The caller finalizes the file only after this method returns. May block.
      *

@@ -68,6 +68,9 @@ final class ProgressPublisher {
         boolean wasReceiving = receiving;
         receiving = state instanceof MemberState.Receiving;
         unreported = wasReceiving && receiving ? state : null;
+        if (receiving && feedsSink) {
+            wiring.listener().sink().progressed();
+        }
         if (unreported != null) {
             publishSoon();
             return;

@@ -1,24 +1,27 @@
 package dev.banyan.server.mirror.pushed;
 
+import dev.banyan.overlay.FetchedContent;
 import dev.banyan.overlay.base.BlockInputStream;
 import dev.banyan.overlay.deploy.image.MemberImages;
-import java.io.Closeable;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.channels.Channels;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads a blob of an image that this member has not stored yet: from the image's background download if that runs or is about to, and otherwise through the
- * group by digest. It changes the source when one fails. The caller verifies the digest. Blocking; one thread.
+ * group by digest. The two exclude each other for a large blob, so that it crosses the member's link once. The stream changes its source when one fails.
+ * The caller verifies the digest. Blocking; one thread.
  */
 final class PendingBlob extends BlockInputStream {
-    /** How long a large blob waits for a background download to start. */
-    private static final Duration START_TIMEOUT = Duration.ofSeconds(5);
+    /** The longest wait of a large blob for a background download to start. Below the 30 s for which clients wait for a response. */
+    private static final Duration START_TIMEOUT = Duration.ofSeconds(20);
 
     private static final Duration POLL = Duration.ofMillis(20);
 
@@ -26,52 +29,69 @@ final class PendingBlob extends BlockInputStream {
     private static final int CHANGES_MAX = 3;
 
     private final PendingImages images;
+    private final MemberImages member;
     private final String repository;
     private final PendingImages.Part part;
-    private Closeable postponement = () -> {};
-    private InputStream source;
+    private @Nullable InputStream source;
     private long position;
 
-    /** @throws IOException if no member delivers it */
+    /** @throws IOException if no member delivers the blob */
     PendingBlob(PendingImages images, String repository, PendingImages.Part part) throws IOException {
         this.images = images;
+        this.member = images.member();
         this.repository = repository;
         this.part = part;
         this.source = open();
     }
 
-    private InputStream open() throws IOException {
-        MemberImages member = images.member();
-        boolean isLarge = part.bytes() >= PendingImages.LARGE_BYTES;
+    /** Returns null while a starting download may have the blob. The response can begin meanwhile. */
+    private @Nullable InputStream open() throws IOException {
+        if (part.bytes() < PendingImages.LARGE_BYTES) {
+            InputStream local = openLocal(false);
+            return local != null ? local : fromPosition(images.fetch(part.image(), part.digest()));
+        }
         long deadlineNanos = System.nanoTime() + START_TIMEOUT.toNanos();
         for (boolean waits = true; waits; LockSupport.parkNanos(waits ? POLL.toNanos() : 0)) {
-            // Before the sources, because a download stops being expected when its image is stored.
-            waits = isLarge && member.isExpected(repository, part.image()) && System.nanoTime() - deadlineNanos < 0;
-            Optional<Path> stored = member.served(repository).stream()
-                    .flatMap(image -> image.blob(part.digest()).stream())
-                    .findFirst();
-            if (stored.isPresent()) {
-                InputStream file = Files.newInputStream(stored.get());
-                file.skip(position);
-                return file;
-            }
-            Optional<InputStream> arriving = member.arriving(part.digest(), position, isLarge);
-            if (arriving.isPresent()) {
-                return arriving.get();
+            // Before the sources, because a download stops being expected when it becomes one of them.
+            waits = member.isExpected(repository, part.image()) && System.nanoTime() - deadlineNanos < 0;
+            boolean isStarting = member.isStarting(repository);
+            InputStream local = openLocal(true);
+            if (local != null || isStarting) {
+                return local;
             }
         }
-        postponement = isLarge ? member.postpone(repository) : postponement;
+        Runnable resume = member.postpone(repository);
         try {
-            return images.fetch(part.image(), part.digest()).stream(position);
-        } catch (IOException | IllegalArgumentException e) {
-            postponement.close();
-            throw new IOException(e.getMessage(), e);
+            // A download may have started just before the postponement.
+            boolean isStarting = member.isStarting(repository);
+            InputStream local = openLocal(true);
+            return local != null || isStarting ? local : fromPosition(images.fetchLarge(repository, part));
+        } finally {
+            resume.run();
         }
+    }
+
+    /** The size in a descriptor may be wrong, so the content can end before the position. */
+    private InputStream fromPosition(FetchedContent content) {
+        return content.stream(Math.min(position, content.bytes()));
+    }
+
+    private @Nullable InputStream openLocal(boolean mayWait) throws IOException {
+        Optional<Path> stored = member.served(repository).stream()
+                .flatMap(image -> image.blob(part.digest()).stream())
+                .findFirst();
+        return stored.isPresent()
+                ? Channels.newInputStream(Files.newByteChannel(stored.get()).position(position))
+                : member.arriving(part.digest(), position, mayWait).orElse(null);
     }
 
     @Override
     public int read(byte[] into, int offset, int length) throws IOException {
         for (int changes = 0; position < part.bytes(); changes++) {
+            while (source == null) {
+                LockSupport.parkNanos(POLL.toNanos());
+                source = open();
+            }
             try {
                 int count = source.read(into, offset, length);
                 if (count < 0) {
@@ -84,7 +104,6 @@ final class PendingBlob extends BlockInputStream {
                 if (changes == CHANGES_MAX) {
                     throw e;
                 }
-                source = open();
             }
         }
         return -1;
@@ -92,7 +111,9 @@ final class PendingBlob extends BlockInputStream {
 
     @Override
     public void close() throws IOException {
-        postponement.close();
-        source.close();
+        if (source != null) {
+            source.close();
+            source = null;
+        }
     }
 }

@@ -8,6 +8,7 @@ import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.base.digest.Sha256;
 import dev.banyan.overlay.deploy.image.MemberImages;
 import dev.banyan.overlay.engine.bulk.transfer.TransferHeader;
+import dev.banyan.overlay.files.fetch.FetchRequests;
 import dev.banyan.overlay.files.fetch.origin.core.CacheKeys;
 import dev.banyan.server.mirror.oci.ManifestTypes;
 import dev.banyan.server.mirror.oci.RegistryPath;
@@ -26,21 +27,21 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /**
- * Fetches the parts of pushed images that this member has not stored yet through the group. A digest is fetched only if the manifests of such an image list
+ * Fetches, through the group, the parts of pushed images that this member has not stored yet. A digest is fetched only if a manifest of such an image lists
  * it. Blocking; thread-safe.
  */
 public final class PendingImages {
-    /** The size from which a blob is worth a wait, so that it crosses the member's link only once. */
+    /** The size from which a pull waits for the background download of a blob, and a download reuses a fetched blob. */
     static final long LARGE_BYTES = TransferHeader.REUSE_BYTES_MIN;
 
-    /** The manifests that one search fetches. */
+    /** The most manifests that one search fetches. */
     private static final int FETCHES_MAX = 32;
 
-    private static final int REMEMBERED_MAX = 128;
+    private static final int CACHED_MANIFESTS_MAX = 128;
 
     /**
      * A blob or manifest.
@@ -51,22 +52,18 @@ public final class PendingImages {
     record Part(String image, String digest, long bytes, boolean isManifest) {}
 
     private final MemberImages member;
-    private final Function<String, CompletionStage<FetchedContent>> group;
+    private final Supplier<FetchRequests> group;
 
     /** The descriptors in recently read manifests, by the digest of the manifest. */
     private final Map<String, List<Part>> listed = Collections.synchronizedMap(new LinkedHashMap<>(16, 0.75f, true) {
         @Override
         protected boolean removeEldestEntry(Map.Entry<String, List<Part>> eldest) {
-            return size() > REMEMBERED_MAX;
+            return size() > CACHED_MANIFESTS_MAX;
         }
     });
 
-    /**
-     * @param group returns the content of a cache key from this node or another member
-     * @param blocking runs the searches that background downloads request
-     */
-    public PendingImages(
-            MemberImages member, Function<String, CompletionStage<FetchedContent>> group, Executor blocking) {
+    /** @param blocking runs the searches that background downloads request */
+    public PendingImages(MemberImages member, Supplier<FetchRequests> group, Executor blocking) {
         this.member = member;
         this.group = group;
         member.findLayersWith(image -> CompletableFuture.supplyAsync(() -> largeBlobs(image), blocking));
@@ -102,7 +99,7 @@ public final class PendingImages {
     Optional<Part> find(List<String> images, String digest) throws IOException {
         Predicate<Part> isSought = part -> part.digest().equals(digest);
         try {
-            // A client reads a manifest before its blobs, so that one is normally remembered.
+            // A client reads a manifest before its blobs, so its descriptors are normally cached.
             return search(images, 0, isSought);
         } catch (IOException e) {
             return search(images, FETCHES_MAX, isSought);
@@ -172,11 +169,24 @@ public final class PendingImages {
     /** Returns a blob or manifest from the cache, or from a member that has stored it as a part of this image. */
     FetchedContent fetch(String image, String digest) throws IOException {
         try {
-            return group.apply(CacheKeys.PUSHED + image + " " + digest)
-                    .toCompletableFuture()
-                    .join();
+            return group.get().cached(key(image, digest)).toCompletableFuture().join();
         } catch (CompletionException | OverlayException e) {
             throw new IOException("no member has delivered " + digest, e);
         }
+    }
+
+    /** As {@link #fetch}, and postpones the repository's downloads until the blob is in the cache. The fetch continues if its client disconnects. */
+    FetchedContent fetchLarge(String repository, Part blob) throws IOException {
+        FetchedContent content = fetch(blob.image(), blob.digest());
+        if (content.from() != FetchedContent.From.STORE) {
+            CompletionStage<?> cached = group.get().ensureCached(key(blob.image(), blob.digest()));
+            Runnable resume = member.postpone(repository);
+            var unused = cached.whenComplete((done, failure) -> resume.run());
+        }
+        return content;
+    }
+
+    private static String key(String image, String digest) {
+        return CacheKeys.PUSHED + image + " " + digest;
     }
 }

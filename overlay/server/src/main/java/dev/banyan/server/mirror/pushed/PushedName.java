@@ -30,7 +30,7 @@ public record PushedName(String repository, String reference) {
         return new PushedName(repository, name.reference());
     }
 
-    /** The same for a name that must not have a digest. */
+    /** As {@link #parse}, but rejects a name with a digest. */
     public static PushedName parseTag(String text) {
         PushedName name = parse(text);
         if (!isTag(name.reference())) {
@@ -54,7 +54,7 @@ public record PushedName(String repository, String reference) {
                 .orElse(this);
     }
 
-    /** The repository that a request to a node means by a name. */
+    /** The repository for the name in the path of a request that names no other registry. */
     public static String repositoryOf(String path) {
         return repositoryOf("localhost", path);
     }

@@ -31,21 +31,21 @@ import java.util.Optional;
  * Serves one request from the pushed images of its repository.
  *
  * @param images the newest first
- * @param group supplies what the node has not stored
+ * @param group supplies the content that the node has not stored; empty on the remote port
  */
 public record PushedPull(Exchange exchange, RegistryPath path, List<ServedImage> images, Optional<Group> group) {
     private static final Comparator<String> TAG_ORDER =
             String.CASE_INSENSITIVE_ORDER.thenComparing(Comparator.naturalOrder());
 
-    /** The access of a target to the images of a repository that are on their way. */
+    /** The source of a repository's images that this member has not stored yet. */
     public record Group(PendingImages images, String repository) {}
 
-    /** Serves only what the node has stored. */
+    /** Serves only stored content. */
     public PushedPull(Exchange exchange, RegistryPath path, List<ServedImage> images) {
         this(exchange, path, images, Optional.empty());
     }
 
-    /** Returns false if nothing was sent, because no image has what is requested. */
+    /** Returns false if nothing was sent, because no image has the requested content. */
     public boolean serve() throws IOException {
         return switch (path.kind()) {
             case RegistryPath.MANIFESTS -> content();

@@ -19,8 +19,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Routes the requests for pushed images. The node is their registry: they are served on {@code banyan.mirror.port} to requests that name no other one, and
- * under the name of another registry only if {@code banyan.mirror.pushed-names} says so.
+ * Routes the requests for pushed images. They are served on {@code banyan.mirror.port} to requests that name no registry, and under the name of another
+ * registry only if {@code banyan.mirror.pushed-names} lists it.
  */
 public record PushedRegistry(MirrorSettings settings, PendingImages pending) {
     private static final Logger LOG = LoggerFactory.getLogger(PushedRegistry.class);
@@ -36,7 +36,7 @@ public record PushedRegistry(MirrorSettings settings, PendingImages pending) {
             if (path.isEmpty() || !isOverridden(registry.get(), path.get())) {
                 return false;
             }
-            return serve(exchange, registry.get(), path.get(), PushedRegistry::override);
+            return serve(exchange, registry.get(), path.get(), /* isOverride= */ true);
         }
         exchange.responseHeaders().set("Docker-Distribution-Api-Version", "registry/2.0");
         if (path.isPresent()
@@ -53,17 +53,15 @@ public record PushedRegistry(MirrorSettings settings, PendingImages pending) {
             exchange.respond(Status.OK, 0);
             return true;
         }
-        return path.isPresent() && serve(exchange, "localhost", path.get(), pull -> pull.serve() || unknown(pull));
+        return path.isPresent() && serve(exchange, "localhost", path.get(), /* isOverride= */ false);
     }
 
-    @FunctionalInterface
-    private interface Responder {
-        /** Returns false if nothing was sent. */
-        boolean respond(PushedPull pull) throws IOException;
-    }
-
-    /** Only content that is requested by digest, and found, does not depend on the latest push. */
-    private boolean serve(HttpExchange exchange, String registry, RegistryPath path, Responder responder)
+    /**
+     * Confirms that this member knows the latest pushes before it responds, unless it has the requested digest.
+     *
+     * @param isOverride whether the request names a mirrored registry, which serves it if no pushed image does
+     */
+    private boolean serve(HttpExchange exchange, String registry, RegistryPath path, boolean isOverride)
             throws IOException {
         if (path.hasDigest() && !path.kind().equals(RegistryPath.REFERRERS)) {
             PushedPull known = pull(exchange, registry, path);
@@ -71,16 +69,18 @@ public record PushedRegistry(MirrorSettings settings, PendingImages pending) {
                 return true;
             }
         }
-        Optional<String> doubt;
+        Optional<String> staleReason;
         try {
-            doubt = pending.member().awaitCurrent();
+            staleReason = pending.member().awaitCurrent();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("interrupted");
         }
         PushedPull current = pull(exchange, registry, path);
         return refuses(exchange, current)
-                || (doubt.isPresent() ? current.unavailable(doubt.get()) : responder.respond(current));
+                || (staleReason.isPresent()
+                        ? current.unavailable(staleReason.get())
+                        : isOverride ? override(current) : current.serve() || unknown(current));
     }
 
     private static boolean unknown(PushedPull pull) throws IOException {
@@ -105,13 +105,13 @@ public record PushedRegistry(MirrorSettings settings, PendingImages pending) {
         return refusal.isPresent();
     }
 
-    /** An empty list of referrers would hide those of the registry. */
+    /** Leaves a request for referrers to the mirrored registry if none was pushed, because an empty list would hide its referrers. */
     private static boolean override(PushedPull pull) throws IOException {
         return (!pull.path().kind().equals(RegistryPath.REFERRERS) || new PushedReferrers(pull).exist())
                 && pull.serve();
     }
 
-    /** Docker sends the same request to a mirror of Docker Hub as to a registry, so only the name or its configuration can tell. */
+    /** Docker sends the same request to a mirror of Docker Hub as to a registry, so only the name or Docker's configuration distinguishes them. */
     private boolean mayMeanDockerHub(HttpExchange exchange, RegistryPath path) {
         if (!exchange.header("User-Agent").orElse("").startsWith("docker/")
                 || !path.name().matches("[^./]+/.+")) {
@@ -128,7 +128,7 @@ public record PushedRegistry(MirrorSettings settings, PendingImages pending) {
         }
     }
 
-    /** A list of only the pushed tags would hide those of the registry. */
+    /** Whether pushed images take precedence over a registry. Never for a list of tags, which would then lack those of the registry. */
     private boolean isOverridden(String registry, RegistryPath path) {
         return !path.kind().equals(RegistryPath.TAGS)
                 && settings.pushedNames().stream()

@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 class EarlyPullTest {
     private static final int WEB = FreePorts.next();
+    private static final int WEB_ADMIN = FreePorts.next();
 
     @TempDir
     static Path root;
@@ -79,7 +81,7 @@ class EarlyPullTest {
     }
 
     private static void startWeb() {
-        nodes.start("web", "banyan.labels.role=web", "banyan.mirror.port=" + WEB);
+        nodes.start("web", "banyan.labels.role=web", "banyan.mirror.port=" + WEB, "banyan.admin.port=" + WEB_ADMIN);
     }
 
     private static void awaitMembers() {
@@ -117,11 +119,7 @@ class EarlyPullTest {
 
         ci.put("llm", "1", model).is(201);
         assertThat(web.get("llm/manifests/1").is(200).body()).isEqualTo(model);
-        HttpRequest request = HttpRequest.newBuilder(web.base().resolve("/v2/llm/blobs/" + Sha256.of(weights)))
-                .build();
-        try (InputStream layer = web.http()
-                .send(request, HttpResponse.BodyHandlers.ofInputStream())
-                .body()) {
+        try (InputStream layer = startPull("llm", weights)) {
             assertThat(layer.readNBytes(1000)).isEqualTo(Arrays.copyOf(weights, 1000));
 
             ci.put("fix", "1", fix).is(201);
@@ -135,6 +133,78 @@ class EarlyPullTest {
         assertThat(nodes.directory("web").resolve("state"))
                 .as("a second copy in the cache")
                 .matches(state -> largestFile(state) < weights.length);
+    }
+
+    /** Returns when {@code web} has sent the headers of its response. */
+    private static InputStream startPull(String repository, byte[] blob) throws IOException, InterruptedException {
+        HttpRequest request = HttpRequest.newBuilder(
+                        web.base().resolve("/v2/" + repository + "/blobs/" + Sha256.of(blob)))
+                .build();
+        return web.http()
+                .send(request, HttpResponse.BodyHandlers.ofInputStream())
+                .body();
+    }
+
+    /** The bytes that {@code web} has received on all its links. */
+    private static double receivedBytes() throws IOException {
+        String token = Files.readString(nodes.directory("web").resolve("state/admin.token"))
+                .strip();
+        byte[] page = RegistryClient.ofMirror(WEB_ADMIN)
+                .get("/metrics", "Authorization", "Bearer " + token)
+                .is(200)
+                .body();
+        return new String(page, StandardCharsets.UTF_8)
+                .lines()
+                .filter(line -> line.startsWith("banyan_link_received_bytes_total "))
+                .mapToDouble(line -> Double.parseDouble(line.substring(line.indexOf(' '))))
+                .sum();
+    }
+
+    private static void assertReceivedOnce(String repository, byte[] layer, double receivedBefore) throws IOException {
+        await().until(() ->
+                Files.exists(stored(repository).resolve(StoredImages.BLOBS).resolve(Sha256.hex(layer))));
+        assertThat(Arrays.equals(
+                        web.get(repository + "/blobs/" + Sha256.of(layer))
+                                .is(200)
+                                .body(),
+                        layer))
+                .isTrue();
+        assertThat((receivedBytes() - receivedBefore) / layer.length)
+                .as("copies")
+                .isBetween(1.0, 1.2);
+    }
+
+    @Test
+    void aLayerArrivesOnceIfItIsPulledWhileTheBackgroundDownloadAwaitsItsFirstChunk() throws Exception {
+        byte[] layer = random(8, 6 << 20);
+        byte[] manifest = ci.image("late", "amd64", layer);
+        double before = receivedBytes();
+        nodes.at("web", "limits", "--down", "8kbit").succeeds();
+        ci.put("late", "1", manifest).is(201);
+
+        try (InputStream pull = startPull("late", layer)) {
+            nodes.at("web", "limits", "--down", "10gbit").succeeds();
+            assertThat(Arrays.equals(pull.readAllBytes(), layer)).isTrue();
+        }
+
+        assertReceivedOnce("late", layer, before);
+    }
+
+    @Test
+    void aLayerArrivesOnceIfItsClientDisconnectsBeforeTheBackgroundDownloadStarts() throws Exception {
+        Files.writeString(stored("early"), "a file");
+        byte[] layer = random(9, 6 << 20);
+        byte[] manifest = ci.image("early", "amd64", layer);
+        double before = receivedBytes();
+        nodes.at("web", "limits", "--down", "24mbit").succeeds();
+        ci.put("early", "1", manifest).is(201);
+
+        startPull("early", layer).close();
+        Files.delete(stored("early"));
+        ci.put("early", "1", manifest).is(201);
+
+        assertReceivedOnce("early", layer, before);
+        nodes.at("web", "limits", "--down", "10gbit").succeeds();
     }
 
     private static long largestFile(Path directory) {

@@ -2,7 +2,6 @@ package dev.banyan.server.mirror.pushed;
 
 import dev.banyan.overlay.deploy.image.MemberImages;
 import dev.banyan.overlay.deploy.image.ServedImage;
-import java.io.Closeable;
 import java.io.InputStream;
 import java.util.List;
 import java.util.Optional;
@@ -33,7 +32,12 @@ public class FakeMemberImages implements MemberImages {
     }
 
     @Override
-    public Closeable postpone(String repository) {
+    public boolean isStarting(String repository) {
+        return false;
+    }
+
+    @Override
+    public Runnable postpone(String repository) {
         return () -> {};
     }
 

@@ -13,7 +13,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 class PendingImagesTest {
@@ -27,7 +26,9 @@ class PendingImagesTest {
                     return Optional.ofNullable(arrived.get(digest)).map(ByteArrayInputStream::new);
                 }
             },
-            key -> CompletableFuture.failedFuture(new OverlayException("no member has it")),
+            () -> {
+                throw new OverlayException("no member has it");
+            },
             Runnable::run);
 
     private String arrive(String json) {

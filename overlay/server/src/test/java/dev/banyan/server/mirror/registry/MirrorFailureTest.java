@@ -213,8 +213,7 @@ class MirrorFailureTest {
                         named -> new RegistryClient(named, origins, downloads, none, Duration.ZERO),
                         new Tags(settings.withoutOrigin(), key -> notShared(), origins),
                         new PushedRegistry(
-                                settings,
-                                new PendingImages(new FakeMemberImages(), key -> notShared(), Runnable::run))));
+                                settings, new PendingImages(new FakeMemberImages(), () -> null, Runnable::run))));
     }
 
     private CompletionStage<FetchedContent> fromGroup(FetchOptions options) {
