@@ -21,13 +21,13 @@ public final class ChunkBatch {
     /** The limit that a node may offer instead. It saves the fixed cost of most requests. */
     static final int CONTENT_BYTES_MAX = 4 << 20;
 
-    /** For the numbers, and for content that grows when it is compressed. */
+    /** Room for the chunk numbers, and for content that grows when it is compressed. */
     private static final int OVERHEAD_BYTES = 64 * 1024;
 
     /** The limit of an encoded batch, which the largest chunk determines. */
     public static final int BYTES_MAX = (int) (ChunkIndex.BYTES_MAX / ChunkIndex.CHUNKS_MAX) + OVERHEAD_BYTES;
 
-    /** Compressing content that does not shrink would only limit the upload rate. */
+    /** The sample that decides whether a batch is compressed. Compressing incompressible content would only limit the upload rate. */
     private static final int SAMPLE_BYTES = 4096;
 
     private ChunkBatch() {}

@@ -9,7 +9,7 @@ import java.util.Arrays;
 
 /** Copies the missing chunks of an upload from an earlier version, at any offset in that version. Blocking; one thread. */
 final class ChunkReuse implements ChunkSearch.Hit<IOException> {
-    /** Checksums that match without the digest are rare unless a client has made them up, and each costs a digest. The search ends after this many. */
+    /** The search ends after this many checksum matches with a wrong digest. Each costs a SHA-256, and only forged checksums cause many. */
     private static final int FALSE_HITS_MAX = 256;
 
     private final Upload upload;

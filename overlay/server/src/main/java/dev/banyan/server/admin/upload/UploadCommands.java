@@ -71,7 +71,7 @@ public final class UploadCommands {
         this.blocking = blocking;
     }
 
-    /** An upload can hold chunks of anything within its grant, so a grant that replaces that one must not inherit it. */
+    /** Includes the grant's ID: an upload can hold chunks of anything within its grant, so a later grant of the same name must not see it. */
     private static Upload.Owner owner(Caller caller) {
         return new Upload.Owner(caller.grant().name(), caller.grant().id() + " " + caller.subject());
     }

@@ -27,7 +27,7 @@ public final class UploadStore implements AutoCloseable {
     /** The caller's other uploads that are searched for chunks. */
     private static final int PARTIAL_BASES_MAX = 2;
 
-    /** An earlier version that the caller may know. */
+    /** An earlier version that the caller is allowed to read, and from which chunks are reused. */
     @FunctionalInterface
     public interface Base {
         /** Opens it, if the node still has it. */
@@ -163,7 +163,7 @@ public final class UploadStore implements AutoCloseable {
     /**
      * Returns an upload. Does not block.
      *
-     * @throws UploadException if it does not exist or belongs to another caller, without telling which
+     * @throws UploadException if it does not exist or belongs to another caller, with the same message for both
      */
     public Upload get(Upload.Owner owner, String id) {
         Upload upload = uploads.get(id);
