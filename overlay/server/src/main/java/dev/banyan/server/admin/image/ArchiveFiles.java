@@ -47,7 +47,7 @@ final class ArchiveFiles {
     /** The tar library also accumulates the attributes of global headers. */
     private static final int ATTRIBUTES_MAX = 64;
 
-    /** A tree of tiny values takes many times the memory of its text. A manifest with only the shortest annotations stays below this. */
+    /** Bounds the heap of a parsed document. Even a manifest of the maximum size with only the shortest annotations has fewer tokens. */
     private static final int JSON_TOKENS_MAX = ManifestTypes.BYTES_MAX / 4;
 
     private static final ObjectMapper JSON = new ObjectMapper(JsonFactory.builder()

@@ -7,7 +7,7 @@ import java.util.List;
  * An entry in the table of contents of an archive. Only those that are pushed are verified.
  *
  * @param id equal for entries of the same image
- * @param names with a repository
+ * @param names the names that include a repository
  * @param label the reference of an OCI layout, which is often only a tag; may be empty
  */
 record ListedImage(String id, List<String> names, String label, Reader reader) {

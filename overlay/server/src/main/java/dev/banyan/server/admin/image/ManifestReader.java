@@ -8,66 +8,61 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.function.LongConsumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Verifies a manifest or index and everything that it refers to. One thread. */
 final class ManifestReader {
-
     private static final int DEPTH_MAX = 8;
 
     /** Applies to all images of one reader together, because indexes can refer to the same manifest any number of times. */
     private static final int MANIFESTS_MAX = 4096;
 
-    /** Finds a blob by the digest that it is said to have. */
+    /** Finds a blob by the digest in its descriptor. The reader checks that the two match. */
     @FunctionalInterface
     interface Blobs {
         Optional<ArchiveFiles.Stored> find(String digest) throws IOException;
     }
 
-    /** A blob is absent. The index of an archive tolerates that for some of its platforms. */
-    private static final class AbsentException extends IOException {
-        private static final long serialVersionUID = 1;
-
-        AbsentException(String what) {
-            super("it lacks " + what + "; pull or build the image again, and then save it");
-        }
-    }
-
     private final Blobs blobs;
     private final boolean isArchive;
+    private final LongConsumer reserve;
     private int manifestCount;
 
-    private ManifestReader(Blobs blobs, boolean isArchive) {
+    private ManifestReader(Blobs blobs, boolean isArchive, LongConsumer reserve) {
+        this.reserve = reserve;
         this.blobs = blobs;
         this.isArchive = isArchive;
     }
 
     static ManifestReader ofArchive(ArchiveFiles files) {
-        return new ManifestReader(digest -> files.find("blobs/" + digest.replace(':', '/')), true);
+        return new ManifestReader(digest -> files.find("blobs/" + digest.replace(':', '/')), true, bytes -> {});
     }
 
-    /** Requires all entries of an index, and throws {@link MissingBlobException} for the first blob that is absent. */
-    static ManifestReader ofRegistry(Blobs blobs) {
-        return new ManifestReader(blobs, false);
+    /** As {@link UploadedImage#verify}: unlike in an archive, all entries of an index are required. */
+    static ManifestReader ofRegistry(Blobs blobs, LongConsumer reserve) {
+        return new ManifestReader(blobs, false, reserve);
     }
 
     VerifiedImage read(ArchiveFiles.Stored manifest) throws IOException {
-        return read(manifest, 1);
+        return read(manifest, 1, 0);
     }
 
-    private VerifiedImage read(ArchiveFiles.Stored manifest, int depth) throws IOException {
+    /** @param outerBytes the size of the indexes that contain the manifest, which stay in memory meanwhile */
+    private VerifiedImage read(ArchiveFiles.Stored manifest, int depth, long outerBytes) throws IOException {
         if (depth > DEPTH_MAX || ++manifestCount > MANIFESTS_MAX) {
             throw new IOException(
                     "it has more than " + MANIFESTS_MAX + " manifests or " + DEPTH_MAX + " levels of them");
         }
+        reserve.accept(outerBytes + manifest.bytes());
         JsonNode json = manifest.json();
         if (ManifestTypes.of(json).isEmpty()) {
             throw new IOException(manifest.digest() + " is not an OCI or Docker manifest of schema 2");
         }
         VerifiedImage image = new VerifiedImage(manifest, new LinkedHashSet<>(List.of(manifest)), new TreeSet<>());
         if (json.has("manifests")) {
-            addPlatforms(json, image, depth);
+            addPlatforms(json, image, depth, outerBytes + manifest.bytes());
         } else {
             addBlob(json.path("config"), image);
             for (JsonNode layer : json.path("layers")) {
@@ -78,7 +73,7 @@ final class ManifestReader {
     }
 
     /** Docker saves the whole index, but only the platforms and attestations that it has pulled. */
-    private void addPlatforms(JsonNode index, VerifiedImage image, int depth) throws IOException {
+    private void addPlatforms(JsonNode index, VerifiedImage image, int depth, long outerBytes) throws IOException {
         boolean isRunnable = false;
         for (JsonNode entry : index.path("manifests")) {
             boolean isAttestation = entry.at("/platform/os").asText().equals("unknown");
@@ -86,12 +81,15 @@ final class ManifestReader {
                 if (ManifestTypes.isOther(entry)) {
                     addBlob(entry, image);
                 } else {
-                    VerifiedImage part = read(blob(entry), depth + 1);
+                    VerifiedImage part = read(blob(entry), depth + 1, outerBytes);
                     image.blobs().addAll(part.blobs());
                     image.absentPlatforms().addAll(part.absentPlatforms());
                 }
                 isRunnable |= !isAttestation;
-            } catch (AbsentException e) {
+            } catch (MissingBlobException e) {
+                if (!isArchive) {
+                    throw e;
+                }
                 if (!isAttestation) {
                     image.absentPlatforms()
                             .add(platformOf(entry.path("platform"))
@@ -100,9 +98,13 @@ final class ManifestReader {
             }
         }
         if (isArchive && !isRunnable) {
-            throw new AbsentException(
+            throw missingInArchive(
                     "the content of every platform of " + image.manifest().digest());
         }
+    }
+
+    private static MissingBlobException missingInArchive(String what) {
+        return new MissingBlobException("it lacks " + what + "; pull or build the image again, and then save it");
     }
 
     /** The platform in a configuration or in an entry of an index, such as {@code linux/arm/v7}. */
@@ -117,9 +119,8 @@ final class ManifestReader {
     private void addBlob(JsonNode descriptor, VerifiedImage image) throws IOException {
         try {
             image.blobs().add(blob(descriptor));
-        } catch (AbsentException | MissingBlobException e) {
-            // Runtimes download a foreign layer from its own URL, and clients upload no layer that is not
-            // distributable.
+        } catch (MissingBlobException e) {
+            // Clients do not upload foreign or non-distributable layers.
             if (descriptor.path("urls").isEmpty()
                     && !descriptor.path("mediaType").asText().contains(".layer.nondistributable.")) {
                 throw e;
@@ -133,8 +134,10 @@ final class ManifestReader {
             throw new IOException("a manifest has a digest that is not SHA-256");
         }
         ArchiveFiles.Stored blob = blobs.find(digest)
-                .orElseThrow(
-                        () -> isArchive ? new AbsentException("the blob " + digest) : new MissingBlobException(digest));
+                .orElseThrow(() -> isArchive
+                        ? missingInArchive("the blob " + digest)
+                        : new MissingBlobException(
+                                "the manifest refers to " + digest + ", which is unknown here; push the image again"));
         if (!blob.digest().equals(digest)
                 || blob.bytes() != descriptor.path("size").asLong(-1)) {
             throw new IOException("the blob " + digest + " does not match its digest or size"

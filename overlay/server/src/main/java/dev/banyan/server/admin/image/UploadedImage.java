@@ -14,16 +14,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.LongConsumer;
 
 /** A manifest that a registry client has uploaded, verified together with its blobs. Blocking; one thread. */
 public final class UploadedImage {
-    /** The content that the client may refer to. */
-    @FunctionalInterface
-    public interface Blobs {
-        /** Returns a file whose content is known to have this digest. */
-        Optional<Path> find(String digest) throws IOException;
-    }
-
     private final VerifiedImage image;
     private final JsonNode manifest;
 
@@ -35,20 +30,25 @@ public final class UploadedImage {
     /**
      * Verifies a manifest or index.
      *
+     * @param blobs returns a file that is known to have a digest, if the client may refer to it
+     * @param reserve receives the bytes of JSON that are about to be in memory at once, and throws to refuse them
      * @throws MissingBlobException if it refers to content that is not found
      * @throws IOException if it is invalid
      */
-    public static UploadedImage verify(Path manifest, Blobs blobs) throws IOException {
+    public static UploadedImage verify(Path manifest, Function<String, Optional<Path>> blobs, LongConsumer reserve)
+            throws IOException {
+        reserve.accept(Files.size(manifest));
         ArchiveFiles.Stored stored =
                 new ArchiveFiles.Stored(Sha256.of(Files.readAllBytes(manifest)), Files.size(manifest), manifest);
-        Map<String, ArchiveFiles.Stored> found = new HashMap<>();
-        ManifestReader reader = ManifestReader.ofRegistry(digest -> {
-            Optional<Path> file = found.containsKey(digest) ? Optional.empty() : blobs.find(digest);
-            if (file.isPresent()) {
-                found.put(digest, new ArchiveFiles.Stored(digest, Files.size(file.get()), file.get()));
-            }
-            return Optional.ofNullable(found.get(digest));
-        });
+        Map<String, Optional<ArchiveFiles.Stored>> found = new HashMap<>();
+        // Each digest is looked up once, because a lookup may read the whole blob.
+        ManifestReader reader = ManifestReader.ofRegistry(
+                digest -> found.computeIfAbsent(
+                        digest,
+                        absent -> blobs.apply(digest)
+                                .map(file -> new ArchiveFiles.Stored(
+                                        digest, file.toFile().length(), file))),
+                reserve);
         try {
             UploadedImage image = new UploadedImage(reader.read(stored), stored.json());
             if (!image.subject().stream().allMatch(RegistryPath::isDigest)) {
@@ -80,11 +80,16 @@ public final class UploadedImage {
         return image.blobs().stream().map(ArchiveFiles.Stored::digest).toList();
     }
 
-    /** The platform that its configuration states, such as {@code linux-arm-v7}; {@code other} for an index or an artifact. */
-    public String platform() {
+    /**
+     * The platform that its configuration states, such as {@code linux-arm-v7}; {@code other} for an index or an artifact.
+     *
+     * @param reserve as in {@link #verify}
+     */
+    public String platform(LongConsumer reserve) {
         String config = manifest.at("/config/digest").asText();
         for (ArchiveFiles.Stored blob : image.blobs()) {
-            if (blob.digest().equals(config)) {
+            if (blob.digest().equals(config) && blob.bytes() <= ManifestTypes.BYTES_MAX) {
+                reserve.accept(blob.bytes());
                 try {
                     return ManifestReader.platformOf(blob.json())
                             .orElse("other")

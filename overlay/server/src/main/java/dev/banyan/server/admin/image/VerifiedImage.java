@@ -18,8 +18,8 @@ import java.util.stream.Stream;
  * An image whose blobs match their digests.
  *
  * @param manifest the manifest or index that a tag refers to
- * @param blobs all of them, including the manifests
- * @param absentPlatforms those that an index lists and the archive lacks
+ * @param blobs all its blobs, including the manifests
+ * @param absentPlatforms the platforms that an index lists and the archive lacks
  */
 record VerifiedImage(ArchiveFiles.Stored manifest, Set<ArchiveFiles.Stored> blobs, Set<String> absentPlatforms) {
     /** With fixed times and modes, the same image is the same version on every node, and a further tag needs no transfer. */

@@ -41,7 +41,7 @@ record BlobRequests(StagingArea staging) {
         return Code.BLOB_UNKNOWN.because(call.name() + " has no blob " + call.reference());
     }
 
-    /** Mounts a blob, takes a whole one, or starts an upload. A mount searches all repositories that share their blobs, whichever it names. */
+    /** Mounts a blob, receives one in a single request, or starts an upload. A mount ignores {@code from}, and searches all of the caller's repositories. */
     void start(RegistryCall call) throws IOException {
         String algorithm =
                 RegistryQuery.value(call.exchange(), "digest-algorithm").orElse("sha256");

@@ -30,7 +30,6 @@ record Delivery(ImageCommands commands) {
 
     /** Returns when a pull from this node or from any running target gives the manifest. As in any registry, a later push may have moved its tag meanwhile. */
     void confirm(List<PushedImage> added) throws NoSpaceException, InterruptedException {
-
         List<String> outdated = await(commands.announce());
         if (!outdated.isEmpty()) {
             awaitCopies(added, outdated);
@@ -104,7 +103,7 @@ record Delivery(ImageCommands commands) {
         }
     }
 
-    /** Not 5xx, for which Docker and podman do not show the message. */
+    /** Uses status 409, because Docker and podman do not show the message of a 5xx response. */
     private static RegistryException refusal(String message) {
         return new RegistryException(Status.CONFLICT, Code.DENIED, message);
     }

@@ -38,7 +38,7 @@ record ImageRequests(ImageCommands commands) {
                 || commands.copyOf(image).blob(digest).isPresent();
     }
 
-    /** Clients skip the push of a manifest that HEAD finds. They would then report success although members lack the image. */
+    /** Whether HEAD must hide an image that some of the grant's members lack. A client would otherwise skip its push, and report success. */
     private boolean needsPush(RegistryCall call, PushedImage image) {
         return call.exchange().isHead()
                 && call.content().caller().can(Verb.PUSH)

@@ -8,6 +8,7 @@ import dev.banyan.overlay.deploy.core.PushedImage;
 import dev.banyan.overlay.deploy.core.Retention;
 import dev.banyan.overlay.deploy.image.ImageCommands;
 import dev.banyan.overlay.engine.bulk.disk.RecursiveDelete;
+import dev.banyan.server.access.GrantShares;
 import dev.banyan.server.access.ImageRetention;
 import dev.banyan.server.admin.image.MissingBlobException;
 import dev.banyan.server.admin.image.UploadedImage;
@@ -24,9 +25,18 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongConsumer;
 
-/** Turns an uploaded manifest into a pushed image, and responds when the grant's members serve it. Blocking; thread-safe. */
-record ManifestPush(ImageCommands commands, StagingArea staging, Delivery delivery, DiskBudget budget) {
+/** Turns an uploaded manifest into a pushed image, and responds when the grant's members can pull it. Blocking; thread-safe. */
+record ManifestPush(
+        ImageCommands commands, StagingArea staging, Delivery delivery, DiskBudget budget, GrantShares memory) {
+    /** The bytes of JSON that the pushes of one grant may hold in parsed form, which takes many times as much heap. */
+    static final long GRANT_JSON_BYTES_MAX = ManifestTypes.BYTES_MAX + (1 << 20);
+
+    /** The limit for all grants together. */
+    static final long JSON_BYTES_MAX = 2 * GRANT_JSON_BYTES_MAX;
+
     private static final int NAMES_MAX = 5;
 
     void handle(RegistryCall call) throws IOException, InterruptedException {
@@ -37,18 +47,22 @@ record ManifestPush(ImageCommands commands, StagingArea staging, Delivery delive
                     "'" + call.reference() + "' is not a valid tag; use up to 128 letters, digits and _.-");
         }
         Path directory = Files.createDirectory(staging.newPath());
-        UploadedImage image;
+        AtomicLong reserved = new AtomicLong();
+        LongConsumer reserve = bytes -> reserve(call, reserved, bytes);
         ImageCommands.Result result;
         try (Claim room = budget.claim(directory, "the image")) {
-            image = verify(call, receive(call.body(), directory.resolve("manifest"), room));
+            UploadedImage image = verify(call, receive(call.body(), directory.resolve("manifest"), room), reserve);
             Path layout = directory.resolve("layout");
             image.writeLayout(layout, room);
             room.require(0);
-            result = Delivery.await(commands.push(sources(call, image, layout), options(call)));
+            result = Delivery.await(commands.push(sources(call, image, layout, reserve), options(call)));
+            staging.release(call.content().owner(), image.digests());
+            image.subject()
+                    .ifPresent(subject -> call.exchange().responseHeaders().set("OCI-Subject", subject));
         } finally {
+            memory.release(call.content().owner().grant(), reserved.get());
             RecursiveDelete.deleteOrWarn(directory);
         }
-        staging.release(call.content().owner(), image.digests());
         if (!result.expired().isEmpty()) {
             List<String> names =
                     result.expired().stream().map(ManifestPush::name).toList();
@@ -57,8 +71,20 @@ record ManifestPush(ImageCommands commands, StagingArea staging, Delivery delive
                     .set("Warning", "299 - \"--keep has removed " + NameList.abbreviated(names, NAMES_MAX) + '"');
         }
         delivery.confirm(result.added());
-        image.subject().ifPresent(subject -> call.exchange().responseHeaders().set("OCI-Subject", subject));
-        call.created(RegistryPath.MANIFESTS, image.digest());
+        call.created(RegistryPath.MANIFESTS, result.added().get(0).digest());
+    }
+
+    /** Raises the share of {@link #memory} that a request has reserved to at least {@code bytes}. */
+    private void reserve(RegistryCall call, AtomicLong reserved, long bytes) {
+        if (bytes > GRANT_JSON_BYTES_MAX) {
+            throw Code.SIZE_INVALID.because("a manifest and the indexes that contain it can have up to "
+                    + GRANT_JSON_BYTES_MAX + " bytes together");
+        }
+        if (bytes > reserved.get() && !memory.tryAdd(call.content().owner().grant(), bytes - reserved.get())) {
+            call.exchange().responseHeaders().set("Retry-After", "1");
+            throw Code.TOOMANYREQUESTS.because("too many large manifests are being pushed at once; retry");
+        }
+        reserved.accumulateAndGet(bytes, Math::max);
     }
 
     private static ImageCommands.Options options(RegistryCall call) {
@@ -94,10 +120,10 @@ record ManifestPush(ImageCommands commands, StagingArea staging, Delivery delive
         }
     }
 
-    private static UploadedImage verify(RegistryCall call, Path manifest) throws IOException {
+    private static UploadedImage verify(RegistryCall call, Path manifest, LongConsumer reserve) throws IOException {
         UploadedImage image;
         try {
-            image = UploadedImage.verify(manifest, call.content()::intactBlob);
+            image = UploadedImage.verify(manifest, call.content()::intactBlob, reserve);
         } catch (MissingBlobException e) {
             throw Code.MANIFEST_BLOB_UNKNOWN.because(String.valueOf(e.getMessage()));
         } catch (FileSystemException e) {
@@ -118,7 +144,8 @@ record ManifestPush(ImageCommands commands, StagingArea staging, Delivery delive
         return image;
     }
 
-    private static List<ImageCommands.Source> sources(RegistryCall call, UploadedImage image, Path layout) {
+    private static List<ImageCommands.Source> sources(
+            RegistryCall call, UploadedImage image, Path layout, LongConsumer reserve) {
         List<String> tags = new ArrayList<>();
         if (!call.isByDigest()) {
             tags.add(call.reference());
@@ -129,7 +156,7 @@ record ManifestPush(ImageCommands commands, StagingArea staging, Delivery delive
         }
         return tags.stream()
                 .map(tag -> new ImageCommands.Source(
-                        AuxiliaryImages.repositoryFor(call.content().repository(), tag, image.platform()),
+                        AuxiliaryImages.repositoryFor(call.content().repository(), tag, image.platform(reserve)),
                         tag,
                         image.digest(),
                         layout))

@@ -49,7 +49,7 @@ final class PekkoExchange implements Exchange {
     private @Nullable SourceQueueWithComplete<ByteString> parts;
     private long remainingBytes;
 
-    /** False while no connection takes the body of the response, whose end would then go unnoticed. */
+    /** Whether a connection reads the body of the response. Until then a disconnection goes unnoticed, so writes time out. */
     private volatile boolean isSending;
 
     /** @param stallTimeout how long the client may send nothing */

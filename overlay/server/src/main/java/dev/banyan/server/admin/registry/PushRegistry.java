@@ -4,6 +4,7 @@ import dev.banyan.overlay.base.storage.DiskBudget;
 import dev.banyan.overlay.base.storage.NoSpaceException;
 import dev.banyan.overlay.deploy.image.ImageCommands;
 import dev.banyan.server.access.Caller;
+import dev.banyan.server.access.GrantShares;
 import dev.banyan.server.admin.registry.RegistryException.Code;
 import dev.banyan.server.admin.upload.UploadLimits;
 import dev.banyan.server.http.Exchange;
@@ -66,7 +67,12 @@ public final class PushRegistry implements AutoCloseable {
         this.staging = new StagingArea(uploads, limits, budget, System::nanoTime);
         this.blobs = new BlobRequests(staging);
         this.images = new ImageRequests(commands);
-        this.push = new ManifestPush(commands, staging, new Delivery(commands), budget);
+        this.push = new ManifestPush(
+                commands,
+                staging,
+                new Delivery(commands),
+                budget,
+                new GrantShares(ManifestPush.GRANT_JSON_BYTES_MAX, ManifestPush.JSON_BYTES_MAX));
         threads.repeat(EXPIRY_INTERVAL, staging::expire);
     }
 

@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
 
 /** Runs each registry request on a thread of its own, within a limit for each grant, so that no grant can take all of them. Thread-safe. */
 final class RequestThreads implements AutoCloseable {
-    /** Jib uploads all layers of an image at once. */
+    /** Allows for Jib, which uploads all layers of an image at once. */
     static final int PER_GRANT_MAX = 128;
 
     static final int TOTAL_MAX = 384;

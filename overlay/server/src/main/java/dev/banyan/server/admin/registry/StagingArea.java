@@ -42,7 +42,7 @@ final class StagingArea {
 
     private record Key(Owner owner, String digest) {}
 
-    /** @param isReleased whether a stored image has it */
+    /** @param isReleased whether the blob has become part of a stored image */
     private record Blob(Path file, long expiresNanos, boolean isReleased) {}
 
     private final Path directory;
@@ -192,7 +192,7 @@ final class StagingArea {
                 .flatMap(key -> find(key.owner(), digest));
     }
 
-    /** These blobs have become part of a stored image. */
+    /** Shortens the lifetime of blobs that have become part of a stored image to {@link #RELEASE_DELAY}. */
     synchronized void release(Owner owner, Collection<String> digests) {
         digests.forEach(digest -> find(owner, digest).ifPresent(file -> keep(new Key(owner, digest), file, true)));
     }
@@ -204,7 +204,7 @@ final class StagingArea {
         return removed.isPresent();
     }
 
-    /** Deletes the uploads and blobs whose time is up. */
+    /** Deletes the expired uploads and blobs. */
     synchronized void expire() {
         uploads.values().stream().filter(BlobUpload::isExpired).toList().forEach(this::cancel);
         long nowNanos = nanoClock.getAsLong();

@@ -6,7 +6,6 @@ import dev.banyan.overlay.deploy.core.AuxiliaryImages;
 import dev.banyan.overlay.deploy.core.PushedImage;
 import dev.banyan.overlay.deploy.core.Selectors;
 import dev.banyan.overlay.deploy.image.ImageCommands;
-import dev.banyan.overlay.deploy.image.ServedImage;
 import dev.banyan.server.access.Caller;
 import dev.banyan.server.access.Verb;
 import java.nio.file.Path;
@@ -20,7 +19,7 @@ import java.util.stream.Stream;
  * outside the caller's grant. Blocking.
  */
 record VisibleContent(ImageCommands commands, StagingArea staging, Caller caller, String repository) {
-    /** @param repair has the node replace the file if it is damaged */
+    /** @param repair replaces or deletes the file; run it if the file is damaged */
     record Blob(Path file, Runnable repair) {}
 
     StagingArea.Owner owner() {
@@ -70,21 +69,17 @@ record VisibleContent(ImageCommands commands, StagingArea staging, Caller caller
         return commands.catalog().all().stream()
                 .filter(image -> repositories.test(AuxiliaryImages.ownerOf(image.repository())) && isVisible(image))
                 .map(commands::copyOf)
-                .flatMap(copy -> blobOf(copy, digest).stream());
+                .flatMap(copy -> copy.blob(digest).map(file -> new Blob(file, copy.verify())).stream());
     }
 
-    private static Optional<Blob> blobOf(ServedImage copy, String digest) {
-        return copy.blob(digest).map(file -> new Blob(file, copy.verify()));
-    }
-
-    /** Finds a stored or waiting blob of the repository, without reading it. */
+    /** Finds a stored or staged blob of the repository, without reading it. */
     Optional<Blob> blob(String digest) {
         return storedBlob(digest)
                 .or(() -> staging.find(owner(), digest)
                         .map(file -> new Blob(file, () -> staging.remove(owner(), digest))));
     }
 
-    /** Finds an undamaged blob, also in repositories that share their blobs. A waiting one was verified when it arrived; a stored one is read, and repaired if it is damaged. */
+    /** Finds an undamaged blob, also in repositories that share their blobs. A staged blob was verified on upload. A stored one is hashed, and repaired if necessary. */
     Optional<Path> intactBlob(String digest) {
         Optional<Path> staged = staging.find(owner(), digest)
                 .or(() -> staging.findShared(caller.grant().name(), this::sharesBlobsWith, digest));

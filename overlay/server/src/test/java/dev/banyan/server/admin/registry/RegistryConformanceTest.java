@@ -337,6 +337,9 @@ class RegistryConformanceTest {
 
         assertThat(sendAsOneChunk("PUT /v2/files/manifests/1", manifest)).isEqualTo(201);
         assertThat(mirror.get("files/manifests/1").body()).isEqualTo(manifest);
+
+        byte[] padded = index(",'annotations':{'padding':'" + "x".repeat(2 << 20) + "'}", manifest);
+        assertThat(ci.put("files", "2", padded).fails(413, "SIZE_INVALID")).contains("the indexes that contain it");
     }
 
     @Test
