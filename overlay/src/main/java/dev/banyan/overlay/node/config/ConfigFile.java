@@ -107,7 +107,8 @@ public final class ConfigFile {
     }
 
     /**
-     * Resolves {@code include "name"} and {@code include file("name")}.
+     * Resolves {@code include "name"} and {@code include file("name")}. An optional file may be missing, but not
+     * unreadable: its settings may be those that exclude a secret.
      *
      * @param depth the nesting level of the included files
      * @param standard the library's includer, for URLs and the class path
@@ -149,7 +150,7 @@ public final class ConfigFile {
             List<String> suffixes = EXTENSIONS.stream().anyMatch(file.getName()::endsWith) ? List.of("") : EXTENSIONS;
             return suffixes.stream()
                     .map(suffix -> new File(file + suffix))
-                    .filter(File::canRead)
+                    .filter(File::exists)
                     .map(one -> parse(one.toPath(), context.parseOptions().setSyntaxFromFilename(one.getName()), depth))
                     .reduce(Config::withFallback)
                     .map(Config::root);
@@ -157,7 +158,7 @@ public final class ConfigFile {
 
         private ConfigException missing(String name) {
             return unreadable(
-                    including, "includes " + name + ", which cannot be read; copy it into the same directory");
+                    including, "includes " + name + ", which does not exist; copy it into the same directory");
         }
     }
 }

@@ -12,6 +12,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -56,6 +58,16 @@ class ConfigFileTest {
                 .isEmpty();
         Path file = write("node.conf", "include required(" + form + ")");
         assertThatThrownBy(() -> ConfigFile.parse(file)).hasMessageContaining("includes none.conf");
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void anOptionalIncludeThatExistsMustBeReadable() throws IOException {
+        // Not even root may read this file.
+        Files.createSymbolicLink(directory.resolve("local.conf"), Path.of("/proc/sys/vm/drop_caches"));
+        Path file = write("node.conf", "include \"local.conf\"");
+
+        assertThatThrownBy(() -> ConfigFile.parse(file)).hasMessageContaining("local.conf: permission denied");
     }
 
     @Test
