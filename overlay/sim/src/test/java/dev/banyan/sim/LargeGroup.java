@@ -84,7 +84,7 @@ final class LargeGroup implements GroupActions, TransferActions, StateActions {
         Member self = new Member(SELF, new Rank(0, 2, SELF), CHILDREN, "self:1");
         core = new GroupCore(
                 self,
-                new Attachment(self, SETTINGS.attach(), new SplittableRandom(1)),
+                new Attachment(self, SETTINGS.attach(), new SplittableRandom(1), () -> true),
                 SETTINGS.group(),
                 new GroupCore.Host(this, () -> this, this, () -> {
                     throw new AssertionError("nobody uses topics");
@@ -151,7 +151,7 @@ final class LargeGroup implements GroupActions, TransferActions, StateActions {
                     now,
                     child.id(),
                     new AttachMessage.AttachRequest(
-                            1, child, 1, MILLI, Urgency.JOIN, 1, Optional.empty(), Optional.empty()));
+                            1, child, 1, MILLI, Urgency.JOIN, 1, Optional.empty(), Optional.empty(), Optional.empty()));
             long reservation = ((AttachMessage.AttachAccepted) mail.get(child.id())).reservation();
             core.linkOffered(now, child.id(), reservation, Optional.empty());
             core.linkOpened(now, links.get(child.id()));
@@ -180,7 +180,7 @@ final class LargeGroup implements GroupActions, TransferActions, StateActions {
 
     private void report(String what, Member via, List<MembershipRecord> memberRecords) {
         int link = links.get(via.id());
-        TreeMessage report = new AttachMessage.Report(memberRecords, CHILDREN, 1, origin());
+        TreeMessage report = new AttachMessage.Report(memberRecords, CHILDREN, 1, origin(), Optional.empty());
         timed(what, () -> core.received(now, link, report));
     }
 
@@ -222,7 +222,7 @@ final class LargeGroup implements GroupActions, TransferActions, StateActions {
         while (!(mail.get(older.id()) instanceof AttachMessage.AttachRequest)) {
             if (mail.get(older.id()) instanceof AttachMessage.ProbeRequest probe) {
                 mail.remove(older.id());
-                hear("probe", new AttachMessage.ProbeReply(probe.sequence(), position()));
+                hear("probe", new AttachMessage.ProbeReply(probe.sequence(), position(), Optional.empty()));
             }
             pass("tick while it looks for a parent", 10);
         }
@@ -252,7 +252,7 @@ final class LargeGroup implements GroupActions, TransferActions, StateActions {
     }
 
     private Position position() {
-        return new Position(Optional.of(older), true, 0, 4, 4, origin());
+        return new Position(Optional.of(older), true, 0, 4, 4, origin(), Optional.empty());
     }
 
     @Override

@@ -30,7 +30,7 @@ final class Admission {
         this.children = parts.children;
     }
 
-    /** Responds to a probe. A sender behind NAT is also told of members that may be on its local network. */
+    /** Responds to a probe. A sender behind NAT also learns of members that may be on its local network. */
     AttachMessage.ProbeReply probed(NodeId from, AttachMessage.ProbeRequest probe) {
         Optional<Site> site = probe.natSite();
         boolean needsNatSlot =
@@ -61,8 +61,7 @@ final class Admission {
         return new Position(
                 Optional.ofNullable(place.root()),
                 place.isAttached(),
-                place.delayNanos()
-                        + (context.self.connectivityOrDirect().metered() && !place.isRoot() ? METERED_DELAY_NANOS : 0),
+                place.delayNanos() + (context.self.isMetered() && !place.isRoot() ? METERED_DELAY_NANOS : 0),
                 open ? freeSlots(slot, Urgency.JOIN) : 0,
                 open ? freeSlots(slot, Urgency.ORPHAN) : 0,
                 parts.vivaldi.coordinate(),

@@ -23,7 +23,7 @@ final class AttachContext {
     final AttachSettings settings;
     final RandomGenerator random;
 
-    /** Signs of overload, such as late responses and late timers, for which {@link #patient} extends timeouts. */
+    /** Signs of overload, such as late responses and late timers, for which {@link #extendedNanos} extends timeouts. */
     final FalseAlarms overload = new FalseAlarms();
 
     /** A starved node probes only a few peers, and takes the first free slot that it finds. */
@@ -91,7 +91,7 @@ final class AttachContext {
     }
 
     /** Returns a timeout or a pause in nanoseconds, extended while this node or its peers are overloaded. */
-    long patient(Duration usual) {
+    long extendedNanos(Duration usual) {
         return (starved ? FalseAlarms.MOST : overload.factor()) * usual.toNanos();
     }
 

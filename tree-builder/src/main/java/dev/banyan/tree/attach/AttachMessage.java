@@ -82,11 +82,6 @@ public sealed interface AttachMessage extends TreeMessage {
      *     the receiver is behind NAT
      */
     record ProbeReply(long sequence, Position position, Optional<List<NodeId>> localPeers) implements AttachMessage {
-        /** Creates a response without local peers. */
-        public ProbeReply(long sequence, Position position) {
-            this(sequence, position, Optional.empty());
-        }
-
         @Override
         public int wireBytes() {
             return WireBytes.message("A.ProbeReply")
@@ -124,19 +119,6 @@ public sealed interface AttachMessage extends TreeMessage {
             Optional<NodeId> offers,
             Optional<Boolean> lastResort)
             implements AttachMessage {
-        /** Creates a request without the {@code lastResort} flag. */
-        public AttachRequest(
-                long sequence,
-                Member child,
-                long attachNumber,
-                long rttNanos,
-                Urgency urgency,
-                int subtreeSize,
-                Optional<NodeId> displaces,
-                Optional<NodeId> offers) {
-            this(sequence, child, attachNumber, rttNanos, urgency, subtreeSize, displaces, offers, Optional.empty());
-        }
-
         /** Returns the displaced child if it must move below the sender, that is, unless this is an exchange. */
         Optional<NodeId> movesUnderSender() {
             return offers.isPresent() ? Optional.empty() : displaces;
@@ -352,11 +334,6 @@ public sealed interface AttachMessage extends TreeMessage {
             Coordinate coordinate,
             Optional<Integer> subtreeSize)
             implements AttachMessage {
-        /** Creates a report without a subtree size. */
-        public Report(List<MembershipRecord> memberRecords, int slots, int freeSlots, Coordinate coordinate) {
-            this(memberRecords, slots, freeSlots, coordinate, Optional.empty());
-        }
-
         public Report {
             memberRecords = List.copyOf(memberRecords);
         }

@@ -60,10 +60,8 @@ final class AttachParts {
         reports = new Reports(context, place, children, roster, vivaldi);
         takeover = new Takeover(context, table, margin, cost, new Exchange(margin, cost, vivaldi));
         choice = new ParentChoice(context, table, cost, takeover);
-        Reasons reasons = new Reasons(self.id(), table, cost);
         lastResort = new LastResort(context, table, place);
-        search = new ParentSearch(
-                context, place, table, choice, lastResort, reasons, probes, new SearchSurroundings(this));
+        search = new ParentSearch(this);
         departure = new Departure(this);
         changes = new PlaceChanges(this);
         claims = new RootClaims(this);

@@ -14,7 +14,7 @@ import java.time.Duration;
  *     outbound slots
  * @param beaconInterval the time between two root heartbeats
  * @param beaconTimeout the age of the last heartbeat after which a member counts as detached
- * @param depthPatience the extension of the heartbeat timeout for each tree level below the first; at most half that
+ * @param depthDelay the extension of the heartbeat timeout for each tree level below the first; at most half that
  *     timeout in total
  * @param orphanGrace the time that a member may be without a path to the root before it is evicted from the roster.
  *     Also the time for which the descendants of an orphan wait for it to find a parent
@@ -35,7 +35,7 @@ public record AttachSettings(
         int natSlots,
         Duration beaconInterval,
         Duration beaconTimeout,
-        Duration depthPatience,
+        Duration depthDelay,
         Duration orphanGrace,
         Duration requestTimeout,
         Duration probeTimeout,

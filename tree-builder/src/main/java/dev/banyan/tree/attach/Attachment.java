@@ -34,18 +34,10 @@ public final class Attachment implements TreeProtocol {
     private long placeTurns;
 
     /**
-     * Creates the state machine of a node that is assumed to be reachable on its link port.
+     * Creates the state machine of one node.
      *
      * @param random the source of jitter and random choices; seeded by the host
-     */
-    public Attachment(Member self, AttachSettings settings, RandomGenerator random) {
-        this(self, settings, random, () -> true);
-    }
-
-    /**
-     * Creates the state machine of a node that may be unreachable although it advertises a link port.
-     *
-     * @param hasBeenDialled whether the node has ever accepted a connection on that port
+     * @param hasBeenDialled whether the node has ever accepted a connection on its link port
      */
     public Attachment(Member self, AttachSettings settings, RandomGenerator random, BooleanSupplier hasBeenDialled) {
         this.parts = new AttachParts(self, settings, random, hasBeenDialled);
@@ -58,7 +50,7 @@ public final class Attachment implements TreeProtocol {
         if (!parts.departure.hasLeft()) {
             noticeStall();
             inputs.handle(input);
-            if (!inputs.timersStand() || parts.context.now() >= wakeNanos) {
+            if (!inputs.timersUnchanged() || parts.context.now() >= wakeNanos) {
                 placeTurns++;
                 housekeeping();
                 wakeNanos = earliestTimer();
@@ -115,7 +107,7 @@ public final class Attachment implements TreeProtocol {
         long next = Math.min(parts.search.nextWakeNanos(), parts.rootDuty.nextWakeNanos());
         next = Math.min(next, parts.children.nextExpiryNanos());
         next = Math.min(next, parts.handover.nextWakeNanos());
-        next = Math.min(next, parts.roster.nextStrikeNanos());
+        next = Math.min(next, parts.roster.nextEvictionNanos());
         next = Math.min(next, parts.departure.nextWakeNanos());
         next = Math.min(next, parts.claims.nextWakeNanos());
         next = Math.min(next, parts.otherTree.nextWakeNanos());
@@ -197,10 +189,7 @@ public final class Attachment implements TreeProtocol {
 
     /** Whether this node is searching for another parent because the root heartbeat timed out. */
     public boolean missesBeacon() {
-        return parts.search
-                .goal()
-                .filter(goal -> goal.cause() == TreeEvent.Cause.BEACON_LOST)
-                .isPresent();
+        return parts.search.hasCause(TreeEvent.Cause.BEACON_LOST);
     }
 
     /** Whether this node expects root heartbeats at a reduced rate; see {@link IdleMode}. */
@@ -257,11 +246,6 @@ public final class Attachment implements TreeProtocol {
         return parts.children.used(Children.Slot.OUTBOUND);
     }
 
-    /** The number of occupied or reserved NAT slots; at most {@link AttachSettings#natSlots}. */
-    public int usedNatSlots() {
-        return parts.children.used(Children.Slot.NAT);
-    }
-
     /** Measured round trip time to a tree neighbour in nanoseconds; 0 if unknown. */
     public long rttNanos(NodeId neighbour) {
         Child child = parts.children.get(neighbour);
@@ -271,7 +255,7 @@ public final class Attachment implements TreeProtocol {
     /** The round-trip time to any node in nanoseconds, from its link or a recent probe; empty if unknown. */
     public OptionalLong measuredRttNanos(NodeId node) {
         long neighbourNanos = rttNanos(node);
-        long nanos = neighbourNanos == 0 ? parts.table.lateRttNanos(node) : neighbourNanos;
+        long nanos = neighbourNanos == 0 ? parts.table.recentRttNanos(node) : neighbourNanos;
         return nanos == 0 ? OptionalLong.empty() : OptionalLong.of(nanos);
     }
 
@@ -281,7 +265,7 @@ public final class Attachment implements TreeProtocol {
      */
     public OptionalLong predictedRttNanos(Coordinate theirs) {
         Coordinate mine = coordinate();
-        return parts.vivaldi.isBelievable(theirs) && Math.max(mine.error(), theirs.error()) < 1
+        return parts.vivaldi.isPlausible(theirs) && Math.max(mine.error(), theirs.error()) < 1
                 ? OptionalLong.of(mine.rttNanos(theirs))
                 : OptionalLong.empty();
     }
@@ -328,11 +312,6 @@ public final class Attachment implements TreeProtocol {
     /** The number of members in the subtree, excluding this node. */
     public int subtreeSize() {
         return parts.roster.size();
-    }
-
-    /** The number of membership records that were rejected because the roster was full. */
-    public long refusedMemberRecords() {
-        return parts.roster.refusedCount();
     }
 
     /** This node's current network coordinate. */

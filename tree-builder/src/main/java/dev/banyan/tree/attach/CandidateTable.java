@@ -36,7 +36,7 @@ final class CandidateTable {
             this.node = node;
         }
 
-        private void stands(Position there, long nowNanos) {
+        private void setPosition(Position there, long nowNanos) {
             position = there;
             positionAtNanos = nowNanos;
         }
@@ -51,8 +51,8 @@ final class CandidateTable {
         }
     }
 
-    /** The maximum age of a measurement that {@link #lateRttNanos} returns. Network paths change, though rarely. */
-    private static final long LATE_NANOS = 600_000_000_000L;
+    /** The maximum age of a measurement that {@link #recentRttNanos} returns. Network paths change, though rarely. */
+    private static final long RECENT_NANOS = 600_000_000_000L;
 
     private record Likely(NodeId node, long rttNanos) {}
 
@@ -76,15 +76,21 @@ final class CandidateTable {
         return known.get(node);
     }
 
+    @Nullable
+    Position position(NodeId node) {
+        Known k = known.get(node);
+        return k == null ? null : k.position;
+    }
+
     boolean isMeasured(NodeId node) {
         Known k = known.get(node);
         return k != null && k.isMeasured();
     }
 
-    /** Returns the round-trip time if it was measured within the last {@value #LATE_NANOS} ns, and 0 otherwise. */
-    long lateRttNanos(NodeId node) {
+    /** Returns the round-trip time if it was measured within the last {@value #RECENT_NANOS} ns, and 0 otherwise. */
+    long recentRttNanos(NodeId node) {
         Known k = known.get(node);
-        return k != null && context.now() - k.rttAtNanos < LATE_NANOS ? k.rttNanos : 0;
+        return k != null && context.now() - k.rttAtNanos < RECENT_NANOS ? k.rttNanos : 0;
     }
 
     /** Starts a new search. The peers measured from now on are evicted last, until the next search starts. */
@@ -109,19 +115,19 @@ final class CandidateTable {
         Known k = touch(node);
         k.searchNumber = searchNumber;
         measured(k, rttNanos);
-        k.stands(position, context.now());
+        k.setPosition(position, context.now());
         shrink();
     }
 
     /** Records a peer's position from a message that yields no round-trip time. */
     void heard(NodeId node, Position position) {
-        touch(node).stands(position, context.now());
+        touch(node).setPosition(position, context.now());
         shrink();
     }
 
     /** Records the position of a child that a redirect has listed. Its round-trip time is not updated. */
     void hinted(Position parent, ChildHint hint) {
-        touch(hint.child()).stands(hint.position(parent, context.settings), context.now());
+        touch(hint.child()).setPosition(hint.position(parent, context.settings), context.now());
         shrink();
     }
 
@@ -200,7 +206,7 @@ final class CandidateTable {
             return k.rttNanos;
         }
         Position p = k.position;
-        return p != null && vivaldi.isBelievable(p.coordinate())
+        return p != null && vivaldi.isPlausible(p.coordinate())
                 ? vivaldi.coordinate().rttNanos(p.coordinate())
                 : Long.MAX_VALUE;
     }

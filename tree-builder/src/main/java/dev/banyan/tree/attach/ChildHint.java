@@ -22,11 +22,6 @@ public record ChildHint(
         int subtreeSize,
         Coordinate coordinate,
         Optional<Site> site) {
-    /** Creates a hint without a site. */
-    public ChildHint(NodeId child, long rttNanos, int slots, int freeSlots, int subtreeSize, Coordinate coordinate) {
-        this(child, rttNanos, slots, freeSlots, subtreeSize, coordinate, Optional.empty());
-    }
-
     /** Derives the child's position from that of its parent. */
     Position position(Position parent, AttachSettings settings) {
         int open = Math.max(0, freeSlots - settings.orphanSlotsOf(slots));

@@ -101,7 +101,7 @@ final class Children {
             long endsNanos) {}
 
     private final AttachContext context;
-    private final Coordinate unknownPlace;
+    private final Coordinate unknownCoordinate;
     private final TreeMap<NodeId, Child> children = new TreeMap<>();
     private final TreeMap<NodeId, Reservation> reservations = new TreeMap<>();
     private long reservationCounter;
@@ -109,7 +109,7 @@ final class Children {
 
     Children(AttachContext context) {
         this.context = context;
-        this.unknownPlace = Coordinate.unknown();
+        this.unknownCoordinate = Coordinate.unknown();
     }
 
     Collection<Child> all() {
@@ -221,7 +221,7 @@ final class Children {
                 request.rttNanos(),
                 request.movesUnderSender(),
                 slotOf(request),
-                context.now() + context.patient(AttachSettings.RESERVATION_TIME));
+                context.now() + context.extendedNanos(AttachSettings.RESERVATION_TIME));
         reservations.put(request.child().id(), reservation);
         return reservation;
     }
@@ -240,7 +240,8 @@ final class Children {
             return Optional.empty();
         }
         reservations.remove(node);
-        Child child = new Child(reservation.member(), reservation.attachNumber(), reservation.rttNanos(), unknownPlace);
+        Child child =
+                new Child(reservation.member(), reservation.attachNumber(), reservation.rttNanos(), unknownCoordinate);
         child.slot = reservation.slot();
         remove(node);
         children.put(node, child);

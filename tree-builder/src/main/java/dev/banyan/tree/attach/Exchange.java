@@ -23,42 +23,42 @@ final class Exchange {
      * Evaluates the swap in which the searching node takes the child's position, and the child moves below the
      * searching node's current parent.
      *
-     * @param stands the position of the child's parent
+     * @param position the position of the child's parent
      * @return the change in the total cost of both subtrees, plus the minimum saving that {@link MoveMargin} demands.
      *     Only a negative result justifies the swap. The result is 0 if the searching node would save too little, or if
      *     the coordinates are unknown or too uncertain
      */
-    long withStranger(Searcher searcher, CandidateTable.Known parent, Position stands, ChildHint hint) {
-        Coordinate left = searcher.place().parentCoordinate();
+    long withOtherChild(Searcher searcher, CandidateTable.Known parent, Position position, ChildHint hint) {
+        Coordinate formerParent = searcher.place().parentCoordinate();
         Coordinate theirs = hint.coordinate();
-        long saved = saved(searcher, parent, stands);
-        if (saved == 0 || left == null || !isUseful(left) || !isUseful(theirs)) {
+        long saved = saved(searcher, parent, position);
+        if (saved == 0 || formerParent == null || !isUseful(formerParent) || !isUseful(theirs)) {
             return 0;
         }
-        long rttThen = atMostNanos(left, theirs);
-        long delayNow = stands.delayNanos() + hint.rttNanos() / 2;
+        long rttThen = atMostNanos(formerParent, theirs);
+        long delayNow = position.delayNanos() + hint.rttNanos() / 2;
         long delayThen = searcher.place().parentDelayNanos() + rttThen / 2;
         long links = cost.ofLinkNanos(rttThen) - cost.ofLinkNanos(hint.rttNanos());
         long least = margin.nanos(delayThen) * Math.max(searcher.subtreeSize(), hint.subtreeSize());
         return -saved * searcher.subtreeSize() + (delayThen - delayNow) * hint.subtreeSize() + links + least;
     }
 
-    /** Like {@link #withStranger}, if the child is the searching node's parent and would move below that node. */
-    long withParent(Searcher searcher, CandidateTable.Known parent, Position stands, ChildHint hint) {
-        long saved = saved(searcher, parent, stands);
+    /** Like {@link #withOtherChild}, if the child is the searching node's parent and would move below that node. */
+    long withParent(Searcher searcher, CandidateTable.Known parent, Position position, ChildHint hint) {
+        long saved = saved(searcher, parent, position);
         if (saved == 0) {
             return 0;
         }
         int others = Math.max(1, hint.subtreeSize() - searcher.subtreeSize());
-        long delayNow = stands.delayNanos() + hint.rttNanos() / 2;
+        long delayNow = position.delayNanos() + hint.rttNanos() / 2;
         long delayThen =
-                stands.delayNanos() + parent.rttNanos / 2 + searcher.place().parentRttNanos() / 2;
+                position.delayNanos() + parent.rttNanos / 2 + searcher.place().parentRttNanos() / 2;
         long least = margin.nanos(delayThen) * Math.max(searcher.subtreeSize(), others);
         return -saved * searcher.subtreeSize() + (delayThen - delayNow) * others + least;
     }
 
     private boolean isUseful(Coordinate coordinate) {
-        return vivaldi.isBelievable(coordinate) && coordinate.error() < 1;
+        return vivaldi.isPlausible(coordinate) && coordinate.error() < 1;
     }
 
     /** Returns the predicted round-trip time, increased by the larger relative error of the two coordinates. */
@@ -70,8 +70,8 @@ final class Exchange {
      * Returns the cost that the searching node saves below {@code parent}, compared with its best position without an
      * exchange; 0 if the saving does not exceed the {@link MoveMargin}.
      */
-    private long saved(Searcher searcher, CandidateTable.Known parent, Position stands) {
-        long saved = searcher.alternativeNanos(cost) - cost.nanos(stands, parent.rttNanos, searcher.subtreeSize());
-        return saved > margin.nanos(stands.delayNanos() + parent.rttNanos / 2) ? saved : 0;
+    private long saved(Searcher searcher, CandidateTable.Known parent, Position position) {
+        long saved = searcher.alternativeNanos(cost) - cost.nanos(position, parent.rttNanos, searcher.subtreeSize());
+        return saved > margin.nanos(position.delayNanos() + parent.rttNanos / 2) ? saved : 0;
     }
 }

@@ -18,7 +18,7 @@ final class FailoverDuty {
     private final AttachContext context;
     private final Place place;
     private final Children children;
-    private List<Assignment> given = List.of();
+    private List<Assignment> sent = List.of();
     private List<Assignment> received = List.of();
     private List<Assignment> outboundTargets = List.of();
 
@@ -69,8 +69,8 @@ final class FailoverDuty {
     /** Recomputes the failover plans, and sends those that have changed. */
     void refresh() {
         List<Assignment> plan = plan();
-        if (!plan.equals(given)) {
-            given = plan;
+        if (!plan.equals(sent)) {
+            sent = plan;
             children.dialable().forEach(child -> sendTo(child.id()));
         }
         refreshOutbound();
@@ -134,7 +134,7 @@ final class FailoverDuty {
         if (child != null && child.isOutbound()) {
             assignOutbound(child);
         } else {
-            context.sendOnLink(node, new AttachMessage.FailoverPlan(given));
+            context.sendOnLink(node, new AttachMessage.FailoverPlan(sent));
         }
     }
 
@@ -153,7 +153,7 @@ final class FailoverDuty {
         }
         @Nullable NodeId grandparent = place.parent();
         return grandparent == null
-                ? given
+                ? sent
                 : FailoverPlanner.plan(
                         new FailoverPlanner.Anchor(
                                 grandparent, place.parentAddress(), place.parentSite(), place.parentRttNanos(), 1),

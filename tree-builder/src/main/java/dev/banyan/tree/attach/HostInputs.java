@@ -13,15 +13,14 @@ import dev.banyan.tree.protocol.TreeMessage;
 import dev.banyan.tree.site.SiteMessage;
 import java.util.List;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
 /** Dispatches each {@link Input} of an {@link Attachment} to the component that handles it. */
-final class HostInputs implements Input.Visitor<@Nullable Void> {
+final class HostInputs implements Input.Visitor {
     private final AttachParts parts;
     private final AttachContext context;
     private final PeerMessages messages;
     private boolean started;
-    private boolean timersStand;
+    private boolean timersUnchanged;
 
     HostInputs(AttachParts parts) {
         this.parts = parts;
@@ -30,13 +29,13 @@ final class HostInputs implements Input.Visitor<@Nullable Void> {
     }
 
     void handle(Input input) {
-        timersStand = false;
+        timersUnchanged = false;
         input.accept(this);
     }
 
     /** Whether the last input is known to have left all timers unchanged, so that they need not be recomputed. */
-    boolean timersStand() {
-        return timersStand;
+    boolean timersUnchanged() {
+        return timersUnchanged;
     }
 
     /** Whether the first list of contacts has arrived, which starts the state machine. */
@@ -45,7 +44,7 @@ final class HostInputs implements Input.Visitor<@Nullable Void> {
     }
 
     @Override
-    public @Nullable Void contactsChanged(Input.ContactsChanged input) {
+    public void contactsChanged(Input.ContactsChanged input) {
         parts.rootDuty.contacts(input.oldestFirst());
         if (!started) {
             started = true;
@@ -57,50 +56,44 @@ final class HostInputs implements Input.Visitor<@Nullable Void> {
                 parts.search.begin(Goal.persistent(Cause.JOINED, Urgency.JOIN), List.of());
             }
         }
-        return null;
     }
 
     @Override
-    public @Nullable Void received(Input.Received input) {
+    public void received(Input.Received input) {
         if (started && input.message() instanceof AttachMessage message) {
-            timersStand = messages.handle(input.from(), message);
+            timersUnchanged = messages.handle(input.from(), message);
         } else if (started && input.message() instanceof SiteMessage message) {
             parts.sites.received(input.from(), message);
         }
-        return null;
     }
 
     @Override
-    public @Nullable Void tick(Input.Tick input) {
-        return null;
-    }
+    public void tick(Input.Tick input) {}
 
     @Override
-    public @Nullable Void candidatesOffered(Input.CandidatesOffered input) {
+    public void candidatesOffered(Input.CandidatesOffered input) {
         parts.table.offered(input.nearestFirst());
-        return null;
     }
 
     @Override
-    public @Nullable Void linkOffered(Input.LinkOffered input) {
+    public void linkOffered(Input.LinkOffered input) {
         NodeId peer = input.peer();
         boolean leaving = parts.departure.isLeaving();
         if (leaving || parts.place.pathContains(peer)) {
             context.add(new Effect.RefuseLink(peer, leaving ? "leaving" : "the requester is an ancestor of this node"));
-            return null;
+            return;
         }
         if (input.request().isPresent()) {
             answerAtOnce(peer, input.request().get());
-            return null;
+            return;
         }
         Optional<Children.Reservation> redeemed = parts.children.redeem(peer, input.reservation());
         if (redeemed.isEmpty()) {
             context.add(new Effect.RefuseLink(peer, "unknown reservation " + input.reservation() + "; retry"));
-            return null;
+            return;
         }
         context.add(new Effect.AcceptLink(peer));
         welcome(peer, redeemed.get());
-        return null;
     }
 
     /**
@@ -109,7 +102,7 @@ final class HostInputs implements Input.Visitor<@Nullable Void> {
      */
     private void answerAtOnce(NodeId peer, TreeMessage asked) {
         Optional<Children.Reservation> granted =
-                asked instanceof AttachMessage.AttachRequest request && PeerMessages.isSound(peer, request)
+                asked instanceof AttachMessage.AttachRequest request && PeerMessages.isValid(peer, request)
                         ? parts.admission.grantAtOnce(peer, request)
                         : Optional.empty();
         if (granted.isEmpty()) {
@@ -146,9 +139,9 @@ final class HostInputs implements Input.Visitor<@Nullable Void> {
     }
 
     @Override
-    public @Nullable Void linkOpened(Input.LinkOpened input) {
+    public void linkOpened(Input.LinkOpened input) {
         if (parts.search.onAnswerFollows(input.peer())) {
-            return null;
+            return;
         }
         Optional<Found> found = parts.search.onLinkOpened(input.peer());
         if (found.isEmpty()) {
@@ -156,11 +149,10 @@ final class HostInputs implements Input.Visitor<@Nullable Void> {
         } else {
             parts.changes.attachedTo(found.get());
         }
-        return null;
     }
 
     @Override
-    public @Nullable Void linkClosed(Input.LinkClosed input) {
+    public void linkClosed(Input.LinkClosed input) {
         NodeId peer = input.peer();
         if (input.processGone()) {
             parts.table.forget(peer);
@@ -182,11 +174,10 @@ final class HostInputs implements Input.Visitor<@Nullable Void> {
         } else {
             parts.changes.childGone(peer, input.cause(), input.processGone(), false);
         }
-        return null;
     }
 
     @Override
-    public @Nullable Void linkSuspected(Input.LinkSuspected input) {
+    public void linkSuspected(Input.LinkSuspected input) {
         if (parts.place.hasParent(input.peer()) && !parts.search.isPersistent()) {
             parts.changes.orphaned(input.peer(), Cause.PARENT_LOST, "the link is unresponsive", false);
             if (parts.place.isIdle() && parts.place.hasRoot(input.peer())) {
@@ -196,16 +187,14 @@ final class HostInputs implements Input.Visitor<@Nullable Void> {
             }
         }
         childSuspected(input.peer(), true);
-        return null;
     }
 
     @Override
-    public @Nullable Void linkRecovered(Input.LinkRecovered input) {
+    public void linkRecovered(Input.LinkRecovered input) {
         if (parts.place.hasParent(input.peer()) && parts.search.isPersistent() && !parts.search.isMoving()) {
             parts.changes.recovered("the link to the parent has recovered");
         }
         childSuspected(input.peer(), false);
-        return null;
     }
 
     /**
@@ -221,9 +210,9 @@ final class HostInputs implements Input.Visitor<@Nullable Void> {
     }
 
     @Override
-    public @Nullable Void rttMeasured(Input.RttMeasured input) {
+    public void rttMeasured(Input.RttMeasured input) {
         if (input.rttNanos() <= 0) {
-            return null;
+            return;
         }
         Child child = parts.children.get(input.peer());
         if (child != null) {
@@ -233,57 +222,47 @@ final class HostInputs implements Input.Visitor<@Nullable Void> {
         } else if (parts.place.hasParent(input.peer())) {
             parts.place.parentRtt(input.rttNanos());
         }
-        return null;
     }
 
     @Override
-    public @Nullable Void movesHeld(Input.MovesHeld input) {
+    public void movesHeld(Input.MovesHeld input) {
         parts.improvement.hold(input.held());
         parts.sites.hold(input.held());
-        return null;
     }
 
     @Override
-    public @Nullable Void leaveRequested(Input.LeaveRequested input) {
+    public void leaveRequested(Input.LeaveRequested input) {
         parts.departure.begin();
         if (!started) {
             parts.departure.end();
         }
-        return null;
     }
 
     @Override
-    public @Nullable Void starved(Input.Starved input) {
+    public void starved(Input.Starved input) {
         parts.idle.starved(input.starved());
-        return null;
     }
 
     @Override
-    public @Nullable Void activity(Input.Activity input) {
+    public void activity(Input.Activity input) {
         parts.idle.hostActive(input);
-        return null;
     }
 
     @Override
-    public @Nullable Void idleChanged(Input.IdleChanged input) {
-        return null;
-    }
+    public void idleChanged(Input.IdleChanged input) {}
 
     @Override
-    public @Nullable Void siteLabelled(Input.SiteLabelled input) {
+    public void siteLabelled(Input.SiteLabelled input) {
         parts.sites.labelled(input.site());
-        return null;
     }
 
     @Override
-    public @Nullable Void introduced(Input.Introduced input) {
+    public void introduced(Input.Introduced input) {
         parts.otherTree.introduced(input.members());
-        return null;
     }
 
     @Override
-    public @Nullable Void natTested(Input.NatTested input) {
+    public void natTested(Input.NatTested input) {
         parts.reachability.natTested(input.publicAddress());
-        return null;
     }
 }

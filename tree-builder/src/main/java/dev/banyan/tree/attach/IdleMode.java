@@ -41,7 +41,7 @@ final class IdleMode {
     private final long afterNanos;
 
     /** The heartbeat rate that the parent has announced; on the root, the rate that it has selected. */
-    private Pace given = FULL_RATE;
+    private Pace announcedPace = FULL_RATE;
 
     private boolean lasting;
     private long lastingAtNanos;
@@ -63,7 +63,7 @@ final class IdleMode {
 
     /** Whether the tree has not changed recently. */
     boolean isSettled() {
-        return !given.equals(FULL_RATE);
+        return !announcedPace.equals(FULL_RATE);
     }
 
     /** Records activity of this node. Lasting activity is reported again periodically until the next call. */
@@ -93,7 +93,7 @@ final class IdleMode {
         changedAtNanos = context.now();
         if (place.isRoot()) {
             pace(FULL_RATE);
-        } else if (context.now() >= nextChangeReportNanos && tellParent(new AttachMessage.Active())) {
+        } else if (context.now() >= nextChangeReportNanos && reportToParent(new AttachMessage.Active())) {
             nextChangeReportNanos = context.now() + REPORT_GAP_NANOS;
         }
     }
@@ -101,17 +101,17 @@ final class IdleMode {
     private void dataFlows() {
         dataAtNanos = context.now();
         if (place.isRoot()) {
-            pace(given.intervalNanos() > 0 ? DATA_RATE : given);
+            pace(announcedPace.intervalNanos() > 0 ? DATA_RATE : announcedPace);
         } else if (context.now() >= nextDataReportNanos
-                && !context.self.connectivityOrDirect().metered()
-                && tellParent(new AttachMessage.Active(DATA_ONLY))) {
+                && !context.self.isMetered()
+                && reportToParent(new AttachMessage.Active(DATA_ONLY))) {
             nextDataReportNanos = context.now() + REPORT_GAP_NANOS;
         }
     }
 
-    private boolean tellParent(AttachMessage.Active report) {
+    private boolean reportToParent(AttachMessage.Active report) {
         NodeId parent = place.parent();
-        if (parent == null || (afterNanos == 0 && given.intervalNanos() == 0)) {
+        if (parent == null || (afterNanos == 0 && announcedPace.intervalNanos() == 0)) {
             return false;
         }
         context.sendOnLink(parent, report);
@@ -154,7 +154,7 @@ final class IdleMode {
             context.recoveredNanos = context.now();
         }
         context.starved = nowStarved;
-        adopt(given);
+        adopt(announcedPace);
     }
 
     /** Sends a new child the rate of its link, unless that is {@link #FULL_RATE}, which the child assumes. */
@@ -175,7 +175,7 @@ final class IdleMode {
         if (reattaches) {
             rootDuty.sendNextHeartbeatToAll();
         }
-        rootDuty.passOnHeartbeat(heartbeat, given.intervalNanos());
+        rootDuty.passOnHeartbeat(heartbeat, announcedPace.intervalNanos());
     }
 
     private long slowNanos() {
@@ -185,13 +185,13 @@ final class IdleMode {
     }
 
     private void pace(Pace pace) {
-        if (!pace.equals(given)) {
+        if (!pace.equals(announcedPace)) {
             adopt(pace);
         }
     }
 
     private void adopt(Pace pace) {
-        given = pace;
+        announcedPace = pace;
         long effectiveNanos = context.starved && pace.intervalNanos() == 0 ? slowNanos() : pace.intervalNanos();
         if (effectiveNanos != place.idleIntervalNanos()) {
             place.pace(effectiveNanos);
@@ -219,13 +219,15 @@ final class IdleMode {
     }
 
     private Pace paceOf(Child child) {
-        if (child.member.connectivityOrDirect().metered()) {
+        if (child.member.isMetered()) {
             return new Pace(Math.max(place.idleIntervalNanos(), IdleSettings.METERED_INTERVAL.toNanos()));
         }
         if (place.isIdle()) {
             return new Pace(place.idleIntervalNanos());
         }
-        return isSettled() && afterNanos > 0 && context.now() >= child.activeUntilNanos ? new Pace(slowNanos()) : given;
+        return isSettled() && afterNanos > 0 && context.now() >= child.activeUntilNanos
+                ? new Pace(slowNanos())
+                : announcedPace;
     }
 
     /**

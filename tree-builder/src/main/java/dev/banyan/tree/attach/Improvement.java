@@ -45,7 +45,7 @@ final class Improvement {
     private final AttachParts parts;
     private final AttachContext context;
 
-    private int fruitless;
+    private int failedLooks;
 
     /** The number of looks that have become due on an idle link while the interval was at its maximum. */
     private long idleLooks;
@@ -77,8 +77,8 @@ final class Improvement {
     }
 
     /** Resets the search interval after this node has attached to a new parent. */
-    void beginAnew() {
-        fruitless = parts.place.hasLocalParent() ? 0 : -PROMPT_LOOKS_BEHIND_NAT;
+    void resetInterval() {
+        failedLooks = parts.place.hasLocalParent() ? 0 : -PROMPT_LOOKS_BEHIND_NAT;
         idleLooks = 0;
         schedule();
         if (promised != null) {
@@ -104,14 +104,13 @@ final class Improvement {
                 freeOneSlot();
             }
 
-            long costNanos = parts.place.costNanos(parts.cost, parts.roster.size() + 1);
+            long costNanos = parts.place.costNanos(parts.cost, parts.roster.sizeWithSelf());
             parts.search.beginAmong(Goal.better(costNanos - ParentCost.SITE_STEP_NANOS / 2), parents);
         }
     }
 
     private boolean isKnownToBeFull(NodeId node) {
-        CandidateTable.Known known = parts.table.get(node);
-        Position position = known == null ? null : known.position;
+        Position position = parts.table.position(node);
         return position != null && position.freeSlots() == 0;
     }
 
@@ -151,8 +150,8 @@ final class Improvement {
     }
 
     long intervalNanos() {
-        long interval =
-                Backoff.doubled(AttachSettings.IMPROVE_INTERVAL.toNanos(), Math.max(0, Math.min(fruitless, MAX_SHIFT)));
+        long interval = Backoff.doubled(
+                AttachSettings.IMPROVE_INTERVAL.toNanos(), Math.max(0, Math.min(failedLooks, MAX_SHIFT)));
         long most = IMPROVE_INTERVAL_MAX.toNanos();
         return Math.min(interval, most);
     }
@@ -174,12 +173,11 @@ final class Improvement {
         // Members that accept no connections spread evenly over their parents by random moves, which takes several
         // looks. So while OutboundChoice sees an imbalance, the interval does not grow, and idle links do not stop
         // looks.
-        boolean balancing = parts.choice.takeImbalance()
-                && !context.self.connectivityOrDirect().metered();
-        fruitless += balancing ? 0 : 1;
-        parts.reports.tellCoordinate();
+        boolean balancing = parts.choice.takeImbalance() && !context.self.isMetered();
+        failedLooks += balancing ? 0 : 1;
+        parts.reports.reportCoordinate();
         schedule();
-        boolean savesTraffic = context.self.connectivityOrDirect().metered() && fruitless > METERED_LOOKS;
+        boolean savesTraffic = context.self.isMetered() && failedLooks > METERED_LOOKS;
         if (isHeld() || savesTraffic || parts.departure.isLeaving()) {
             return;
         }
@@ -187,7 +185,7 @@ final class Improvement {
         if (parts.place.parent() == null || parts.search.isActive() || parts.children.hasReservations()) {
             return;
         }
-        long bound = parts.place.costNanos(parts.cost, parts.roster.size() + 1)
+        long bound = parts.place.costNanos(parts.cost, parts.roster.sizeWithSelf())
                 - parts.margin.nanos(parts.place.delayNanos());
         if (parts.place.isIdle() && promised == null && !balancing && !isWorthALookWhileIdle(bound)) {
             return;
@@ -222,15 +220,15 @@ final class Improvement {
                 smallest = child;
             }
         }
-        Child roomiest = null;
+        Child target = null;
         for (Child child : parts.children.dialable()) {
-            boolean nearer = child.freeSlots > 1 && (roomiest == null || child.rttNanos < roomiest.rttNanos);
+            boolean nearer = child.freeSlots > 1 && (target == null || child.rttNanos < target.rttNanos);
             if (smallest != null && child != smallest && nearer && !leavesItsSite(smallest, child)) {
-                roomiest = child;
+                target = child;
             }
         }
-        if (smallest != null && roomiest != null) {
-            askToMove(smallest, roomiest.id());
+        if (smallest != null && target != null) {
+            askToMove(smallest, target.id());
         }
     }
 

@@ -58,20 +58,19 @@ final class LastResort {
             return Optional.empty();
         }
         blockedNanos = Math.min(blockedNanos, context.now());
-        if (!needed && context.now() - blockedNanos < context.patient(context.settings.claimAfter())) {
+        if (!needed && context.now() - blockedNanos < context.extendedNanos(context.settings.claimAfter())) {
             return Optional.empty();
         }
         needed = true;
         Optional<NodeId> nearest = redirects.keySet().stream()
                 .filter(node -> !asked.contains(node) && !isExcluded.test(node) && isAttached(node))
-                .min(Comparator.comparingLong(table::lateRttNanos));
+                .min(Comparator.comparingLong(table::recentRttNanos));
         nearest.ifPresent(asked::add);
         return nearest.map(Choice::ofLastResort);
     }
 
     private boolean isAttached(NodeId node) {
-        CandidateTable.Known known = table.get(node);
-        Position position = known == null ? null : known.position;
+        Position position = table.position(node);
         return position != null && position.attached() && ParentChoice.followsFittingRoot(position, place);
     }
 }

@@ -43,7 +43,7 @@ final class LinkSurvey {
     private static final double CHANGE_FACTOR = 1.5;
 
     /** The multiplier of Fibonacci hashing, which spreads the hashes of similar node names over the whole range. */
-    private static final long SCATTER = 0x9E3779B97F4A7C15L;
+    private static final long GOLDEN_RATIO = 0x9E3779B97F4A7C15L;
 
     private record Probe(NodeId landmark, long sentNanos) {}
 
@@ -55,7 +55,7 @@ final class LinkSurvey {
     private long probeIntervalNanos;
     private long nextProbeNanos = Long.MAX_VALUE;
     private Links current = Links.NONE;
-    private Links told = Links.NONE;
+    private Links reported = Links.NONE;
     private boolean stale;
     private long revision;
     private long nextReportNanos;
@@ -75,8 +75,8 @@ final class LinkSurvey {
     }
 
     /** Forgets which summary was last reported, so that a new parent receives the current one. */
-    void beginAnew() {
-        told = Links.NONE;
+    void parentChanged() {
+        reported = Links.NONE;
     }
 
     Links links() {
@@ -99,8 +99,8 @@ final class LinkSurvey {
             }
         }
         NodeId parent = parts.place.parent();
-        if (parent != null && isUntold() && context.now() >= nextReportNanos) {
-            told = current;
+        if (parent != null && isUnreported() && context.now() >= nextReportNanos) {
+            reported = current;
             nextReportNanos = context.now() + REPORT_INTERVAL_NANOS;
             context.sendOnLink(parent, current);
         }
@@ -115,11 +115,11 @@ final class LinkSurvey {
     long nextWakeNanos() {
         return Math.min(
                 Math.min(nextProbeNanos, measureEndsNanos),
-                parts.place.parent() != null && isUntold() ? nextReportNanos : Long.MAX_VALUE);
+                parts.place.parent() != null && isUnreported() ? nextReportNanos : Long.MAX_VALUE);
     }
 
-    private boolean isUntold() {
-        return !current.equals(told);
+    private boolean isUnreported() {
+        return !current.equals(reported);
     }
 
     private Links summarize() {
@@ -179,7 +179,7 @@ final class LinkSurvey {
         probeIntervalNanos = PROBING_NANOS / unprobed.size();
         // Derive the delay before the first probe from the node ID. Drawing it from the shared random generator would
         // change the later random choices that shape the tree.
-        nextProbeNanos = context.now() + Math.floorMod(context.id().digest() * SCATTER, probeIntervalNanos);
+        nextProbeNanos = context.now() + Math.floorMod(context.id().digest() * GOLDEN_RATIO, probeIntervalNanos);
         measureEndsNanos = context.now() + MEASURE_NANOS;
     }
 
@@ -191,7 +191,7 @@ final class LinkSurvey {
     }
 
     /** Records the reply if it is awaited. Returns whether it belongs to a landmark measurement, not to a search. */
-    boolean takes(NodeId from, AttachMessage.ProbeReply reply) {
+    boolean onReply(NodeId from, AttachMessage.ProbeReply reply) {
         Probe probe = awaited.remove(reply.sequence());
         if (probe != null && probe.landmark().equals(from)) {
             leastNanos.merge(from, Math.max(1, context.now() - probe.sentNanos()), Math::min);

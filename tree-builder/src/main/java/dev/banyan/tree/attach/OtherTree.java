@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class OtherTree {
     /** The time to wait before moving. A root that can connect to the other tree merges with it sooner. */
-    private static final Duration PATIENCE = Duration.ofSeconds(8);
+    private static final Duration MOVE_DELAY = Duration.ofSeconds(8);
 
     private static final int PROBED_MAX = 3;
 
@@ -51,7 +51,7 @@ final class OtherTree {
         if (context.id().isEdge() && (betterRoot == null || root.rank().isBetterThan(betterRoot.rank()))) {
             betterRoot = root;
             peers = root.id().equals(from) ? List.of(from) : List.of(root.id(), from);
-            moveNanos = context.now() + context.jittered(context.patient(PATIENCE));
+            moveNanos = context.now() + context.jittered(context.extendedNanos(MOVE_DELAY));
         }
     }
 
@@ -65,18 +65,18 @@ final class OtherTree {
             return;
         }
         Member own = place.root();
-        boolean isApart = own != null
+        boolean mayMove = own != null
                 && better.rank().isBetterThan(own.rank())
                 && place.isAttached()
                 && !place.isRoot()
                 && !parts.departure.isLeaving();
-        if (isApart && parts.search.isActive()) {
+        if (mayMove && parts.search.isActive()) {
             moveNanos = context.now() + context.settings.probeTimeout().toNanos();
             return;
         }
         betterRoot = null;
         moveNanos = Long.MAX_VALUE;
-        if (isApart) {
+        if (mayMove) {
             parts.search.beginAmong(Goal.once(Cause.BETTER_ROOT, Urgency.JOIN), peers);
         }
     }

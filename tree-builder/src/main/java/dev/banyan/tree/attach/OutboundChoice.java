@@ -121,7 +121,7 @@ final class OutboundChoice {
             Position position = known.position;
             if (position != null
                     && position.attached()
-                    && table.lateRttNanos(known.node) != 0
+                    && table.recentRttNanos(known.node) != 0
                     && (!context.self.isBehindNat() || context.isBehindNatFor(position.site()))) {
                 least = Math.min(least, costNanos(known, position));
             }

@@ -66,7 +66,7 @@ final class ParentChoice {
             Collection<NodeId> answered,
             Predicate<NodeId> isUsable,
             Map<NodeId, List<ChildHint>> redirects,
-            Set<NodeId> placesAsked,
+            Set<NodeId> triedChildren,
             int subtreeSize,
             int freeSlots,
             Place place) {
@@ -74,7 +74,7 @@ final class ParentChoice {
             return outbound.best(goal, answered, isUsable, redirects.keySet(), place);
         }
         if (!context.self.isBehindNat()) {
-            return cheapest(goal, answered, isUsable, redirects, placesAsked, subtreeSize, freeSlots, place);
+            return cheapest(goal, answered, isUsable, redirects, triedChildren, subtreeSize, freeSlots, place);
         }
         // Behind NAT, prefer a parent in the same network. A look ignores remote parents if this node already has a
         // local parent, or if moves are suspended.
@@ -83,7 +83,7 @@ final class ParentChoice {
                 answered.stream().filter(this::isLocal).toList(),
                 isUsable,
                 localOnly(redirects),
-                placesAsked,
+                triedChildren,
                 subtreeSize,
                 freeSlots,
                 place);
@@ -114,7 +114,7 @@ final class ParentChoice {
             Collection<NodeId> answered,
             Predicate<NodeId> isUsable,
             Map<NodeId, List<ChildHint>> redirects,
-            Set<NodeId> placesAsked,
+            Set<NodeId> triedChildren,
             int subtreeSize,
             int freeSlots,
             Place place) {
@@ -157,7 +157,7 @@ final class ParentChoice {
                 : takeover.best(
                         new Takeover.Searcher(goal.urgency(), openCost, subtreeSize, freeSlots, place),
                         redirects,
-                        placesAsked);
+                        triedChildren);
         if (displacement.isPresent()) {
             return displacement;
         }
@@ -168,17 +168,22 @@ final class ParentChoice {
      * As a last resort, selects a leaf edge node that does not respond to probes, in order to displace it. It may be
      * behind a firewall, so that no member can attach to it, but it can still dial this node.
      */
-    Optional<Choice> placeOfSilentLeaf(
-            Map<NodeId, List<ChildHint>> redirects, Set<NodeId> placesAsked, Predicate<NodeId> isSilent, Place place) {
+    Optional<Choice> displaceSilentLeaf(
+            Map<NodeId, List<ChildHint>> redirects,
+            Set<NodeId> triedChildren,
+            Predicate<NodeId> isSilent,
+            Place place) {
         for (Map.Entry<NodeId, List<ChildHint>> redirect : localOnly(redirects).entrySet()) {
-            CandidateTable.Known parent = table.get(redirect.getKey());
-            Position position = parent == null ? null : parent.position;
+            Position position = table.position(redirect.getKey());
             if (position == null || !position.attached() || !followsFittingRoot(position, place)) {
                 continue;
             }
             for (ChildHint hint : redirect.getValue()) {
                 NodeId child = hint.child();
-                if (child.isEdge() && hint.subtreeSize() == 1 && isSilent.test(child) && !placesAsked.contains(child)) {
+                if (child.isEdge()
+                        && hint.subtreeSize() == 1
+                        && isSilent.test(child)
+                        && !triedChildren.contains(child)) {
                     return Optional.of(new Choice(redirect.getKey(), Optional.of(child), Optional.empty()));
                 }
             }

@@ -64,59 +64,6 @@ final class ParentSearch {
     /** A parent whose link is open. */
     record Found(NodeId node, String dataAddress, long rttNanos, Position position, Goal goal, PlaceReason reason) {}
 
-    /** The search's view of the other components of the {@link Attachment}. */
-    interface Surroundings {
-        /**
-         * Returns the address at which the given node accepts links, if that node is the new parent that the failover
-         * plan assigns, or a {@linkplain Reconnect former parent that is being redialled}; otherwise empty.
-         */
-        Optional<String> plannedAddress(NodeId node);
-
-        /**
-         * Whether the given node is the former parent, which this node is redialling because their link was closed
-         * while the parent was still responsive.
-         */
-        boolean isReconnecting(NodeId node);
-
-        /** Returns the peers to probe when this node joins or needs a new parent, best first. */
-        List<NodeId> sources();
-
-        /**
-         * Returns the peers to probe in a voluntary search. These are normally the peers whose cost as a parent might
-         * be below {@code boundNanos}, and a few random ones. A node that accepts no connections, or is behind NAT with
-         * a parent in another network, mainly probes its parent and a few random peers instead.
-         */
-        List<NodeId> prospects(long boundNanos);
-
-        /**
-         * Whether a child of the full peer {@code parent} is worth a probe: its cost as this node's parent might be
-         * below {@code boundNanos}, or it might be worth displacing.
-         */
-        boolean isPromising(NodeId parent, ChildHint hint, long boundNanos);
-
-        /** Returns the current interval between voluntary searches. */
-        long lookNanos();
-
-        /**
-         * Whether the given node cannot become this node's new parent now, for example because it is a descendant or
-         * the current parent.
-         */
-        boolean isExcluded(NodeId node);
-
-        int subtreeSize();
-
-        /** Returns the number of slots that this node could give to a displaced child. */
-        int freeSlots();
-
-        /**
-         * Called when a round of a {@linkplain Goal#persistent() persistent} search has found no parent. Any other
-         * search ends at that point without this call.
-         *
-         * @param fullMembers the number of members that redirected this node
-         */
-        void searchExhausted(int fullMembers);
-    }
-
     private enum Phase {
         IDLE,
         PROBING,
@@ -136,13 +83,12 @@ final class ParentSearch {
     /** The number of consecutive unanswered probes after which a node that has responded counts as unresponsive. */
     private static final int UNANSWERED_MAX = 4;
 
+    private final AttachParts parts;
     private final AttachContext context;
     private final Place place;
     private final CandidateTable table;
     private final Probes probes;
-    private final Surroundings surroundings;
-    private final ParentChoice choice;
-    private final LastResort lastResort;
+    private final SearchPeers peers;
     private final Reasons reasons;
 
     private Phase phase = Phase.IDLE;
@@ -178,27 +124,18 @@ final class ParentSearch {
     private final Set<NodeId> undialable = new TreeSet<>();
 
     /** The children that this node has tried to displace in this round. Each is tried once. */
-    private final LinkedHashSet<NodeId> places = new LinkedHashSet<>();
+    private final LinkedHashSet<NodeId> triedChildren = new LinkedHashSet<>();
 
     private final LinkedHashMap<NodeId, List<ChildHint>> redirects = new LinkedHashMap<>();
 
-    ParentSearch(
-            AttachContext context,
-            Place place,
-            CandidateTable table,
-            ParentChoice choice,
-            LastResort lastResort,
-            Reasons reasons,
-            Probes probes,
-            Surroundings surroundings) {
-        this.context = context;
-        this.place = place;
-        this.table = table;
-        this.probes = probes;
-        this.surroundings = surroundings;
-        this.choice = choice;
-        this.lastResort = lastResort;
-        this.reasons = reasons;
+    ParentSearch(AttachParts parts) {
+        this.parts = parts;
+        this.context = parts.context;
+        this.place = parts.place;
+        this.table = parts.table;
+        this.probes = parts.probes;
+        this.peers = new SearchPeers(parts);
+        this.reasons = new Reasons(context.id(), table, parts.cost);
         this.blocked = new Blocklist(context);
     }
 
@@ -208,6 +145,11 @@ final class ParentSearch {
 
     boolean isPersistent() {
         return goal != null && goal.persistent();
+    }
+
+    /** Whether a search with the given cause is running. */
+    boolean hasCause(Cause cause) {
+        return goal != null && goal.cause() == cause;
     }
 
     Optional<Goal> goal() {
@@ -246,17 +188,15 @@ final class ParentSearch {
         begin(
                 newGoal,
                 askFirst,
-                () -> newGoal.urgency() == Urgency.MOVE
-                        ? surroundings.prospects(newGoal.costBoundNanos())
-                        : surroundings.sources());
+                () -> newGoal.urgency() == Urgency.MOVE ? peers.prospects(newGoal.costBoundNanos()) : peers.sources());
     }
 
     /** Starts a search that probes the given peers instead of the usual candidates. */
-    void beginAmong(Goal newGoal, List<NodeId> peers) {
-        begin(newGoal, List.of(), () -> peers);
+    void beginAmong(Goal newGoal, List<NodeId> candidates) {
+        begin(newGoal, List.of(), () -> candidates);
     }
 
-    private void begin(Goal newGoal, Collection<NodeId> askFirst, Supplier<List<NodeId>> peers) {
+    private void begin(Goal newGoal, Collection<NodeId> askFirst, Supplier<List<NodeId>> candidates) {
         boolean sameNeed = isPersistent() && newGoal.persistent();
         long since = startedNanos;
         cancel("superseded by a new search");
@@ -265,7 +205,7 @@ final class ParentSearch {
         startedNanos = sameNeed ? since : context.now();
         round = 0;
         preferred.addAll(askFirst);
-        toProbe.addAll(peers.get());
+        toProbe.addAll(candidates.get());
         phase = Phase.PROBING;
         decide();
     }
@@ -279,7 +219,7 @@ final class ParentSearch {
     private void giveUpDial(String reason) {
         if ((phase == Phase.DIALLING || dialsWithRequest) && target != null) {
             context.add(new Effect.CloseLink(target, reason));
-            spendNumber();
+            renewAttachNumber();
         }
     }
 
@@ -287,7 +227,7 @@ final class ParentSearch {
      * Advances the attach number after a failed or abandoned dial; see {@link Place#renew}. The unanswered requests are
      * forgotten, because a late acceptance would register this node under the old number.
      */
-    private void spendNumber() {
+    private void renewAttachNumber() {
         place.renew();
         requests.forget();
     }
@@ -308,10 +248,10 @@ final class ParentSearch {
         toProbe.clear();
         answered.clear();
         redirects.clear();
-        places.clear();
+        triedChildren.clear();
         asked.clear();
         undialable.clear();
-        lastResort.roundEnded();
+        parts.lastResort.roundEnded();
         requests.forget();
         blocked.dropExpired();
         probes.clear();
@@ -328,9 +268,9 @@ final class ParentSearch {
     }
 
     /** Adds peers to be probed. This node is behind NAT, and the peers may be on its local network. */
-    void onLocalPeers(List<NodeId> peers) {
+    void onLocalPeers(List<NodeId> local) {
         if (goal != null) {
-            peers.stream()
+            local.stream()
                     .limit(NatMembers.NAMED_MAX)
                     .filter(peer -> !hasAsked(peer))
                     .forEach(toProbe::add);
@@ -349,9 +289,9 @@ final class ParentSearch {
         if (g.urgency() == Urgency.ORPHAN && position != null && position.accepts(Urgency.ORPHAN)) {
             probes.hurry(context.settings.probeTimeout().toNanos() / 4);
         }
-        boolean waitedOut = phase == Phase.PROBING && !probes.isWaiting();
-        boolean lateHope = phase == Phase.WAITING && position != null && position.accepts(g.urgency());
-        if (waitedOut || lateHope) {
+        boolean probesDone = phase == Phase.PROBING && !probes.isWaiting();
+        boolean lateFreeSlot = phase == Phase.WAITING && position != null && position.accepts(g.urgency());
+        if (probesDone || lateFreeSlot) {
             resume();
         }
     }
@@ -367,8 +307,8 @@ final class ParentSearch {
         Goal wanted = goal;
         boolean comesOnLink = answerFollows && from.equals(target);
         boolean dials = phase == Phase.DIALLING || (dialsWithRequest && !comesOnLink);
-        Requests.Request what = requests.answered(from, accepted.sequence());
-        if (wanted == null || dials || surroundings.isExcluded(from) || what == null) {
+        Requests.Request request = requests.answered(from, accepted.sequence());
+        if (wanted == null || dials || peers.isExcluded(from) || request == null) {
             context.send(from, new AttachMessage.AttachCancelled(accepted.reservation()));
             if (isAnswer(from, accepted.sequence())) {
                 giveUpDial("no longer needed");
@@ -376,44 +316,44 @@ final class ParentSearch {
             }
             return Optional.empty();
         }
-        heard(what, accepted.position());
+        heard(request, accepted.position());
         if (comesOnLink) {
             Found found = new Found(
                     from,
                     accepted.dataAddress(),
-                    what.rttNanos(context.now()),
+                    request.rttNanos(context.now()),
                     accepted.position(),
                     wanted,
-                    what.reason());
+                    request.reason());
             reset();
             return Optional.of(found);
         }
         target = from;
         targetAddress = accepted.dataAddress();
         targetPosition = accepted.position();
-        targetRttNanos = what.rttNanos(context.now());
-        targetReason = what.reason();
+        targetRttNanos = request.rttNanos(context.now());
+        targetReason = request.reason();
         phase = Phase.DIALLING;
         deadlineNanos = context.now()
-                + context.patient(AttachSettings.RESERVATION_TIME)
+                + context.extendedNanos(AttachSettings.RESERVATION_TIME)
                 + context.settings.requestTimeout().toNanos();
         context.add(new Effect.OpenLink(from, accepted.dataAddress(), accepted.reservation()));
         return Optional.empty();
     }
 
     void onRedirected(NodeId from, AttachMessage.AttachRedirected redirected) {
-        Requests.Request what = requests.answered(from, redirected.sequence());
-        if (goal == null || what == null) {
+        Requests.Request request = requests.answered(from, redirected.sequence());
+        if (goal == null || request == null) {
             return;
         }
-        heard(what, redirected.position());
+        heard(request, redirected.position());
         answered.add(from);
         List<ChildHint> hints = redirected.children().stream()
                 .limit(AttachSettings.CANDIDATE_LIMIT)
                 .toList();
         redirects.put(from, hints);
         if (goal.urgency() == Urgency.MOVE) {
-            table.fruitless(from, (long) (LOOK_REVISIT * surroundings.lookNanos()));
+            table.fruitless(from, (long) (LOOK_REVISIT * parts.improvement.intervalNanos()));
         }
         int descended = redirects.size() - (context.starved ? 0 : BROAD_REDIRECTS_MAX);
         boolean descends = descended > 0
@@ -421,7 +361,7 @@ final class ParentSearch {
                 && !context.isBehindNatFor(redirected.position().site())
                 && goal.urgency() != Urgency.MOVE;
         if (descends && !goal.onlyAdvised() && descended < AttachSettings.LOOK_LIMIT) {
-            choice.descend(hints, this::isUsable).ifPresent(preferred::add);
+            parts.choice.descend(hints, this::isUsable).ifPresent(preferred::add);
         }
         for (ChildHint hint : descends ? List.<ChildHint>of() : hints) {
             if (hint.child().equals(context.id()) || !isPromising(goal, from, hint)) {
@@ -440,17 +380,17 @@ final class ParentSearch {
 
     /** Whether the child is worth a probe. Always true unless the search is a look. */
     private boolean isPromising(Goal g, NodeId parent, ChildHint hint) {
-        return g.urgency() != Urgency.MOVE || surroundings.isPromising(parent, hint, g.costBoundNanos());
+        return g.urgency() != Urgency.MOVE || peers.isPromising(parent, hint, g.costBoundNanos());
     }
 
     /** Whether the refusal means that the handover of an unresponsive child's slot has timed out. */
     boolean isLapsedHandover(NodeId from, AttachMessage.AttachRefused refused) {
-        Requests.Request what = requests.answered(from, refused.sequence());
-        return what != null
+        Requests.Request request = requests.answered(from, refused.sequence());
+        return request != null
                 && isAnswer(from, refused.sequence())
                 && displaced != null
                 && isSilent(displaced)
-                && context.now() - what.sentNanos() >= AttachSettings.HANDOVER_TIME.toNanos();
+                && context.now() - request.sentNanos() >= AttachSettings.HANDOVER_TIME.toNanos();
     }
 
     void onRefused(NodeId from, AttachMessage.AttachRefused refused) {
@@ -470,11 +410,11 @@ final class ParentSearch {
      * Records a peer's position. An unmeasured peer gets the response time as its round-trip time, because a time of 0
      * would make it seem the nearest.
      */
-    private void heard(Requests.Request what, Position position) {
-        if (table.isMeasured(what.node())) {
-            table.heard(what.node(), position);
+    private void heard(Requests.Request request, Position position) {
+        if (table.isMeasured(request.node())) {
+            table.heard(request.node(), position);
         } else {
-            table.answered(what.node(), what.rttNanos(context.now()), position);
+            table.answered(request.node(), request.rttNanos(context.now()), position);
         }
     }
 
@@ -508,8 +448,8 @@ final class ParentSearch {
     void onLinkClosed(NodeId peer) {
         Goal g = goal;
         if (g != null && isDialledWithRequest(peer)) {
-            spendNumber();
-            if (surroundings.isReconnecting(peer)) {
+            renewAttachNumber();
+            if (parts.reconnect.isTarget(peer)) {
                 // Do not ask the former parent again, so that the targets of the failover plan are asked without delay.
                 resume();
                 return;
@@ -529,7 +469,7 @@ final class ParentSearch {
         preferred.remove(peer);
         if (isMoving() && peer.equals(target)) {
             if (phase == Phase.DIALLING || dialsWithRequest) {
-                spendNumber();
+                renewAttachNumber();
             }
             resume();
         }
@@ -556,7 +496,7 @@ final class ParentSearch {
         } else if (context.now() >= deadlineNanos) {
             NodeId late = target;
             if (phase == Phase.WAITING) {
-                toProbe.addAll(surroundings.sources());
+                toProbe.addAll(peers.sources());
             } else if (late != null) {
                 giveUpDial("the connection attempt timed out");
                 mayBeDead(late);
@@ -591,7 +531,7 @@ final class ParentSearch {
                     g,
                     new ParentChoice.Choice(first),
                     Reasons.ADVISED,
-                    g.urgency() == Urgency.ORPHAN ? surroundings.plannedAddress(first) : Optional.empty());
+                    g.urgency() == Urgency.ORPHAN ? plannedAddress(first) : Optional.empty());
             return;
         }
         if (g.onlyAdvised()) {
@@ -602,35 +542,34 @@ final class ParentSearch {
         if (probes.isWaiting()) {
             return;
         }
-        Optional<ParentChoice.Choice> best = choice.best(
+        Optional<ParentChoice.Choice> best = parts.choice.best(
                 g,
                 answered,
                 this::isUsable,
                 redirects,
-                places,
-                surroundings.subtreeSize(),
-                surroundings.freeSlots(),
+                triedChildren,
+                parts.roster.sizeWithSelf(),
+                parts.children.freeOrphanSlots(),
                 place);
         if (best.isEmpty() && (g.persistent() || g.cause() == Cause.BETTER_ROOT)) {
-            best = lastResort.choose(
-                    redirects, node -> isSilent(node) || undialable.contains(node), surroundings::isExcluded);
+            best = parts.lastResort.choose(
+                    redirects, node -> isSilent(node) || undialable.contains(node), peers::isExcluded);
         }
-        if (best.isEmpty() && g.urgency() != Urgency.MOVE && surroundings.freeSlots() > 0) {
-            best = choice.placeOfSilentLeaf(redirects, places, this::isSilent, place);
+        if (best.isEmpty() && g.urgency() != Urgency.MOVE && parts.children.freeOrphanSlots() > 0) {
+            best = parts.choice.displaceSilentLeaf(redirects, triedChildren, this::isSilent, place);
         }
         if (best.isPresent()) {
             PlaceReason reason = reasons.of(
-                    g,
-                    best.get(),
-                    answered,
-                    this::isUsable,
-                    surroundings::isExcluded,
-                    surroundings.subtreeSize(),
-                    place);
+                    g, best.get(), answered, this::isUsable, peers::isExcluded, parts.roster.sizeWithSelf(), place);
             request(g, best.get(), reason, Optional.empty());
         } else {
             exhausted(g);
         }
+    }
+
+    /** Returns the link address of a former parent that is being redialled, or of the failover plan's target. */
+    private Optional<String> plannedAddress(NodeId node) {
+        return parts.reconnect.isTarget(node) ? Optional.of(place.parentAddress()) : parts.failover.addressOf(node);
     }
 
     private @Nullable NodeId nextPreferred() {
@@ -644,7 +583,7 @@ final class ParentSearch {
     }
 
     private boolean isUsable(NodeId node) {
-        return !blocked.contains(node) && !surroundings.isExcluded(node) && !isInOwnTree(node);
+        return !blocked.contains(node) && !peers.isExcluded(node) && !isInOwnTree(node);
     }
 
     /**
@@ -704,7 +643,7 @@ final class ParentSearch {
     private void request(Goal g, ParentChoice.Choice wanted, PlaceReason reason, Optional<String> dataAddress) {
         NodeId node = wanted.node();
         Optional<NodeId> displaces = wanted.displaces();
-        displaces.ifPresent(places::add);
+        displaces.ifPresent(triedChildren::add);
         CandidateTable.Known known = table.get(node);
         long rtt = known == null ? 0 : known.rttNanos;
         target = node;
@@ -713,10 +652,10 @@ final class ParentSearch {
         long handover = displaces.isEmpty() ? 0 : AttachSettings.HANDOVER_TIME.toNanos();
         // Allow more time when redialling the former parent. Its links to its other children may have closed too, in
         // which case it must handle the handshakes of all its children at once.
-        Duration timeout = dataAddress.isPresent() && surroundings.isReconnecting(node)
+        Duration timeout = dataAddress.isPresent() && parts.reconnect.isTarget(node)
                 ? AttachSettings.RESERVATION_TIME
                 : context.settings.requestTimeout();
-        deadlineNanos = context.now() + Math.max(context.patient(timeout), 4 * rtt) + handover;
+        deadlineNanos = context.now() + Math.max(context.extendedNanos(timeout), 4 * rtt) + handover;
         long sequence = requests.add(node, context.now(), rtt, reason);
         AttachMessage.AttachRequest request = new AttachMessage.AttachRequest(
                 sequence,
@@ -724,7 +663,7 @@ final class ParentSearch {
                 place.nextAttachNumber(),
                 rtt,
                 g.urgency(),
-                surroundings.subtreeSize(),
+                parts.roster.sizeWithSelf(),
                 displaces,
                 wanted.offers(),
                 wanted.lastResort() ? Optional.of(true) : Optional.empty());
@@ -744,13 +683,15 @@ final class ParentSearch {
         phase = Phase.WAITING;
         deadlineNanos = context.now()
                 + context.jittered(Backoff.doubled(
-                        context.patient(RETRY_DELAY), Math.min(round, MAX_ROUND_SHIFT + (context.starved ? 1 : 0))));
+                        context.extendedNanos(RETRY_DELAY),
+                        Math.min(round, MAX_ROUND_SHIFT + (context.starved ? 1 : 0))));
         round++;
         int fullMembers = redirects.size();
         redirects.clear();
-        places.clear();
-        lastResort.roundEnded();
+        triedChildren.clear();
+        parts.lastResort.roundEnded();
         answered.clear();
-        surroundings.searchExhausted(fullMembers);
+        parts.reachability.searchExhausted(fullMembers);
+        parts.claims.foundTreeIfOldest();
     }
 }

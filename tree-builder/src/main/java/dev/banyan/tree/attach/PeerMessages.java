@@ -21,7 +21,7 @@ final class PeerMessages implements AttachMessage.Visitor {
     private final AttachParts parts;
     private final AttachContext context;
     private NodeId from;
-    private boolean timersStand;
+    private boolean timersUnchanged;
 
     PeerMessages(AttachParts parts) {
         this.parts = parts;
@@ -32,24 +32,24 @@ final class PeerMessages implements AttachMessage.Visitor {
     /** Handles one message. Returns true if no timer needs to be recomputed, which only probes and replies can. */
     boolean handle(NodeId sender, AttachMessage message) {
         from = sender;
-        timersStand = false;
+        timersUnchanged = false;
         if (context.id().isEdge() && !sender.isEdge() && parts.place.isRoot() && !parts.roster.contains(sender)) {
             parts.reachability.heardOfOtherTree(sender, sender);
         }
         boolean isUnchanged = context.hasNoEffects();
         message.accept(this);
-        return timersStand && isUnchanged;
+        return timersUnchanged && isUnchanged;
     }
 
     @Override
     public void probeRequest(AttachMessage.ProbeRequest message) {
         context.send(from, parts.admission.probed(from, message));
-        timersStand = true;
+        timersUnchanged = true;
     }
 
     @Override
     public void probeReply(AttachMessage.ProbeReply message) {
-        if (parts.linkSurvey.takes(from, message)) {
+        if (parts.linkSurvey.onReply(from, message)) {
             return;
         }
         long searchWakeNanos = parts.search.nextWakeNanos();
@@ -61,19 +61,19 @@ final class PeerMessages implements AttachMessage.Visitor {
         });
         message.position().root().ifPresent(r -> parts.claims.heardOf(r, from));
         // Two timers suffice: a call above that advances any other timer also emits an effect.
-        timersStand = context.hasNoEffects()
+        timersUnchanged = context.hasNoEffects()
                 && parts.search.nextWakeNanos() == searchWakeNanos
                 && parts.otherTree.nextWakeNanos() == otherTreeWakeNanos;
     }
 
     @Override
     public void attachRequest(AttachMessage.AttachRequest message) {
-        if (isSound(from, message)) {
+        if (isValid(from, message)) {
             parts.admission.answer(from, message);
         }
     }
 
-    static boolean isSound(NodeId from, AttachMessage.AttachRequest request) {
+    static boolean isValid(NodeId from, AttachMessage.AttachRequest request) {
         return request.subtreeSize() >= 1
                 && request.rttNanos() >= 0
                 && request.child().id().equals(from);
@@ -115,7 +115,7 @@ final class PeerMessages implements AttachMessage.Visitor {
         parts.claims.heardOf(message.root(), from);
         if (parts.place.isRoot()
                 && context.self.rank().isBetterThan(message.root().rank())) {
-            parts.rootDuty.present(from);
+            parts.rootDuty.probeRoot(from);
         }
     }
 
@@ -133,11 +133,7 @@ final class PeerMessages implements AttachMessage.Visitor {
     public void beacon(AttachMessage.RootHeartbeat message) {
         boolean wasAttached = parts.place.isAttached();
         if (parts.place.hasParent(from) && parts.place.beacon(message)) {
-            boolean missedIt = parts.search
-                    .goal()
-                    .filter(g -> g.cause() == Cause.BEACON_LOST)
-                    .isPresent();
-            if (missedIt && !parts.search.isMoving() && parts.place.isAttached()) {
+            if (parts.search.hasCause(Cause.BEACON_LOST) && !parts.search.isMoving() && parts.place.isAttached()) {
                 parts.changes.recovered("the root heartbeat has resumed");
             }
             parts.idle.passOn(
@@ -258,8 +254,8 @@ final class PeerMessages implements AttachMessage.Visitor {
         if (!parts.place.hasParent(from)) {
             return;
         }
-        if (message.knownSize() <= parts.roster.size() + 1) {
-            parts.reports.beginAnew();
+        if (message.knownSize() <= parts.roster.sizeWithSelf()) {
+            parts.reports.reportAll();
         } else if (!parts.search.isActive()) {
             // The parent counts too many members. After a new attach number, the ancestors expect a report of the whole
             // subtree, and evict the members that it omits.

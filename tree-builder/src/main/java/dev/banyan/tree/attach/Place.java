@@ -45,10 +45,10 @@ final class Place {
     /** The heartbeat timeouts that occurred although the root was alive. */
     private final FalseAlarms falseAlarms = new FalseAlarms();
 
-    private boolean seemsLost;
+    private boolean timedOut;
 
     /** Whether {@link #stalled} has already restarted the wait for the next heartbeat. */
-    private boolean stallExcused;
+    private boolean stallHandled;
 
     /** The interval between heartbeats while the tree is idle; 0 at the full rate. */
     private long idleIntervalNanos;
@@ -212,8 +212,8 @@ final class Place {
      * waiting unread. The stall counts as a false alarm. Applies at most once per heartbeat.
      */
     void stalled() {
-        if (parent != null && !stallExcused) {
-            stallExcused = true;
+        if (parent != null && !stallHandled) {
+            stallHandled = true;
             followedAtNanos = context.now();
             falseAlarms.add(context.now());
         }
@@ -221,7 +221,7 @@ final class Place {
 
     /** Records a heartbeat timeout. It counts as a false alarm if another heartbeat of the same root arrives. */
     void beaconLost() {
-        seemsLost = true;
+        timedOut = true;
     }
 
     void tick() {
@@ -244,14 +244,14 @@ final class Place {
         if (stream != null) {
             return Long.MAX_VALUE;
         }
-        long patience = context.settings.depthPatience().toNanos() * Math.max(0, pathToParent.size() - 1);
+        long depthNanos = context.settings.depthDelay().toNanos() * Math.max(0, pathToParent.size() - 1);
         long timeout = beaconTimeoutNanos()
-                + Math.min(patience, context.settings.beaconTimeout().toNanos() / 2);
+                + Math.min(depthNanos, context.settings.beaconTimeout().toNanos() / 2);
         // A new parent gets a full timeout to prove that it has a path to the root.
-        long plain = Math.max(beaconAtNanos, followedAtNanos) + timeout + 1;
-        boolean patient = adriftAtNanos > beaconAtNanos
+        long deadline = Math.max(beaconAtNanos, followedAtNanos) + timeout + 1;
+        boolean ancestorSearches = adriftAtNanos > beaconAtNanos
                 && adriftNanos <= context.settings.orphanGrace().toNanos();
-        return patient ? Math.max(plain, adriftAtNanos + timeout + 1) : plain;
+        return ancestorSearches ? Math.max(deadline, adriftAtNanos + timeout + 1) : deadline;
     }
 
     /** Returns the age of the last heartbeat, excluding its transit time. */
@@ -309,7 +309,7 @@ final class Place {
                     - STARVED_TIMEOUTS * context.settings.beaconTimeout().toNanos()
                     - slackNanos(IdleSettings.INTERVAL_MAX.toNanos())
                     - 1;
-            seemsLost = false;
+            timedOut = false;
             // The first heartbeat of a new root arrives after the message that names it, so restart the timeout.
             followedAtNanos = context.now();
         }
@@ -344,9 +344,9 @@ final class Place {
         beaconNumber = beacon.number();
         parentDelayNanos = beacon.delayNanos();
         beaconAtNanos = context.now() - beacon.heldNanos();
-        stallExcused = false;
-        if (seemsLost) {
-            seemsLost = false;
+        stallHandled = false;
+        if (timedOut) {
+            timedOut = false;
             falseAlarms.add(context.now());
         }
         return true;
@@ -419,7 +419,7 @@ final class Place {
     }
 
     /** Records that the attach number has been reported to the parent. */
-    void told() {
+    void renewalReported() {
         renewed = false;
     }
 

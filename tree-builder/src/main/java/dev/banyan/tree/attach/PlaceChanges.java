@@ -41,7 +41,7 @@ final class PlaceChanges {
     void tick() {
         place.tick();
         watchBeacon();
-        tellChildrenWeSearch();
+        announceSearch();
     }
 
     private void watchBeacon() {
@@ -64,7 +64,7 @@ final class PlaceChanges {
         return lostParent != null && parts.search.isPersistent() && !place.isRoot() && parts.children.count() > 0;
     }
 
-    private void tellChildrenWeSearch() {
+    private void announceSearch() {
         NodeId lost = lostParent;
         if (lost != null && isAdrift() && context.now() >= nextAdriftNanos) {
             nextAdriftNanos = context.now() + context.settings.beaconInterval().toNanos();
@@ -142,15 +142,15 @@ final class PlaceChanges {
     }
 
     void attachedTo(Found found) {
-        long costNanos = parts.cost.nanos(found.position(), found.rttNanos(), parts.roster.size() + 1);
+        long costNanos = parts.cost.nanos(found.position(), found.rttNanos(), parts.roster.sizeWithSelf());
         Optional<NodeId> oldRoot = Optional.ofNullable(place.root()).map(Member::id);
         NodeId old = leaveParent("moved to " + found.node());
         place.follow(found.node(), found.dataAddress(), found.rttNanos(), found.position());
         parts.rootDuty.stop();
         parts.idle.placeChanged(isOptimisation(found.goal().cause()));
-        parts.reports.beginAnew();
-        parts.linkSurvey.beginAnew();
-        parts.improvement.beginAnew();
+        parts.reports.reportAll();
+        parts.linkSurvey.parentChanged();
+        parts.improvement.resetInterval();
         parts.lastResort.attached();
         parts.reachability.treesMerged();
         tellParentChanged(
@@ -188,7 +188,7 @@ final class PlaceChanges {
         parts.rootDuty.start();
         parts.idle.placeChanged(false);
         if (oldRoot != null && !oldRoot.id().equals(context.id())) {
-            parts.rootDuty.present(oldRoot.id());
+            parts.rootDuty.probeRoot(oldRoot.id());
         }
         parts.failover.refresh();
     }

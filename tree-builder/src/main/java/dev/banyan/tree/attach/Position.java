@@ -24,17 +24,6 @@ public record Position(
         int freeOrphanSlots,
         Coordinate coordinate,
         Optional<Site> site) {
-    /** Creates a position without a site. */
-    public Position(
-            Optional<Member> root,
-            boolean attached,
-            long delayNanos,
-            int freeSlots,
-            int freeOrphanSlots,
-            Coordinate coordinate) {
-        this(root, attached, delayNanos, freeSlots, freeOrphanSlots, coordinate, Optional.empty());
-    }
-
     int wireBytes() {
         return WireBytes.RECORD
                 + WireBytes.of(root, Member::wireBytes)

@@ -41,7 +41,7 @@ final class Probes {
         if (unanswered.size() > UNANSWERED_PER_WIDTH * AttachSettings.PROBE_WIDTH) {
             unanswered.remove(unanswered.keySet().iterator().next());
         }
-        deadlineNanos = Math.max(deadlineNanos, context.now() + context.patient(context.settings.probeTimeout()));
+        deadlineNanos = Math.max(deadlineNanos, context.now() + context.extendedNanos(context.settings.probeTimeout()));
         context.send(
                 node,
                 new AttachMessage.ProbeRequest(
@@ -88,7 +88,8 @@ final class Probes {
         long rttNanos = Math.max(1, context.now() - probe.sentNanos());
         // A response indicates overload only if it misses its deadline by more than another {@code probeTimeout}. The
         // longest round trips on Earth exceed one timeout even without overload.
-        if (rttNanos > context.settings.probeTimeout().toNanos() + context.patient(context.settings.probeTimeout())) {
+        if (rttNanos
+                > context.settings.probeTimeout().toNanos() + context.extendedNanos(context.settings.probeTimeout())) {
             context.overload.add(context.now());
         }
         vivaldi.measured(from, reply.position().coordinate(), rttNanos);

@@ -52,7 +52,7 @@ final class Prospects {
             long boundNanos, int subtreeSize, long staleNanos, @Nullable Member root, Predicate<NodeId> isUsable) {
         List<Prospect> fresh = new ArrayList<>();
         List<Prospect> stale = new ArrayList<>();
-        Position top = root == null ? null : positionOf(root.id());
+        Position top = root == null ? null : table.position(root.id());
         for (Known known : table.all()) {
             Position position = known.position;
             if (position == null) {
@@ -90,11 +90,6 @@ final class Prospects {
                 && cost.nanos(delay, leastRttNanos(hint), subtreeSize) + cost.ofSiteNanos(hint.site()) < boundNanos;
     }
 
-    private @Nullable Position positionOf(NodeId node) {
-        Known known = table.get(node);
-        return known == null ? null : known.position;
-    }
-
     /** Returns an optimistic estimate of the direct delay from the root to the peer. */
     private long leastDelayNanos(@Nullable Position root, Position position) {
         return root == null ? 0 : leastRttNanos(root.coordinate(), position.coordinate()) / 2;
@@ -122,7 +117,7 @@ final class Prospects {
     }
 
     private long leastRttNanos(Coordinate mine, Coordinate theirs) {
-        if (!vivaldi.isBelievable(mine) || !vivaldi.isBelievable(theirs)) {
+        if (!vivaldi.isPlausible(mine) || !vivaldi.isPlausible(theirs)) {
             return 0;
         }
         double error = Math.max(mine.error(), theirs.error());

@@ -16,13 +16,13 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>An edge node may advertise a port that others cannot reach. It still receives attach requests over the connections
  * that it has opened, and reserves slots for children that never dial. As the root, it heads a tree that no node can
- * join. Nor can it displace a child, which would have to dial it. After {@link #LAPSES_MAX} such failures, it gives up
+ * join. Nor can it displace a child, which would have to dial it. After {@link #MISSED_DIALS_MAX} such failures, it gives up
  * its slots and its rank until it restarts or rejoins, and its parents give it an outbound slot. Failures are not
  * counted behind NAT, or once another node has connected to it.
  */
 final class Reachability {
     /** The failed dials after which this node considers itself unreachable. One may be due to a child that died. */
-    private static final int LAPSES_MAX = 3;
+    private static final int MISSED_DIALS_MAX = 3;
 
     private static final int STEPPED_DOWN_PREFERENCE = Integer.MIN_VALUE;
 
@@ -36,11 +36,11 @@ final class Reachability {
      * The time after which a root lowers its rank if its tree has not merged with another tree that it knows of. Roots
      * poll for other trees every few seconds, so trees that can merge do so sooner.
      */
-    private static final Duration APART_MAX = Duration.ofSeconds(12);
+    private static final Duration MERGE_TIMEOUT = Duration.ofSeconds(12);
 
     /**
      * The time after which {@link #outsider} is replaced by the next member that this root hears of. It is longer than
-     * {@link #APART_MAX}, even when that timeout is extended under overload.
+     * {@link #MERGE_TIMEOUT}, even when that timeout is extended under overload.
      */
     private static final Duration FORGET_OUTSIDER_AFTER = Duration.ofMinutes(1);
 
@@ -57,7 +57,7 @@ final class Reachability {
     private final AttachContext context;
     private final BooleanSupplier hasBeenDialled;
     private final int preference;
-    private int lapses;
+    private int missedDials;
     private boolean demoted;
 
     /** A member of another tree that this root has known of since {@link #apartSinceNanos}. */
@@ -96,8 +96,8 @@ final class Reachability {
                 || hasBeenDialled.getAsBoolean()) {
             return;
         }
-        lapses += count;
-        if (lapses >= LAPSES_MAX) {
+        missedDials += count;
+        if (missedDials >= MISSED_DIALS_MAX) {
             stepDown();
         }
     }
@@ -140,7 +140,7 @@ final class Reachability {
         if (outsider == null || parts.roster.contains(outsider) || apartNanos > FORGET_OUTSIDER_AFTER.toNanos()) {
             outsider = member;
             apartSinceNanos = context.now();
-        } else if (member.equals(outsider) && apartNanos >= context.patient(APART_MAX)) {
+        } else if (member.equals(outsider) && apartNanos >= context.extendedNanos(MERGE_TIMEOUT)) {
             demoted = true;
             rank();
             parts.changes.selfChanged("this root cannot merge its tree with another one");
@@ -168,8 +168,8 @@ final class Reachability {
     void searchExhausted(int fullMembers) {
         long searchingNanos = parts.search.searchingNanos();
         long beganNanos = context.now() - searchingNanos;
-        Duration patience = fullMembers > 0 && !context.id().isDialable() ? SLOTLESS_AFTER : STALLED_AFTER;
-        if (context.id().isEdge() && searchingNanos >= patience.toNanos() && beganNanos != reportedSearchNanos) {
+        Duration limit = fullMembers > 0 && !context.id().isDialable() ? SLOTLESS_AFTER : STALLED_AFTER;
+        if (context.id().isEdge() && searchingNanos >= limit.toNanos() && beganNanos != reportedSearchNanos) {
             reportedSearchNanos = beganNanos;
             context.tell(new TreeEvent.SearchStalled(context.id(), fullMembers));
         }

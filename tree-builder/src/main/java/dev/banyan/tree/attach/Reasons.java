@@ -58,8 +58,8 @@ final class Reasons {
             long nanos = place.costNanos(cost, subtreeSize);
             others.add(option(parent, Verdict.FORMER, place.parentDelayNanos(), place.parentRttNanos(), nanos));
         }
-        others.sort((a, b) -> isApart(a) != isApart(b)
-                ? Boolean.compare(isApart(a), isApart(b))
+        others.sort((a, b) -> isIncomparable(a) != isIncomparable(b)
+                ? Boolean.compare(isIncomparable(a), isIncomparable(b))
                 : Long.compare(a.costNanos(), b.costNanos()));
         List<PlaceReason.Option> turnedDown = others.stream()
                 .limit(PlaceReason.TURNED_DOWN_MAX)
@@ -74,7 +74,7 @@ final class Reasons {
     }
 
     /** Whether the peer's cost is not comparable with the others. */
-    private static boolean isApart(PlaceReason.Option option) {
+    private static boolean isIncomparable(PlaceReason.Option option) {
         return option.verdict() == Verdict.NOT_ATTACHED || option.verdict() == Verdict.WORSE_ROOT;
     }
 

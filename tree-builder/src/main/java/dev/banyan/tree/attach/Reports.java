@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reports changes in this node's subtree to the parent. Reports are at least {@link #REPORT_INTERVAL} apart, except
- * that the first report after {@link #beginAnew} is due at once.
+ * that the first report after {@link #reportAll} is due at once.
  */
 final class Reports {
     /** The minimum time between two reports of subtree changes to the parent. */
@@ -20,7 +20,7 @@ final class Reports {
     /** The maximum number of membership records in one report. Limits a report to about 16 KiB. */
     private static final int MEMBER_RECORD_LIMIT = 128;
 
-    private static final int NEVER_TOLD = -1;
+    private static final int NEVER_REPORTED = -1;
 
     private final AttachContext context;
     private final Place place;
@@ -28,10 +28,10 @@ final class Reports {
     private final SubtreeMembers roster;
     private final Vivaldi vivaldi;
     private long nextReportNanos;
-    private int toldFreeSlots = NEVER_TOLD;
-    private @Nullable Coordinate toldCoordinate;
+    private int reportedFreeSlots = NEVER_REPORTED;
+    private @Nullable Coordinate reportedCoordinate;
     private boolean coordinateDue;
-    private int toldSize;
+    private int reportedSize;
 
     Reports(AttachContext context, Place place, Children children, SubtreeMembers roster, Vivaldi vivaldi) {
         this.context = context;
@@ -42,50 +42,54 @@ final class Reports {
     }
 
     /** Schedules a report of the whole subtree, for a parent that is new or has requested one. */
-    void beginAnew() {
-        roster.reportAllAnew();
-        toldFreeSlots = NEVER_TOLD;
+    void reportAll() {
+        roster.reportAll();
+        reportedFreeSlots = NEVER_REPORTED;
         nextReportNanos = context.now();
     }
 
     /** Schedules a report if this node's network coordinate has changed since the last report. */
-    void tellCoordinate() {
-        coordinateDue = !vivaldi.coordinate().equals(toldCoordinate);
+    void reportCoordinate() {
+        coordinateDue = !vivaldi.coordinate().equals(reportedCoordinate);
     }
 
     void tick() {
         NodeId parent = place.parent();
-        if (parent == null || !hasNews() || context.now() < nextReportNanos) {
+        if (parent == null || !hasChanges() || context.now() < nextReportNanos) {
             return;
         }
-        toldFreeSlots = children.freeOrphanSlots();
-        toldCoordinate = vivaldi.coordinate();
-        toldSize = roster.size();
+        reportedFreeSlots = children.freeOrphanSlots();
+        reportedCoordinate = vivaldi.coordinate();
+        reportedSize = roster.size();
         coordinateDue = false;
         nextReportNanos = context.now() + REPORT_INTERVAL.toNanos();
-        List<MembershipRecord> news = new ArrayList<>();
+        List<MembershipRecord> records = new ArrayList<>();
         if (place.isRenewed()) {
-            place.told();
+            place.renewalReported();
             // Ancestors that see a new attach number expect the whole subtree again, even below the same parent.
-            roster.reportAllAnew();
-            news.add(new MembershipRecord(context.self, place.attachNumber(), Optional.of(parent), false, false));
+            roster.reportAll();
+            records.add(new MembershipRecord(context.self, place.attachNumber(), Optional.of(parent), false, false));
         }
-        news.addAll(roster.takeNews(MEMBER_RECORD_LIMIT - news.size()));
+        records.addAll(roster.takeNews(MEMBER_RECORD_LIMIT - records.size()));
         context.sendOnLink(
                 parent,
                 new AttachMessage.Report(
-                        news, context.self.slots(), toldFreeSlots, toldCoordinate, Optional.of(toldSize + 1)));
+                        records,
+                        context.self.slots(),
+                        reportedFreeSlots,
+                        reportedCoordinate,
+                        Optional.of(reportedSize + 1)));
     }
 
     long nextWakeNanos() {
-        return place.parent() != null && hasNews() ? nextReportNanos : Long.MAX_VALUE;
+        return place.parent() != null && hasChanges() ? nextReportNanos : Long.MAX_VALUE;
     }
 
-    private boolean hasNews() {
+    private boolean hasChanges() {
         return coordinateDue
                 || place.isRenewed()
                 || roster.hasNews()
-                || toldSize != roster.size()
-                || toldFreeSlots != children.freeOrphanSlots();
+                || reportedSize != roster.size()
+                || reportedFreeSlots != children.freeOrphanSlots();
     }
 }

@@ -71,7 +71,7 @@ final class RootClaims {
     private void askRoot() {
         Member root = place.root();
         if (root != null && decisionNanos == Long.MAX_VALUE) {
-            decisionNanos = context.now() + context.patient(context.settings.probeTimeout());
+            decisionNanos = context.now() + context.extendedNanos(context.settings.probeTimeout());
             askedRoot = root;
             askedAtHeartbeat = place.beaconNumber();
             context.send(root.id(), new AttachMessage.ProbeRequest(0));
@@ -96,7 +96,7 @@ final class RootClaims {
             // The timer fired late, so the root's response may be waiting unread. Postpone the decision once.
             decisionPostponed = true;
             long lateNanos = context.now() - decisionNanos;
-            decisionNanos = context.now() + Math.min(lateNanos, context.patient(context.settings.probeTimeout()));
+            decisionNanos = context.now() + Math.min(lateNanos, context.extendedNanos(context.settings.probeTimeout()));
         } else if (context.now() >= decisionNanos) {
             withdraw();
             if (place.isSuccessor() && isRootStillSilent()) {
@@ -173,20 +173,19 @@ final class RootClaims {
     private void heardOfWorse(Member root, NodeId from) {
         // This node outranks the named root. An orphan waits, because that root may be about to yield to a better one.
         // After claimAfter it has no other option, because a tree refuses a child that outranks its root.
-        boolean joining =
-                parts.search.goal().filter(g -> g.cause() == Cause.JOINED).isPresent();
+        boolean joining = parts.search.hasCause(Cause.JOINED);
         boolean settled = place.isAttached() && !isFollowingBetterThanSelf();
-        boolean inVain = parts.search.isPersistent() && isLongSearch();
-        if (!place.isRoot() && !parts.departure.isLeaving() && (joining || settled || inVain)) {
+        boolean searchFailed = parts.search.isPersistent() && isLongSearch();
+        if (!place.isRoot() && !parts.departure.isLeaving() && (joining || settled || searchFailed)) {
             parts.changes.becomeRoot(Cause.BETTER_ROOT, Basis.RANK, Optional.of(root.id()));
         }
         if (place.isRoot() && !root.id().equals(from)) {
-            parts.rootDuty.present(root.id());
+            parts.rootDuty.probeRoot(root.id());
         }
     }
 
     private boolean isLongSearch() {
-        return parts.search.searchingNanos() >= context.patient(context.settings.claimAfter());
+        return parts.search.searchingNanos() >= context.extendedNanos(context.settings.claimAfter());
     }
 
     private boolean isFollowingBetterThanSelf() {
@@ -198,7 +197,7 @@ final class RootClaims {
      * Starts a new tree if this node has searched for {@link AttachSettings#claimAfter} (longer under overload), and
      * all older contacts are unresponsive.
      */
-    void foundAnewIfOldest() {
+    void foundTreeIfOldest() {
         if (parts.departure.isLeaving()
                 || place.isRoot()
                 || !isLongSearch()

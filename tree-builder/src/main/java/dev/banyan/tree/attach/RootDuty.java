@@ -169,16 +169,16 @@ final class RootDuty {
      */
     private void poll() {
         if (polledNext != null && !roster.contains(polledNext)) {
-            present(polledNext);
+            probeRoot(polledNext);
         }
         polledNext = null;
         Optional<NodeId> rendezvous = rendezvous().filter(r -> !roster.contains(r));
-        rendezvous.ifPresent(this::present);
+        rendezvous.ifPresent(this::probeRoot);
         for (int i = 0; i < contacts.size(); i++) {
             NodeId contact = contacts.get(Math.floorMod(pollTurn++, contacts.size()));
-            boolean stranger = !contact.equals(context.id()) && !roster.contains(contact);
-            if (stranger && !Optional.of(contact).equals(rendezvous)) {
-                present(contact);
+            boolean outsider = !contact.equals(context.id()) && !roster.contains(contact);
+            if (outsider && !Optional.of(contact).equals(rendezvous)) {
+                probeRoot(contact);
                 return;
             }
         }
@@ -189,7 +189,7 @@ final class RootDuty {
         polledNext = member;
     }
 
-    void present(NodeId to) {
+    void probeRoot(NodeId to) {
         context.send(to, new AttachMessage.RootProbe(context.self));
     }
 

@@ -23,7 +23,6 @@ final class SubtreeMembers extends SubtreeRoster<MembershipRecord> {
     /** The highest-ranked member; null if it must be recomputed. */
     private @Nullable Member best;
 
-    private long refused;
     private long revision;
 
     SubtreeMembers(AttachContext context, Place place) {
@@ -38,7 +37,7 @@ final class SubtreeMembers extends SubtreeRoster<MembershipRecord> {
 
     /** Evicts the members whose grace period has ended. The root also discards the records queued for a parent. */
     void tick() {
-        strikeOverdue();
+        evictOverdue();
         if (place.isRoot()) {
             dropNews();
         }
@@ -49,9 +48,9 @@ final class SubtreeMembers extends SubtreeRoster<MembershipRecord> {
         return revision;
     }
 
-    /** Returns the number of membership records that were rejected because the roster was full. */
-    long refusedCount() {
-        return refused;
+    /** Returns the number of members in this node's subtree, including this node. */
+    int sizeWithSelf() {
+        return size() + 1;
     }
 
     NatMembers behindNat() {
@@ -115,20 +114,15 @@ final class SubtreeMembers extends SubtreeRoster<MembershipRecord> {
         }
         TreeEvent.Departure departure = switch (loss) {
             case GONE -> last.left() ? TreeEvent.Departure.LEFT : TreeEvent.Departure.GONE;
-            case STRUCK, DETACHED -> TreeEvent.Departure.LOST;
+            case EVICTED, DETACHED -> TreeEvent.Departure.LOST;
         };
         String reason = switch (loss) {
             case GONE -> last.left() ? "left the group" : "process exited";
-            case STRUCK ->
+            case EVICTED ->
                 "disconnected from the root for "
                         + context.settings.orphanGrace().toMillis() + " ms";
             case DETACHED -> "detached";
         };
         context.tell(new TreeEvent.MemberDetached(last.node(), departure, reason));
-    }
-
-    @Override
-    protected void refused(MembershipRecord memberRecord) {
-        refused++;
     }
 }

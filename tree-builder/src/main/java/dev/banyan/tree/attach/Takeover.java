@@ -23,7 +23,7 @@ final class Takeover {
             return urgency == Urgency.MOVE;
         }
 
-        boolean hasNothingElse() {
+        boolean hasNoFreeSlot() {
             return openCost == Long.MAX_VALUE;
         }
 
@@ -39,11 +39,11 @@ final class Takeover {
      * @param change the change in the total cost of both subtrees; negative for a gain, 0 if none is worthwhile
      * @param offers the child's new parent in an exchange; empty if the child moves below this node
      */
-    private record Way(long change, Optional<NodeId> offers) {
-        static final Way NONE = new Way(0, Optional.empty());
+    private record Option(long change, Optional<NodeId> offers) {
+        static final Option NONE = new Option(0, Optional.empty());
 
-        Way orBetter(long otherChange, Optional<NodeId> otherOffers) {
-            return otherChange < change ? new Way(otherChange, otherOffers) : this;
+        Option orBetter(long otherChange, Optional<NodeId> otherOffers) {
+            return otherChange < change ? new Option(otherChange, otherOffers) : this;
         }
     }
 
@@ -64,10 +64,10 @@ final class Takeover {
     /**
      * Returns the best displacement, if any is worthwhile.
      *
-     * @param placesAsked the children that this node has already tried to displace
+     * @param triedChildren the children that this node has already tried to displace
      */
-    Optional<Choice> best(Searcher searcher, Map<NodeId, List<ChildHint>> redirects, Set<NodeId> placesAsked) {
-        Way bestWay = Way.NONE;
+    Optional<Choice> best(Searcher searcher, Map<NodeId, List<ChildHint>> redirects, Set<NodeId> triedChildren) {
+        Option bestOption = Option.NONE;
         Optional<Choice> best = Optional.empty();
         for (Map.Entry<NodeId, List<ChildHint>> redirect : redirects.entrySet()) {
             CandidateTable.Known parent = table.get(redirect.getKey());
@@ -79,82 +79,82 @@ final class Takeover {
                 continue;
             }
             for (ChildHint hint : redirect.getValue()) {
-                if (hint.child().equals(context.id()) || placesAsked.contains(hint.child())) {
+                if (hint.child().equals(context.id()) || triedChildren.contains(hint.child())) {
                     continue;
                 }
-                Way way = way(searcher, parent, parent.position, hint);
-                if (way.change() < bestWay.change()) {
-                    bestWay = way;
-                    best = Optional.of(new Choice(parent.node, Optional.of(hint.child()), way.offers()));
+                Option option = option(searcher, parent, parent.position, hint);
+                if (option.change() < bestOption.change()) {
+                    bestOption = option;
+                    best = Optional.of(new Choice(parent.node, Optional.of(hint.child()), option.offers()));
                 }
             }
         }
         return best;
     }
 
-    private Way way(Searcher searcher, CandidateTable.Known parent, Position stands, ChildHint hint) {
-        Way way = Way.NONE;
-        boolean spare = stands.freeOrphanSlots() > 0;
+    private Option option(Searcher searcher, CandidateTable.Known parent, Position position, ChildHint hint) {
+        Option option = Option.NONE;
+        boolean spare = position.freeOrphanSlots() > 0;
         boolean ancestor = searcher.place().pathContains(hint.child());
         // If the parent has a spare slot, this node can attach before the child moves. Otherwise the child must first
         // move below this node, which would form a cycle if it is an ancestor.
-        boolean childFirst = !ancestor && (searcher.moves() || searcher.hasNothingElse());
+        boolean childFirst = !ancestor && (searcher.moves() || searcher.hasNoFreeSlot());
         boolean childStaysNear = ParentCost.betweenNanos(hint.site(), context.self.site())
-                <= ParentCost.betweenNanos(hint.site(), stands.site());
-        boolean needed = !searcher.moves() && searcher.hasNothingElse();
+                <= ParentCost.betweenNanos(hint.site(), position.site());
+        boolean needed = !searcher.moves() && searcher.hasNoFreeSlot();
         if (searcher.freeSlots() > 0 && (spare || childFirst) && (childStaysNear || needed)) {
-            way = way.orBetter(changeBelow(searcher, parent, stands, hint), Optional.empty());
+            option = option.orBetter(changeBelow(searcher, parent, position, hint), Optional.empty());
         }
-        if (cost.ofSiteNanos(stands.site())
+        if (cost.ofSiteNanos(position.site())
                         + cost.ofSiteNanos(hint.site())
                         + cost.ofSiteNanos(searcher.place().parentSite())
                 > 0) {
             // The nodes are not all in one site, so an exchange could move the child out of its site.
-            return way;
+            return option;
         }
-        Optional<NodeId> left = Optional.ofNullable(searcher.place().parent());
-        if (searcher.moves() && !spare && !ancestor && left.isPresent()) {
-            way = way.orBetter(exchange.withStranger(searcher, parent, stands, hint), left);
+        Optional<NodeId> formerParent = Optional.ofNullable(searcher.place().parent());
+        if (searcher.moves() && !spare && !ancestor && formerParent.isPresent()) {
+            option = option.orBetter(exchange.withOtherChild(searcher, parent, position, hint), formerParent);
         }
-        if (searcher.moves() && !spare && left.equals(Optional.of(hint.child())) && searcher.freeSlots() > 0) {
-            way = way.orBetter(exchange.withParent(searcher, parent, stands, hint), Optional.of(context.id()));
+        if (searcher.moves() && !spare && formerParent.equals(Optional.of(hint.child())) && searcher.freeSlots() > 0) {
+            option = option.orBetter(exchange.withParent(searcher, parent, position, hint), Optional.of(context.id()));
         }
-        return way;
+        return option;
     }
 
     /** Whether displacing the child, without an exchange, would lower the total cost at the given round-trip time. */
     boolean mightTake(Searcher searcher, CandidateTable.Known parent, ChildHint hint, long rttNanos) {
-        Position stands = parent.position;
-        return stands != null
+        Position position = parent.position;
+        return position != null
                 && !hint.child().equals(context.id())
-                && changeBelow(searcher, parent, stands, hint, rttNanos) < 0;
+                && changeBelow(searcher, parent, position, hint, rttNanos) < 0;
     }
 
     /**
      * Returns the change in the total cost of both subtrees if this node takes the child's position and becomes its
      * parent, plus the {@link MoveMargin}; 0 if this node gains no more than that margin, or the child is unmeasured.
      */
-    private long changeBelow(Searcher searcher, CandidateTable.Known parent, Position stands, ChildHint hint) {
+    private long changeBelow(Searcher searcher, CandidateTable.Known parent, Position position, ChildHint hint) {
         CandidateTable.Known child = table.get(hint.child());
         if (child == null || !child.isMeasured()) {
             return 0;
         }
-        if (searcher.hasNothingElse() && hint.slots() == 0) {
+        if (searcher.hasNoFreeSlot() && hint.slots() == 0) {
             // No slot is free anywhere, and this child prevents the tree from growing. Always displace it.
             return Long.MIN_VALUE / 2;
         }
-        return changeBelow(searcher, parent, stands, hint, child.rttNanos);
+        return changeBelow(searcher, parent, position, hint, child.rttNanos);
     }
 
     private long changeBelow(
-            Searcher searcher, CandidateTable.Known parent, Position stands, ChildHint hint, long childRttNanos) {
-        long mine = stands.delayNanos() + parent.rttNanos / 2;
-        long saved = searcher.alternativeNanos(cost) - cost.nanos(stands, parent.rttNanos, searcher.subtreeSize());
+            Searcher searcher, CandidateTable.Known parent, Position position, ChildHint hint, long childRttNanos) {
+        long mine = position.delayNanos() + parent.rttNanos / 2;
+        long saved = searcher.alternativeNanos(cost) - cost.nanos(position, parent.rttNanos, searcher.subtreeSize());
         long least = margin.nanos(mine);
         if (saved <= least) {
             return 0;
         }
-        long childNow = stands.delayNanos() + hint.rttNanos() / 2;
+        long childNow = position.delayNanos() + hint.rttNanos() / 2;
         long childThen = mine + childRttNanos / 2;
         long links = cost.ofLinkNanos(childRttNanos) - cost.ofLinkNanos(hint.rttNanos());
         return (least - saved) * searcher.subtreeSize() + (childThen - childNow) * hint.subtreeSize() + links;

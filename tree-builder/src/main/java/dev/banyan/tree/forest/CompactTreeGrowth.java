@@ -20,9 +20,9 @@ final class CompactTreeGrowth {
     private final long[] delayNanos;
     private final int[] childCounts;
     /** The attached nodes that are not full, unordered. */
-    private final int[] roomy;
+    private final int[] withRoom;
 
-    private int roomyCount;
+    private int withRoomCount;
     /** Nodes not yet in the tree, in no order. */
     private final int[] outside;
 
@@ -42,7 +42,7 @@ final class CompactTreeGrowth {
         parents = new int[nodes];
         delayNanos = new long[nodes];
         childCounts = new int[nodes];
-        roomy = new int[nodes];
+        withRoom = new int[nodes];
         outside = new int[nodes];
         soonestNanos = new long[nodes];
         via = new int[nodes];
@@ -88,17 +88,17 @@ final class CompactTreeGrowth {
         delayNanos[node] = soonestNanos[node];
         if (++childCounts[parent] == fanOut) {
             int slot = 0;
-            while (roomy[slot] != parent) {
+            while (withRoom[slot] != parent) {
                 slot++;
             }
-            roomy[slot] = roomy[--roomyCount];
+            withRoom[slot] = withRoom[--withRoomCount];
         }
         offer(node);
     }
 
     /** Offers a newly attached node as a parent to all unattached nodes. */
     private void offer(int parent) {
-        roomy[roomyCount++] = parent;
+        withRoom[withRoomCount++] = parent;
         for (int slot = 0; slot < outsideCount; slot++) {
             consider(outside[slot], parent);
         }
@@ -108,8 +108,8 @@ final class CompactTreeGrowth {
     private void choose(int node) {
         soonestNanos[node] = Long.MAX_VALUE;
         via[node] = NONE;
-        for (int slot = 0; slot < roomyCount; slot++) {
-            consider(node, roomy[slot]);
+        for (int slot = 0; slot < withRoomCount; slot++) {
+            consider(node, withRoom[slot]);
         }
     }
 

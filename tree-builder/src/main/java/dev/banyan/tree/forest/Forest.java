@@ -39,7 +39,7 @@ public final class Forest {
      *     is negative or longer than a minute
      */
     public static Forest plan(DelayFunction delays, ForestRoster roster, ForestSettings settings) {
-        int[] homes = new Homes(roster, settings.stripes()).deal(delays);
+        int[] homes = new Homes(roster, settings.stripes()).assign(delays);
         List<Stripe> stripes = new ArrayList<>();
         for (int s = 0; s < settings.stripes(); s++) {
             Stripe stripe = new Stripe(delays, roster, rooms(roster, settings.stripes(), homes, s));
@@ -78,8 +78,8 @@ public final class Forest {
             throw new IllegalArgumentException("the source of a forest cannot change from " + roster.source() + " to "
                     + changed.source() + "; plan a new forest instead");
         }
-        Homes dealer = new Homes(changed, settings.stripes());
-        Optional<int[]> kept = settings.stripes() == stripes.size() ? dealer.keep(this) : Optional.empty();
+        Homes assigner = new Homes(changed, settings.stripes());
+        Optional<int[]> kept = settings.stripes() == stripes.size() ? assigner.keep(this) : Optional.empty();
         if (kept.isEmpty()) {
             return Optional.empty();
         }

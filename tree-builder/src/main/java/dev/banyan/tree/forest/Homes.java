@@ -68,15 +68,15 @@ final class Homes {
      *
      * @throws IllegalArgumentException if a stripe still has too few slots for all members
      */
-    int[] deal(DelayFunction delays) {
+    int[] assign(DelayFunction delays) {
         List<Integer> left = new ArrayList<>(withChildren());
         left.sort(nearestTo(roster.source(), delays));
         int first = 0;
         while (!left.isEmpty()) {
-            dealGroup(nearestGroup(left, delays), first++ % stripes);
+            assignGroup(nearestGroup(left, delays), first++ % stripes);
         }
         if (lacking() != Forest.NONE) {
-            dealByLimitAlone();
+            assignByLimitAlone();
         }
         int lacking = lacking();
         if (lacking != Forest.NONE) {
@@ -114,7 +114,7 @@ final class Homes {
         return group;
     }
 
-    private void dealGroup(List<Integer> group, int first) {
+    private void assignGroup(List<Integer> group, int first) {
         List<Integer> order = new ArrayList<>();
         for (int i = 0; i < stripes; i++) {
             order.add((first + i) % stripes);
@@ -125,11 +125,11 @@ final class Homes {
         }
     }
 
-    private void dealByLimitAlone() {
+    private void assignByLimitAlone() {
         clear();
         List<Integer> members = new ArrayList<>(withChildren());
         members.sort(Comparator.comparingInt(roster::limit).reversed());
-        members.forEach(member -> settle(member, poorest()));
+        members.forEach(member -> settle(member, leastRoom()));
     }
 
     /**
@@ -148,17 +148,17 @@ final class Homes {
                 settle(member, home);
             }
         }
-        homeless.forEach(member -> settle(member, poorest()));
+        homeless.forEach(member -> settle(member, leastRoom()));
         for (int member : withChildren()) {
-            int poorest = poorest();
-            if (rooms[poorest] >= needed) {
+            int leastRoom = leastRoom();
+            if (rooms[leastRoom] >= needed) {
                 break;
             }
             int home = homes[member];
             boolean childless = !before.roster().contains(member) || before.childCount(home, member) == 0;
             if (childless && rooms[home] - roster.limit(member) >= needed) {
                 rooms[home] -= roster.limit(member);
-                settle(member, poorest);
+                settle(member, leastRoom);
             }
         }
         return lacking() == Forest.NONE ? Optional.of(homes) : Optional.empty();
@@ -169,18 +169,18 @@ final class Homes {
         rooms[stripe] += roster.limit(member);
     }
 
-    private int poorest() {
-        int poorest = 0;
+    private int leastRoom() {
+        int leastRoom = 0;
         for (int stripe = 1; stripe < stripes; stripe++) {
-            if (rooms[stripe] < rooms[poorest]) {
-                poorest = stripe;
+            if (rooms[stripe] < rooms[leastRoom]) {
+                leastRoom = stripe;
             }
         }
-        return poorest;
+        return leastRoom;
     }
 
     private int lacking() {
-        int poorest = poorest();
-        return rooms[poorest] < needed ? poorest : Forest.NONE;
+        int leastRoom = leastRoom();
+        return rooms[leastRoom] < needed ? leastRoom : Forest.NONE;
     }
 }

@@ -18,9 +18,9 @@ final class StripeGrowth {
     /** The roots of the pieces to attach in the current phase, unordered. */
     private final List<Integer> outside = new ArrayList<>();
 
-    private final List<Integer> roomless = new ArrayList<>();
+    private final List<Integer> withoutRoom = new ArrayList<>();
     /** The members of the source's piece that have a free slot. Members that have become full are removed lazily. */
-    private List<Integer> roomy = new ArrayList<>();
+    private List<Integer> withRoom = new ArrayList<>();
 
     private final long[] soonestNanos;
     private final int[] via;
@@ -33,13 +33,13 @@ final class StripeGrowth {
 
     void attach(List<Integer> tops) {
         for (int top : tops) {
-            (spareWithin(top) > 0 ? outside : roomless).add(top);
+            (spareWithin(top) > 0 ? outside : withoutRoom).add(top);
         }
         Arrays.fill(soonestNanos, Long.MAX_VALUE);
         Arrays.fill(via, NONE);
         offer(stripe.source());
         attachOutside();
-        outside.addAll(roomless);
+        outside.addAll(withoutRoom);
         outside.forEach(this::choose);
         attachOutside();
     }
@@ -83,18 +83,18 @@ final class StripeGrowth {
     private void offer(int top) {
         stripe.forEachWithin(top, member -> {
             if (stripe.spare(member) > 0) {
-                roomy.add(member);
+                withRoom.add(member);
                 outside.forEach(other -> consider(other, member));
             }
         });
     }
 
     private void choose(int top) {
-        roomy = new ArrayList<>(
-                roomy.stream().filter(member -> stripe.spare(member) > 0).toList());
+        withRoom = new ArrayList<>(
+                withRoom.stream().filter(member -> stripe.spare(member) > 0).toList());
         soonestNanos[top] = Long.MAX_VALUE;
         via[top] = NONE;
-        roomy.forEach(member -> consider(top, member));
+        withRoom.forEach(member -> consider(top, member));
     }
 
     private void consider(int top, int parent) {
@@ -127,7 +127,7 @@ final class StripeGrowth {
         }
         int parent = stripe.parent(best);
         stripe.detach(best);
-        roomless.add(best);
+        withoutRoom.add(best);
         via[top] = parent;
         soonestNanos[top] = Long.MIN_VALUE;
     }

@@ -40,8 +40,8 @@ final class StripeImprovement {
         moveFreely(rounds);
         boolean improved = rounds > 0;
         while (improved && budget.isLimited() && budget.allows(1)) {
-            forget();
-            stripe.members().forEach(member -> look(member, true));
+            resetBest();
+            stripe.members().forEach(member -> evaluate(member, true));
             improved = bestMember != NONE;
             apply();
         }
@@ -55,15 +55,15 @@ final class StripeImprovement {
             List<Integer> farthestFirst = new ArrayList<>(stripe.members());
             farthestFirst.sort(Comparator.comparingLong(member -> -stripe.delayNanos(member)));
             for (int member : farthestFirst) {
-                forget();
-                look(member, false);
+                resetBest();
+                evaluate(member, false);
                 improved |= bestMember != NONE;
                 apply();
             }
         }
     }
 
-    private void forget() {
+    private void resetBest() {
         bestCost = -GAIN_MIN;
         bestMember = NONE;
     }
@@ -73,7 +73,7 @@ final class StripeImprovement {
      *
      * @param paying whether the change may use some of the budget
      */
-    private void look(int member, boolean paying) {
+    private void evaluate(int member, boolean paying) {
         int parent = stripe.parent(member);
         for (int host : hosts) {
             if (member == stripe.source() || host == parent || stripe.isWithin(host, member)) {

@@ -36,15 +36,15 @@ final class DomainPaths {
         }
         for (int i = 0; i < edges.size(); i++) {
             Edge edge = edges.get(i);
-            lay(edge.a(), edge.b(), edge.delayNanos(), firstLink + 2 * i);
-            lay(edge.b(), edge.a(), edge.delayNanos(), firstLink + 2 * i + 1);
+            addLink(edge.a(), edge.b(), edge.delayNanos(), firstLink + 2 * i);
+            addLink(edge.b(), edge.a(), edge.delayNanos(), firstLink + 2 * i + 1);
         }
         for (int over = 0; over < size; over++) {
             shorten(over);
         }
     }
 
-    private void lay(int from, int to, int nanos, int number) {
+    private void addLink(int from, int to, int nanos, int number) {
         delayNanos[cell(from, to)] = nanos;
         nextHop[cell(from, to)] = to;
         link[cell(from, to)] = number;
@@ -60,10 +60,10 @@ final class DomainPaths {
                 if (nextHop[cell(over, to)] == NONE) {
                     continue;
                 }
-                int way = delayNanos[cell(from, over)] + delayNanos[cell(over, to)];
+                int viaNanos = delayNanos[cell(from, over)] + delayNanos[cell(over, to)];
                 int cell = cell(from, to);
-                if (nextHop[cell] == NONE || way < delayNanos[cell]) {
-                    delayNanos[cell] = way;
+                if (nextHop[cell] == NONE || viaNanos < delayNanos[cell]) {
+                    delayNanos[cell] = viaNanos;
                     nextHop[cell] = nextHop[cell(from, over)];
                 }
             }

@@ -33,7 +33,7 @@ public final class Vivaldi {
     private static final double ERROR_GAIN = 0.25;
 
     /** The maximum fraction of a sample's prediction error by which the coordinate moves. */
-    private static final double PLACE_GAIN = 0.25;
+    private static final double MOVE_GAIN = 0.25;
 
     /** The number of samples whose residuals are averaged for {@link Coordinate#adjustmentSeconds}. */
     private static final int ADJUSTMENT_WINDOW = 20;
@@ -63,8 +63,8 @@ public final class Vivaldi {
 
     private final RandomGenerator random;
     private final Coordinate origin;
-    private final double[] place;
-    private final double[] lacks;
+    private final double[] point;
+    private final double[] residuals;
     private final double[] errors;
     /** In access order, with the least recently measured peer first. */
     private final LinkedHashMap<NodeId, Samples> samplesByPeer = new LinkedHashMap<>(16, 0.75f, true);
@@ -85,8 +85,8 @@ public final class Vivaldi {
     public Vivaldi(RandomGenerator random) {
         this.random = random;
         origin = Coordinate.origin(DIMENSIONS, seconds(HEIGHT_MIN), ERROR_MAX);
-        place = new double[DIMENSIONS];
-        lacks = new double[ADJUSTMENT_WINDOW];
+        point = new double[DIMENSIONS];
+        residuals = new double[ADJUSTMENT_WINDOW];
         errors = new double[ADJUSTMENT_WINDOW];
         coordinate = origin;
         reset();
@@ -97,8 +97,8 @@ public final class Vivaldi {
     }
 
     private void reset() {
-        Arrays.fill(place, 0);
-        Arrays.fill(lacks, 0);
+        Arrays.fill(point, 0);
+        Arrays.fill(residuals, 0);
         height = seconds(HEIGHT_MIN);
         error = ERROR_MAX;
         adjustment = 0;
@@ -133,7 +133,7 @@ public final class Vivaldi {
     }
 
     /** Whether a peer's coordinate has the expected dimensions, and all its values are finite and within limits. */
-    public boolean isBelievable(Coordinate theirs) {
+    public boolean isPlausible(Coordinate theirs) {
         double most = seconds(RTT_MAX);
         return theirs.seconds().size() == DIMENSIONS
                 && theirs.point().isWithin(most)
@@ -146,14 +146,14 @@ public final class Vivaldi {
 
     /** Updates the coordinate with a sample. An implausible sample is counted and otherwise ignored. */
     public void measured(NodeId peer, Coordinate theirs, long rttNanos) {
-        if (rttNanos <= 0 || rttNanos > RTT_MAX.toNanos() || !isBelievable(theirs)) {
+        if (rttNanos <= 0 || rttNanos > RTT_MAX.toNanos() || !isPlausible(theirs)) {
             rejectedCount++;
             return;
         }
         double rtt = Math.max(ZERO_SECONDS, filtered(peer, rttNanos / SECOND_NANOS));
         pull(theirs, rtt);
         correct(theirs, rtt);
-        fall();
+        applyGravity();
         publish();
     }
 
@@ -164,9 +164,9 @@ public final class Vivaldi {
             samples = new Samples(FILTER_SIZE);
             samplesByPeer.put(peer, samples);
             if (samplesByPeer.size() > PEER_LIMIT) {
-                Iterator<NodeId> longestSilent = samplesByPeer.keySet().iterator();
-                longestSilent.next();
-                longestSilent.remove();
+                Iterator<NodeId> leastRecent = samplesByPeer.keySet().iterator();
+                leastRecent.next();
+                leastRecent.remove();
             }
         }
         samples.add(rttSeconds);
@@ -175,35 +175,35 @@ public final class Vivaldi {
 
     private void pull(Coordinate theirs, double rtt) {
         double predicted = coordinate.rttSeconds(theirs);
-        double wrong = Math.abs(predicted - rtt) / rtt;
-        errors[sampleCount % errors.length] = wrong;
+        double relativeError = Math.abs(predicted - rtt) / rtt;
+        errors[sampleCount % errors.length] = relativeError;
         double weight = error / Math.max(ZERO_SECONDS, error + theirs.error());
         double gain = ERROR_GAIN * weight;
-        error = Math.min(ERROR_MAX, gain * wrong + error * (1 - gain));
-        push(PLACE_GAIN * weight * (rtt - predicted), theirs);
+        error = Math.min(ERROR_MAX, gain * relativeError + error * (1 - gain));
+        push(MOVE_GAIN * weight * (rtt - predicted), theirs);
     }
 
     private void correct(Coordinate theirs, double rtt) {
-        lacks[sampleCount % lacks.length] = rtt - placed().rawSeconds(theirs);
+        residuals[sampleCount % residuals.length] = rtt - currentCoordinate().rawSeconds(theirs);
         sampleCount++;
         double sum = 0; // DoubleStream.sum is avoided, because its rounding differs between Java versions.
-        for (double lack : lacks) {
-            sum += lack;
+        for (double residual : residuals) {
+            sum += residual;
         }
-        adjustment = sum / (2.0 * lacks.length);
+        adjustment = sum / (2.0 * residuals.length);
     }
 
     /** Applies gravity, which keeps the coordinates of the group from drifting away from the origin. */
-    private void fall() {
-        double part = placed().rttSeconds(origin) / GRAVITY_RHO;
+    private void applyGravity() {
+        double part = currentCoordinate().rttSeconds(origin) / GRAVITY_RHO;
         push(-part * part, origin);
     }
 
     /** Moves this node away from the given coordinate, or towards it if the force is negative. */
     private void push(double force, Coordinate from) {
-        double[] away = new double[place.length];
-        for (int i = 0; i < place.length; i++) {
-            away[i] = place[i] - from.point().at(i);
+        double[] away = new double[point.length];
+        for (int i = 0; i < point.length; i++) {
+            away[i] = point[i] - from.point().at(i);
         }
         double distance = length(away);
         boolean apart = distance > ZERO_SECONDS;
@@ -213,8 +213,8 @@ public final class Vivaldi {
             }
         }
         double divisor = apart ? distance : Math.max(ZERO_SECONDS, length(away));
-        for (int i = 0; i < place.length; i++) {
-            place[i] += force * away[i] / divisor;
+        for (int i = 0; i < point.length; i++) {
+            point[i] += force * away[i] / divisor;
         }
         if (apart) {
             height = Math.max(seconds(HEIGHT_MIN), height + (height + from.heightSeconds()) * force / distance);
@@ -249,12 +249,12 @@ public final class Vivaldi {
         return Math.sqrt(squares);
     }
 
-    private Coordinate placed() {
-        return new Coordinate(Point.of(place), (float) height, (float) adjustment, (float) error);
+    private Coordinate currentCoordinate() {
+        return new Coordinate(Point.of(point), (float) height, (float) adjustment, (float) error);
     }
 
     private void publish() {
-        Coordinate next = placed();
+        Coordinate next = currentCoordinate();
         boolean finite = Double.isFinite(next.rttSeconds(origin)) && Double.isFinite(error);
         if (finite) {
             coordinate = next;

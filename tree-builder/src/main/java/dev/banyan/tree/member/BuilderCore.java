@@ -79,9 +79,9 @@ public final class BuilderCore implements TreeProtocol {
             return build(nowNanos, received);
         }
         NodeId from = received.from();
-        if (received.message() instanceof MemberMessage.BuiltBy said) {
-            Optional<BuilderProtocol> named = BuilderProtocol.named(said.protocol());
-            return named.isPresent() && named.get() != protocol && isNews(from)
+        if (received.message() instanceof MemberMessage.BuiltBy builtBy) {
+            Optional<BuilderProtocol> named = BuilderProtocol.named(builtBy.protocol());
+            return named.isPresent() && named.get() != protocol && addForeign(from)
                     ? List.of(foreign(from, named.get()))
                     : List.of();
         }
@@ -90,7 +90,7 @@ public final class BuilderCore implements TreeProtocol {
             return build(nowNanos, received);
         }
         foreignMessages++;
-        return isNews(from)
+        return addForeign(from)
                 ? List.of(
                         foreign(from, theirs.get()),
                         new Effect.Send(from, new MemberMessage.BuiltBy(protocol.settingName())))
@@ -102,7 +102,7 @@ public final class BuilderCore implements TreeProtocol {
      * contacts are ignored, which bounds the set. If such a sender later becomes a contact, its next message records
      * it.
      */
-    private boolean isNews(NodeId from) {
+    private boolean addForeign(NodeId from) {
         return contacts.contains(from) && foreign.add(from);
     }
 

@@ -35,7 +35,7 @@ public record BuilderSettings(
      * @param random the builder's only source of randomness
      */
     public TreeProtocol create(Member self, RandomGenerator random) {
-        if (!self.id().isDialable() || self.connectivityOrDirect().metered()) {
+        if (!self.id().isDialable() || self.isMetered()) {
             return new IdleBuilder();
         }
         return switch (protocol) {

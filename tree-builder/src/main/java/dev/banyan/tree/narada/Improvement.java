@@ -48,43 +48,44 @@ final class Improvement {
 
     /** Requests a link to {@code member} if the route costs in its probe reply give the link enough utility. */
     void onCosts(Known member, MeshMessage.ProbeReply reply) {
-        Known[] told = told(reply);
-        if (told == null || reply.costs().isEmpty() || state.neighbour(member) != null || !member.isLiving()) {
+        Known[] destinations = destinations(reply);
+        if (destinations == null || reply.costs().isEmpty() || state.neighbour(member) != null || !member.isLiving()) {
             return;
         }
         member.degree = reply.degree();
         double threshold = NaradaSettings.ADD_THRESHOLD * state.members.livingCount();
-        member.utility = state.isNear(member) ? MeshState.PRICELESS : utility(member, told, reply.costs());
+        member.utility = state.isNear(member) ? MeshState.NEAR_UTILITY : utility(member, destinations, reply.costs());
         if (state.degree() >= NaradaSettings.MAX_DEGREE) {
             // The new link would replace another, whose utility it must exceed by more than the threshold.
             member.utility -= threshold;
-            Neighbour least =
-                    routing.leastMissed(state.now - NaradaSettings.TRIAL_REFRESHES * state.settings.refreshNanos());
+            Neighbour least = routing.lowestLoss(state.settledBeforeNanos());
             if (least != null && member.utility > routing.loss(least)) {
                 mesh.request(member, MeshMessage.Purpose.IMPROVE);
             }
-        } else if (member.utility > threshold * dearness(state.degree())) {
+        } else if (member.utility > threshold * thresholdFactor(state.degree())) {
             mesh.request(member, MeshMessage.Purpose.IMPROVE);
         }
     }
 
     /** Returns the factor for a new link's utility threshold: from 1 at the minimum degree to 2 at the maximum. */
-    private double dearness(int degree) {
+    private double thresholdFactor(int degree) {
         int least = NaradaSettings.MIN_DEGREE;
         int span = Math.max(1, NaradaSettings.MAX_DEGREE - least);
         return 1 + Math.max(0, degree - least) / (double) span;
     }
 
     /** Returns the utility of a link to {@code through}, which has the given route costs to the destinations. */
-    private double utility(Known through, Known[] told, List<Integer> costs) {
+    private double utility(Known through, Known[] destinations, List<Integer> costs) {
         int link = state.settings.linkCost(through.directMicros());
         double utility = 0;
-        for (int i = 0; i < told.length; i++) {
-            int theirs = told[i] == through ? 0 : costs.get(i);
-            if (told[i] == state.members.self() || theirs == MeshMessage.NO_ROUTE || !told[i].isLiving()) {
+        for (int i = 0; i < destinations.length; i++) {
+            int theirs = destinations[i] == through ? 0 : costs.get(i);
+            if (destinations[i] == state.members.self()
+                    || theirs == MeshMessage.NO_ROUTE
+                    || !destinations[i].isLiving()) {
                 continue;
             }
-            int current = told[i].cost;
+            int current = destinations[i].cost;
             long proposed = (long) link + theirs;
             if (current == MeshMessage.NO_ROUTE) {
                 utility += 1;
@@ -95,18 +96,18 @@ final class Improvement {
         return utility;
     }
 
-    private Known @Nullable [] told(MeshMessage.ProbeReply reply) {
+    private Known @Nullable [] destinations(MeshMessage.ProbeReply reply) {
         if (reply.members().isEmpty()) {
             Known[] own = state.members.listed();
             boolean same = reply.digest() == state.members.digest()
                     && own.length == reply.costs().size();
             return same ? own : null;
         }
-        List<Known> told = new ArrayList<>();
+        List<Known> destinations = new ArrayList<>();
         for (NodeId id : reply.members()) {
-            told.add(state.members.meet(id));
+            destinations.add(state.members.getOrAdd(id));
         }
-        return told.toArray(Known[]::new);
+        return destinations.toArray(Known[]::new);
     }
 
     private void measureSome() {
@@ -146,8 +147,7 @@ final class Improvement {
         if (state.degree() <= NaradaSettings.MIN_DEGREE) {
             return;
         }
-        long trial = NaradaSettings.TRIAL_REFRESHES * state.settings.refreshNanos();
-        Neighbour least = routing.leastUseful(NaradaSettings.MIN_DEGREE, state.now - trial);
+        Neighbour least = routing.leastUseful(NaradaSettings.MIN_DEGREE, state.settledBeforeNanos());
         double threshold = DROP_THRESHOLD * state.members.livingCount();
         if (least != null && routing.consensusCost(least) < threshold) {
             mesh.drop(least);

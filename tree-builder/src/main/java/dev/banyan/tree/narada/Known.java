@@ -1,11 +1,12 @@
 package dev.banyan.tree.narada;
 
 import dev.banyan.tree.latency.RttEstimate;
+import dev.banyan.tree.protocol.BuilderPeer;
 import dev.banyan.tree.protocol.NodeId;
 import org.jspecify.annotations.Nullable;
 
 /** The local member's state for one member of the group, which may be itself. */
-final class Known {
+final class Known extends BuilderPeer {
     /** The membership status of a member. */
     enum Standing {
         /** A living member. */
@@ -18,7 +19,6 @@ final class Known {
         OUTSIDE
     }
 
-    final NodeId id;
     final RttEstimate rtt;
     Standing standing = Standing.OUTSIDE;
     /** The largest sequence number seen from the member. {@link #freshNanos} is its last sign of life. */
@@ -26,11 +26,11 @@ final class Known {
 
     long freshNanos;
     /** The time since which the member has been suspected because of its silence, or NEVER. */
-    long doubtedNanos = MeshState.NEVER;
-    /** When the member died or left. {@link #goneSaid} counts the refreshes that have announced this. */
+    long suspectedNanos = MeshState.NEVER;
+    /** When the member died or left. {@link #goneAnnouncements} counts the refreshes that have announced this. */
     long goneNanos;
 
-    int goneSaid;
+    int goneAnnouncements;
     /** The member's index in {@link Members#listed}; valid only while that array contains the member. */
     int position;
     /** The number of mesh links that the member last reported. */
@@ -58,7 +58,7 @@ final class Known {
 
     long probeSentNanos = MeshState.NEVER;
     int probesUnanswered;
-    boolean probedForLife;
+    boolean livenessProbed;
 
     /**
      * The purpose and send time (NEVER if none) of the last link request to the member, and the number of unanswered
@@ -73,11 +73,9 @@ final class Known {
      * gain for replacing a link has been subtracted.
      */
     double utility;
-    /** The member's round-trip time in the last list that {@link Offers} emitted; 0 if it was not in that list. */
-    long offeredNanos;
 
     Known(NodeId id, int rttSamples) {
-        this.id = id;
+        super(id);
         this.rtt = new RttEstimate(rttSamples);
     }
 
@@ -94,7 +92,8 @@ final class Known {
      * route, which is rarely shorter than the direct path. Returns 0 if there is no route either, or only one through a
      * member that is leaving.
      */
-    long roundTripNanos() {
+    @Override
+    public long roundTripNanos() {
         if (rtt.isKnown()) {
             return rtt.minNanos();
         }

@@ -1,6 +1,5 @@
 package dev.banyan.tree.narada;
 
-import dev.banyan.tree.protocol.Effect;
 import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.protocol.TreeEvent;
 import java.time.Duration;
@@ -16,13 +15,13 @@ import org.jspecify.annotations.Nullable;
  */
 final class Members {
     /** The retention time of a tombstone. It must exceed the time that a stale refresh needs to cross the mesh. */
-    private static final Duration GONE_MEMORY = Duration.ofMinutes(2);
+    private static final Duration TOMBSTONE_RETENTION = Duration.ofMinutes(2);
 
     private final MeshState state;
     private final TreeMap<NodeId, Known> known = new TreeMap<>();
     private final Known self;
     private int living;
-    private boolean limitTold;
+    private boolean limitReported;
 
     private Known[] listed = new Known[0];
     private int digest;
@@ -73,13 +72,13 @@ final class Members {
     }
 
     /** Returns the member's entry, creating it if necessary. At {@code member-limit}, a new entry is not stored. */
-    Known meet(NodeId id) {
+    Known getOrAdd(NodeId id) {
         Known member = known.get(id);
         if (member == null) {
             member = new Known(id, NaradaSettings.RTT_SAMPLES);
             if (isFull()) {
                 state.counters.beyondLimit++;
-                tellLimit(id, state.settings.memberLimit());
+                reportLimit(id, state.settings.memberLimit());
             } else {
                 admit(member);
             }
@@ -89,7 +88,7 @@ final class Members {
 
     /** Records a message from the member, and returns its entry. A dead member is revived if there is room. */
     Known hear(NodeId id) {
-        Known member = meet(id);
+        Known member = getOrAdd(id);
         if (member.standing == Known.Standing.DEAD) {
             revive(member);
         }
@@ -101,7 +100,7 @@ final class Members {
 
     /** Returns the entry of a member that requests or accepts a link. A gone member is revived if there is room. */
     Known welcome(NodeId id) {
-        Known member = meet(id);
+        Known member = getOrAdd(id);
         if (member.isGone()) {
             state.neighbours.remove(id);
             revive(member);
@@ -110,7 +109,7 @@ final class Members {
     }
 
     /** Applies a gossiped sequence number. A number above the last known one shows that the member is alive. */
-    void rumour(Known member, long sequence) {
+    void onGossip(Known member, long sequence) {
         if (sequence <= member.sequence || member == self || member.standing == Known.Standing.OUTSIDE) {
             return;
         }
@@ -135,23 +134,23 @@ final class Members {
             if (known.size() < 2 * state.settings.memberLimit()) {
                 member = new Known(news.member(), NaradaSettings.RTT_SAMPLES);
                 known.put(member.id, member);
-                bury(member, news.sequence(), news.left());
+                addTombstone(member, news.sequence(), news.left());
             }
         } else if (member.isLiving() && news.sequence() >= member.sequence) {
-            bury(member, news.sequence(), news.left());
+            addTombstone(member, news.sequence(), news.left());
         }
     }
 
     /** Declares the member dead as of its last known sequence number. */
     void died(Known member) {
         if (member.isLiving()) {
-            bury(member, member.sequence, false);
+            addTombstone(member, member.sequence, false);
         }
     }
 
-    /** Removes the tombstones that are older than {@link #GONE_MEMORY}, except those of neighbours. */
-    void forgetGone() {
-        long memory = GONE_MEMORY.toNanos();
+    /** Removes the tombstones that are older than {@link #TOMBSTONE_RETENTION}, except those of neighbours. */
+    void expireTombstones() {
+        long memory = TOMBSTONE_RETENTION.toNanos();
         known.values()
                 .removeIf(member -> member.isGone()
                         && state.now - member.goneNanos > memory
@@ -170,16 +169,16 @@ final class Members {
     }
 
     /** Emits an event that the member limit was exceeded. Further events are suppressed until there is room again. */
-    void tellLimit(NodeId refused, int limit) {
-        if (!limitTold) {
-            limitTold = true;
-            state.emit(new Effect.Tell(new TreeEvent.GroupOutgrewBuilder(refused, limit)));
+    void reportLimit(NodeId refused, int limit) {
+        if (!limitReported) {
+            limitReported = true;
+            state.tell(new TreeEvent.GroupOutgrewBuilder(refused, limit));
         }
     }
 
     /** Allows the next event about the member limit, because an accepted link request shows that there is room. */
     void limitLifted() {
-        limitTold = false;
+        limitReported = false;
     }
 
     private void admit(Known member) {
@@ -192,7 +191,7 @@ final class Members {
 
     private void refreshed(Known member) {
         member.freshNanos = state.now;
-        member.doubtedNanos = MeshState.NEVER;
+        member.suspectedNanos = MeshState.NEVER;
     }
 
     private void revive(Known member) {
@@ -200,20 +199,20 @@ final class Members {
             admit(member);
         } else {
             state.counters.beyondLimit++;
-            tellLimit(member.id, state.settings.memberLimit());
+            reportLimit(member.id, state.settings.memberLimit());
         }
     }
 
-    private void bury(Known member, long sequence, boolean left) {
+    private void addTombstone(Known member, long sequence, boolean left) {
         if (member.isLiving()) {
             living--;
-            limitTold = false;
+            limitReported = false;
         }
         member.standing = left ? Known.Standing.LEFT : Known.Standing.DEAD;
         member.sequence = Math.max(member.sequence, sequence);
         member.goneNanos = state.now;
-        member.goneSaid = 0;
-        member.doubtedNanos = MeshState.NEVER;
+        member.goneAnnouncements = 0;
+        member.suspectedNanos = MeshState.NEVER;
         Neighbour neighbour = state.neighbours.get(member.id);
         if (neighbour != null && left) {
             neighbour.leaving = true;

@@ -79,7 +79,7 @@ final class Mesh {
         }
         switch (reply.answer()) {
             case ACCEPTED -> agreed(member);
-            case GROUP_FULL -> state.members.tellLimit(state.self, reply.limit());
+            case GROUP_FULL -> state.members.reportLimit(state.self, reply.limit());
             case NO_ROOM, LEAVING -> state.members.hear(from);
         }
     }
@@ -197,7 +197,7 @@ final class Mesh {
         state.members.hear(from);
         if (state.neighbour(member) == null) {
             double worth = state.isNear(member)
-                    ? MeshState.PRICELESS
+                    ? MeshState.NEAR_UTILITY
                     : NaradaSettings.ADD_THRESHOLD * state.members.livingCount();
             if (state.degree() >= NaradaSettings.MAX_DEGREE && !makeRoom(purpose, worth)) {
                 if (!member.rtt.isKnown()) {
@@ -255,20 +255,12 @@ final class Mesh {
     private boolean makeRoom(MeshMessage.Purpose purpose, double worth) {
         boolean improvement = purpose == MeshMessage.Purpose.IMPROVE;
         Neighbour least = improvement
-                ? routing.leastMissed(settledBefore())
+                ? routing.lowestLoss(state.settledBeforeNanos())
                 : routing.leastUseful(purpose == MeshMessage.Purpose.REPAIR ? 0 : NaradaSettings.MIN_DEGREE, state.now);
         if (least == null || (improvement && routing.loss(least) >= worth)) {
             return false;
         }
         drop(least);
         return true;
-    }
-
-    /**
-     * Returns the latest creation time of a link whose trial period has ended; see
-     * {@link NaradaSettings#TRIAL_REFRESHES}.
-     */
-    private long settledBefore() {
-        return state.now - NaradaSettings.TRIAL_REFRESHES * state.settings.refreshNanos();
     }
 }

@@ -35,7 +35,7 @@ final class MeshFailureDetector {
 
     /** Records that a member, which need not be a neighbour, has responded. */
     void onAlive(Known member) {
-        member.probedForLife = false;
+        member.livenessProbed = false;
         member.probesUnanswered = 0;
         Neighbour neighbour = state.neighbour(member);
         if (neighbour != null) {
@@ -55,8 +55,8 @@ final class MeshFailureDetector {
     }
 
     private void probe(Known member) {
-        if (!member.probedForLife) {
-            member.probedForLife = true;
+        if (!member.livenessProbed) {
+            member.livenessProbed = true;
             member.probesUnanswered = 0;
         } else {
             member.probesUnanswered++;
@@ -69,7 +69,7 @@ final class MeshFailureDetector {
     }
 
     private long dueNanos(Neighbour neighbour) {
-        return neighbour.member.probedForLife
+        return neighbour.member.livenessProbed
                 ? neighbour.member.probeSentNanos
                         + state.settings.queryTimeout().toNanos()
                 : neighbour.heardNanos + state.settings.neighbourTimeoutNanos();

@@ -294,18 +294,7 @@ public sealed interface MeshMessage extends TreeMessage {
 
     /** Whether the list is omitted, or has the given size and is strictly ascending, which excludes duplicates. */
     private static boolean isListOf(int size, List<NodeId> members) {
-        if (members.isEmpty()) {
-            return true;
-        }
-        if (members.size() != size) {
-            return false;
-        }
-        for (int i = 1; i < members.size(); i++) {
-            if (members.get(i - 1).compareTo(members.get(i)) >= 0) {
-                return false;
-            }
-        }
-        return true;
+        return members.isEmpty() || (members.size() == size && NodeId.areAscending(members));
     }
 
     /** One method per kind of message. */

@@ -1,17 +1,14 @@
 package dev.banyan.tree.narada;
 
-import dev.banyan.tree.protocol.Effect;
-import dev.banyan.tree.protocol.Effects;
+import dev.banyan.tree.protocol.BuilderState;
 import dev.banyan.tree.protocol.NodeId;
-import dev.banyan.tree.protocol.TreeProtocol;
 import java.time.Duration;
-import java.util.List;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/** The state shared by the components of {@link Narada}, including the current time and the pending effects. */
-final class MeshState {
+/** The state shared by the components of {@link Narada}. */
+final class MeshState extends BuilderState {
     /** The time for which changes are batched before they are sent ahead of the periodic refresh. */
     private static final Duration UPDATE_DELAY = Duration.ofMillis(500);
 
@@ -24,38 +21,30 @@ final class MeshState {
      */
     private static final int NEAR_LINKS = 3;
 
-    static final long NEVER = TreeProtocol.NEVER;
     /** Longer round-trip times are discarded as implausible. */
     private static final long MAX_RTT_NANOS = 60_000_000_000L;
     /** The utility of a link to a member for which {@link #isNear} is true. */
-    static final double PRICELESS = Double.POSITIVE_INFINITY;
+    static final double NEAR_UTILITY = Double.POSITIVE_INFINITY;
 
-    final NodeId self;
     final NaradaSettings settings;
-    final RandomGenerator random;
     final Members members;
     /** The links by peer: at most {@link NaradaSettings#MAX_DEGREE}, and as many again to leaving members. */
     final TreeMap<NodeId, Neighbour> neighbours = new TreeMap<>();
 
     final Counters counters = new Counters();
 
-    List<NodeId> contacts = List.of();
-    long now;
     /** Whether this member is leaving the group. */
     boolean leaving;
 
     boolean routesDue;
-    boolean offersDue;
     /** The time of the next routing update that a change has triggered ahead of the periodic one, or NEVER. */
     long updateAtNanos = NEVER;
 
-    private final Effects<Effect> effects = new Effects<>();
     private int nonce;
 
     MeshState(NodeId self, NaradaSettings settings, RandomGenerator random) {
-        this.self = self;
+        super(self, random);
         this.settings = settings;
-        this.random = random;
         this.members = new Members(this);
     }
 
@@ -68,20 +57,6 @@ final class MeshState {
         long dropped;
         long deaths;
         long repairs;
-    }
-
-    void send(NodeId to, MeshMessage message) {
-        if (!to.equals(self)) {
-            effects.add(new Effect.Send(to, message));
-        }
-    }
-
-    void emit(Effect effect) {
-        effects.add(effect);
-    }
-
-    List<Effect> takeEffects() {
-        return effects.take();
     }
 
     @Nullable
@@ -98,6 +73,11 @@ final class MeshState {
             }
         }
         return degree;
+    }
+
+    /** Returns the latest creation time of a link that has passed its {@link NaradaSettings#TRIAL_REFRESHES}. */
+    long settledBeforeNanos() {
+        return now - NaradaSettings.TRIAL_REFRESHES * settings.refreshNanos();
     }
 
     /** Whether the candidate is among the {@link #NEAR_LINKS} nearest live members, by known round-trip times. */
@@ -147,10 +127,5 @@ final class MeshState {
         member.probeNonce = ++nonce;
         member.probeSentNanos = now;
         send(member.id, new MeshMessage.Probe(member.probeNonce, withCosts, members.digest()));
-    }
-
-    /** Returns a random 0.9 to 1.1 times the duration, so that the timers of members do not synchronise. */
-    long jittered(long nanos) {
-        return nanos - nanos / 10 + (long) (random.nextDouble() * (nanos / 5.0));
     }
 }

@@ -1,6 +1,7 @@
 package dev.banyan.tree.narada;
 
 import dev.banyan.tree.protocol.BuilderInputs;
+import dev.banyan.tree.protocol.BuilderPeer;
 import dev.banyan.tree.protocol.Effect;
 import dev.banyan.tree.protocol.Input;
 import dev.banyan.tree.protocol.NodeId;
@@ -19,7 +20,6 @@ public final class Narada implements TreeProtocol {
     private final Improvement improvement;
     private final MeshFailureDetector failure;
     private final Repair repair;
-    private final Offers offers;
     private final Mail mail = new Mail();
     private final Inputs inputs = new Inputs();
     private boolean started;
@@ -39,7 +39,6 @@ public final class Narada implements TreeProtocol {
         improvement = new Improvement(state, mesh, routing);
         failure = new MeshFailureDetector(state, mesh);
         repair = new Repair(state, mesh);
-        offers = new Offers(state);
     }
 
     @Override
@@ -51,7 +50,7 @@ public final class Narada implements TreeProtocol {
         input.accept(inputs);
         recomputeIfDue();
         if (state.offersDue && !state.leaving) {
-            offers.emitIfChanged();
+            offerCandidates();
         }
         return state.takeEffects();
     }
@@ -95,6 +94,25 @@ public final class Narada implements TreeProtocol {
     public NaradaStats stats() {
         MeshState.Counters c = state.counters;
         return new NaradaStats(c.malformed, c.outdated, c.beyondLimit, c.added, c.dropped, c.deaths, c.repairs);
+    }
+
+    /** Offers the neighbours and then the nearest other members as candidate parents. */
+    private void offerCandidates() {
+        state.offersDue = false;
+        List<Known> candidates = new ArrayList<>();
+        List<Known> others = new ArrayList<>();
+        for (Known member : state.members.listed()) {
+            if (member.isLiving() && member != state.members.self() && member.roundTripNanos() > 0) {
+                (state.neighbour(member) == null ? others : candidates).add(member);
+            }
+        }
+        candidates.sort(BuilderPeer.NEAREST_FIRST);
+        others.sort(BuilderPeer.NEAREST_FIRST);
+        candidates.addAll(others);
+        // There may be no candidates while this member has no links. Keep the previous offer in that case.
+        if (!candidates.isEmpty()) {
+            state.offer(candidates);
+        }
     }
 
     private boolean isLeft() {
@@ -142,10 +160,10 @@ public final class Narada implements TreeProtocol {
 
     private void beat() {
         if (state.now - nextRefreshNanos > 2 * state.settings.refreshNanos()) {
-            repair.forgetSilence();
+            repair.restartTimeouts();
         }
         nextRefreshNanos = state.now + state.jittered(state.settings.refreshNanos());
-        state.members.forgetGone();
+        state.members.expireTombstones();
         state.members.listChanged();
         if (!state.leaving) {
             repair.beat();
@@ -155,12 +173,12 @@ public final class Narada implements TreeProtocol {
     }
 
     private void received(NodeId from, TreeMessage message) {
-        if (!(message instanceof MeshMessage said) || !started || from.equals(state.self)) {
+        if (!(message instanceof MeshMessage typed) || !started || from.equals(state.self)) {
             return;
         }
         // Allow twice the member limit, because a list also names the members that have just left.
-        if (said.isWithin(2 * state.settings.memberLimit())) {
-            said.accept(from, mail);
+        if (typed.isWithin(2 * state.settings.memberLimit())) {
+            typed.accept(from, mail);
             timers();
         } else {
             state.counters.malformed++;
@@ -247,42 +265,36 @@ public final class Narada implements TreeProtocol {
 
     private final class Inputs extends BuilderInputs {
         @Override
-        public Boolean contactsChanged(Input.ContactsChanged input) {
+        public void contactsChanged(Input.ContactsChanged input) {
             Narada.this.contactsChanged(input.oldestFirst());
-            return true;
         }
 
         @Override
-        public Boolean received(Input.Received input) {
+        public void received(Input.Received input) {
             Narada.this.received(input.from(), input.message());
-            return true;
         }
 
         @Override
-        public Boolean tick(Input.Tick input) {
+        public void tick(Input.Tick input) {
             timers();
-            return true;
         }
 
         @Override
-        public Boolean linkClosed(Input.LinkClosed input) {
+        public void linkClosed(Input.LinkClosed input) {
             Narada.this.linkClosed(input.peer(), input.processGone());
-            return true;
         }
 
         @Override
-        public Boolean rttMeasured(Input.RttMeasured input) {
+        public void rttMeasured(Input.RttMeasured input) {
             Known member = state.members.find(input.peer());
             if (member != null) {
                 state.sample(member, input.rttNanos());
             }
-            return true;
         }
 
         @Override
-        public Boolean leaveRequested(Input.LeaveRequested input) {
+        public void leaveRequested(Input.LeaveRequested input) {
             leave();
-            return true;
         }
     }
 }

@@ -3,7 +3,7 @@ package dev.banyan.tree.narada;
 /** The state of one link, and of the member at its other end. */
 final class Neighbour {
     /** A link's cost is updated only if its delay changes by more than a tenth. This keeps routes stable. */
-    private static final int WORTH_FOLLOWING_PART = 10;
+    private static final int CHANGE_DIVISOR = 10;
 
     final Known member;
     final long sinceNanos;
@@ -15,7 +15,7 @@ final class Neighbour {
     /** Whether the neighbour is leaving the group, and the digest of its member list as of its last refresh. */
     boolean leaving;
 
-    int toldDigest;
+    int reportedDigest;
     /** The neighbour's last advertised routes; empty until its first refresh. */
     PathVector vector = PathVector.EMPTY;
 
@@ -33,7 +33,7 @@ final class Neighbour {
     /** Returns the one-way delay of the link, or 0 if it has not been measured yet. */
     int linkMicros() {
         int measured = member.directMicros();
-        if (linkMicros == 0 || Math.abs(measured - linkMicros) > linkMicros / WORTH_FOLLOWING_PART) {
+        if (linkMicros == 0 || Math.abs(measured - linkMicros) > linkMicros / CHANGE_DIVISOR) {
             linkMicros = measured;
             linkCost = settings.linkCost(measured);
         }

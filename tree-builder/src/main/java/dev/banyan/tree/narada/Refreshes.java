@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 final class Refreshes {
     private static final int SEQUENCES_KEPT = 16;
     /** The number of refreshes that announce a member's death or departure, so that a lost refresh does no harm. */
-    private static final int GONE_SAID = 4;
+    private static final int GONE_ANNOUNCEMENTS = 4;
 
     private final MeshState state;
     private final Mesh mesh;
@@ -46,7 +46,7 @@ final class Refreshes {
         List<MeshMessage.Gone> gone = gone();
         int degree = state.degree();
         for (Neighbour neighbour : state.neighbours.values()) {
-            boolean same = neighbour.sequenceHeard != 0 && neighbour.toldDigest == digest;
+            boolean same = neighbour.sequenceHeard != 0 && neighbour.reportedDigest == digest;
             int hold = neighbour.sequenceHeard == 0
                     ? 0
                     : (int) Math.min(Integer.MAX_VALUE, (state.now - neighbour.sequenceHeardNanos) / 1000);
@@ -80,16 +80,16 @@ final class Refreshes {
         if (!state.neighbours.containsKey(from)) {
             return;
         }
-        Known[] told = told(neighbour, refresh);
-        if (told == null) {
+        Known[] destinations = destinations(neighbour, refresh);
+        if (destinations == null) {
             state.counters.outdated++;
             state.updateSoon();
             return;
         }
-        for (int i = 0; i < told.length; i++) {
-            state.members.rumour(told[i], refresh.routes().get(i).sequence());
+        for (int i = 0; i < destinations.length; i++) {
+            state.members.onGossip(destinations[i], refresh.routes().get(i).sequence());
         }
-        neighbour.vector = PathVector.of(refresh.digest(), told, refresh.routes());
+        neighbour.vector = PathVector.of(refresh.digest(), destinations, refresh.routes());
         state.routesDue = true;
     }
 
@@ -98,10 +98,10 @@ final class Refreshes {
         neighbour.heardNanos = state.now;
         neighbour.member.degree = refresh.degree();
         neighbour.leaving |= refresh.leaving();
-        neighbour.toldDigest = refresh.digest();
+        neighbour.reportedDigest = refresh.digest();
         neighbour.sequenceHeard = refresh.sequence();
         neighbour.sequenceHeardNanos = state.now;
-        state.members.rumour(neighbour.member, refresh.sequence());
+        state.members.onGossip(neighbour.member, refresh.sequence());
         for (int i = 0; i < SEQUENCES_KEPT; i++) {
             if (refresh.echo() != 0 && sequences[i] == refresh.echo()) {
                 state.sample(neighbour.member, state.now - sentNanos[i] - refresh.holdMicros() * 1000L);
@@ -113,9 +113,9 @@ final class Refreshes {
      * Returns the members to which the refresh's routes lead. If the refresh omits its member list, the result is null
      * unless the digest matches this member's list or the neighbour's previous one.
      */
-    private Known @Nullable [] told(Neighbour neighbour, MeshMessage.Refresh refresh) {
+    private Known @Nullable [] destinations(Neighbour neighbour, MeshMessage.Refresh refresh) {
         if (!refresh.members().isEmpty()) {
-            return refresh.members().stream().map(state.members::meet).toArray(Known[]::new);
+            return refresh.members().stream().map(state.members::getOrAdd).toArray(Known[]::new);
         }
         int size = refresh.routes().size();
         if (refresh.digest() == state.members.digest() && size == state.members.listed().length) {
@@ -148,8 +148,10 @@ final class Refreshes {
     private List<MeshMessage.Gone> gone() {
         List<MeshMessage.Gone> gone = new ArrayList<>();
         for (Known member : state.members.all()) {
-            if (member.isGone() && member.goneSaid < GONE_SAID && gone.size() < state.settings.memberLimit()) {
-                member.goneSaid++;
+            if (member.isGone()
+                    && member.goneAnnouncements < GONE_ANNOUNCEMENTS
+                    && gone.size() < state.settings.memberLimit()) {
+                member.goneAnnouncements++;
                 gone.add(new MeshMessage.Gone(member.id, member.sequence, member.standing == Known.Standing.LEFT));
             }
         }

@@ -24,66 +24,67 @@ final class Repair {
 
     /** Checks the suspected members. Called once per refresh interval. */
     void beat() {
-        List<Known> doubted = doubted();
-        int size = doubted.size();
-        while (!doubted.isEmpty() && state.now - doubted.get(0).doubtedNanos >= state.settings.memberTimeoutNanos()) {
-            check(doubted.remove(0));
+        List<Known> suspects = suspects();
+        int size = suspects.size();
+        while (!suspects.isEmpty()
+                && state.now - suspects.get(0).suspectedNanos >= state.settings.memberTimeoutNanos()) {
+            check(suspects.remove(0));
         }
-        if (!doubted.isEmpty() && happens(size)) {
-            check(doubted.get(0));
+        if (!suspects.isEmpty() && happens(size)) {
+            check(suspects.get(0));
         }
-        lookForStrangers();
+        checkUnknownContacts();
     }
 
     /** Restarts all failure timeouts after this member's process has stalled, since silence then proves nothing. */
-    void forgetSilence() {
+    void restartTimeouts() {
         for (Known member : state.members.all()) {
             member.freshNanos = state.now;
-            member.doubtedNanos = MeshState.NEVER;
+            member.suspectedNanos = MeshState.NEVER;
         }
         for (Neighbour neighbour : state.neighbours.values()) {
             neighbour.heardNanos = state.now;
         }
     }
 
-    private List<Known> doubted() {
-        List<Known> doubted = new ArrayList<>();
+    private List<Known> suspects() {
+        List<Known> suspects = new ArrayList<>();
         for (Known member : state.members.listed()) {
             if (!member.isLiving() || member == state.members.self() || state.neighbour(member) != null) {
                 continue;
             }
             boolean silent = state.now - member.freshNanos > state.settings.memberTimeoutNanos();
-            if (silent && member.doubtedNanos == MeshState.NEVER) {
-                member.doubtedNanos = state.now;
+            if (silent && member.suspectedNanos == MeshState.NEVER) {
+                member.suspectedNanos = state.now;
             }
-            if (member.doubtedNanos != MeshState.NEVER && !mesh.isAsking(member)) {
-                doubted.add(member);
+            if (member.suspectedNanos != MeshState.NEVER && !mesh.isAsking(member)) {
+                suspects.add(member);
             }
         }
-        doubted.sort(Comparator.comparingLong(member -> member.doubtedNanos));
-        return doubted;
+        suspects.sort(Comparator.comparingLong(member -> member.suspectedNanos));
+        return suspects;
     }
 
     private void check(Known member) {
         // Restart the suspicion, so that other suspects come first if this one responds but refuses the link.
-        member.doubtedNanos = state.now;
+        member.suspectedNanos = state.now;
         mesh.request(member, MeshMessage.Purpose.REPAIR);
     }
 
     /** Occasionally requests a link to a contact that is not a live member: it is new, partitioned, or has failed. */
-    private void lookForStrangers() {
+    private void checkUnknownContacts() {
         if (state.members.isFull()) {
             return;
         }
-        List<NodeId> strangers = new ArrayList<>();
+        List<NodeId> unknown = new ArrayList<>();
         for (NodeId contact : state.contacts) {
             Known member = state.members.find(contact);
             if (member == null || member.isGone()) {
-                strangers.add(contact);
+                unknown.add(contact);
             }
         }
-        if (!strangers.isEmpty() && happens(strangers.size())) {
-            NodeId chosen = strangers.get(state.random.nextInt(strangers.size()));
+        if (!unknown.isEmpty() && happens(unknown.size())) {
+            NodeId chosen = unknown.get(state.random.nextInt(unknown.size()));
             Known member = state.members.find(chosen);
             mesh.request(
                     member == null ? new Known(chosen, NaradaSettings.RTT_SAMPLES) : member,

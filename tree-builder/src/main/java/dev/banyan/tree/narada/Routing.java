@@ -38,7 +38,7 @@ final class Routing {
         state.members.self().cost = 0;
         for (Neighbour neighbour : state.neighbours.values()) {
             if (neighbour.linkMicros() > 0) {
-                offerWaysOver(neighbour);
+                offerRoutesOver(neighbour);
             }
         }
         for (int i = 0; i < listed.length; i++) {
@@ -53,8 +53,8 @@ final class Routing {
         return to.via == null ? null : to.via.member;
     }
 
-    private void offerWaysOver(Neighbour neighbour) {
-        offerWay(neighbour, neighbour.member, -1, neighbour.linkCost() + (neighbour.leaving ? transientCost(0) : 0));
+    private void offerRoutesOver(Neighbour neighbour) {
+        offerRoute(neighbour, neighbour.member, -1, neighbour.linkCost() + (neighbour.leaving ? transientCost(0) : 0));
         PathVector vector = neighbour.vector;
         for (int i = 0; i < vector.size(); i++) {
             Known to = vector.members[i];
@@ -64,12 +64,12 @@ final class Routing {
             // Inspect the hops only if the lower bound shows that the route may be the cheapest.
             int cost = isCheaper(leastCostOver(neighbour, i), to.cost) ? costOver(neighbour, i) : MeshMessage.NO_ROUTE;
             if (cost != MeshMessage.NO_ROUTE) {
-                offerWay(neighbour, to, i, cost);
+                offerRoute(neighbour, to, i, cost);
             }
         }
     }
 
-    private static void offerWay(Neighbour neighbour, Known to, int position, int cost) {
+    private static void offerRoute(Neighbour neighbour, Known to, int position, int cost) {
         if (isCheaper(cost, to.cost)) {
             int beyond = position < 0 ? 0 : neighbour.vector.delaysMicros[position];
             to.cost = cost;
@@ -210,11 +210,11 @@ final class Routing {
      * @param settledBeforeNanos links that were created after this time are kept
      */
     @Nullable
-    Neighbour leastMissed(long settledBeforeNanos) {
+    Neighbour lowestLoss(long settledBeforeNanos) {
         Neighbour least = null;
         double leastLoss = Double.MAX_VALUE;
         for (Neighbour neighbour : state.neighbours.values()) {
-            if (mayGo(neighbour, NaradaSettings.MIN_DEGREE, settledBeforeNanos)) {
+            if (mayDrop(neighbour, NaradaSettings.MIN_DEGREE, settledBeforeNanos)) {
                 double loss = loss(neighbour);
                 if (loss < leastLoss) {
                     least = neighbour;
@@ -225,7 +225,7 @@ final class Routing {
         return least;
     }
 
-    private boolean mayGo(Neighbour neighbour, int leastDegreeThere, long settledBeforeNanos) {
+    private boolean mayDrop(Neighbour neighbour, int leastDegreeThere, long settledBeforeNanos) {
         return !neighbour.leaving
                 && !state.isNear(neighbour.member)
                 && neighbour.member.degree > leastDegreeThere
@@ -244,7 +244,7 @@ final class Routing {
         Neighbour least = null;
         int leastCost = Integer.MAX_VALUE;
         for (Neighbour neighbour : state.neighbours.values()) {
-            if (mayGo(neighbour, leastDegreeThere, settledBeforeNanos)) {
+            if (mayDrop(neighbour, leastDegreeThere, settledBeforeNanos)) {
                 int cost = consensusCost(neighbour);
                 if (cost < leastCost) {
                     least = neighbour;

@@ -199,7 +199,7 @@ final class Cluster {
         return heardNanos[index];
     }
 
-    void forgetSilence() {
+    void restartTimeouts() {
         awaitAll();
         leaderHeardNanos = state.now;
     }

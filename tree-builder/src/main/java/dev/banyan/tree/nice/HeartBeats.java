@@ -15,7 +15,7 @@ import java.util.Optional;
  */
 final class HeartBeats {
     /** A distance is sent before the next full heartbeat if it has changed by more than a tenth. */
-    private static final int WORTH_SENDING_PART = 10;
+    private static final int CHANGE_DIVISOR = 10;
 
     private final NiceState state;
     private final Join join;
@@ -184,7 +184,7 @@ final class HeartBeats {
             return true;
         }
         for (int i = 0; i < row.length; i++) {
-            if (Math.abs(sent[i] - row[i]) > sent[i] / WORTH_SENDING_PART) {
+            if (Math.abs(sent[i] - row[i]) > sent[i] / CHANGE_DIVISOR) {
                 return true;
             }
         }

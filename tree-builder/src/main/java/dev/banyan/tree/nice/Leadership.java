@@ -42,18 +42,18 @@ final class Leadership {
     /** Handles a leader's heartbeat. Returns true if it came from the known leader, so that no timer has changed. */
     boolean onLeaderHeartBeat(NodeId from, NiceMessage.LeaderHeartBeat beat) {
         int layer = beat.pulse().layer();
-        boolean names = beat.members().contains(state.self);
+        boolean includesSelf = beat.members().contains(state.self);
         if (layer < state.layers.size()) {
             Cluster cluster = state.layers.get(layer);
             if (cluster.leader.equals(from)) {
-                fromOwnLeader(cluster, from, beat, names);
+                fromOwnLeader(cluster, from, beat, includesSelf);
                 return true;
-            } else if (names) {
+            } else if (includesSelf) {
                 fromOtherLeader(cluster, from, beat);
             } else {
                 heartBeats.onHeartBeat(from, beat.pulse());
             }
-        } else if (names) {
+        } else if (includesSelf) {
             if (join.wants(layer)) {
                 join.stop();
                 Cluster cluster = new Cluster(state, layer, from, beat.term(), beat.members());
@@ -85,11 +85,11 @@ final class Leadership {
             upper.announceSoon(0);
             heartBeats.measureUnknown(upper);
         }
-        lookAbove(transfer.above());
+        joinAbove(transfer.above());
     }
 
     /** Makes a new leader join the given super-cluster or, if there is none, ask the rendezvous where to join. */
-    void lookAbove(Optional<ClusterRoster> above) {
+    void joinAbove(Optional<ClusterRoster> above) {
         if (above.isPresent()) {
             join.start(state.layers.size(), above);
         } else {
@@ -105,7 +105,7 @@ final class Leadership {
         }
         Cluster cluster = state.layers.get(layer);
         if (!cluster.isLed()) {
-            tellAll(cluster, cluster.members());
+            announceRemoval(cluster, cluster.members());
             state.truncate(layer);
         } else if (cluster.size() == 1) {
             leaveFrom(layer + 1);
@@ -114,18 +114,18 @@ final class Leadership {
             cluster.refreshOwnRow();
             List<NodeId> rest = cluster.without(state.self);
             handOver(layer, cluster.centreWithout(state.self), false);
-            tellAll(cluster, rest);
+            announceRemoval(cluster, rest);
         }
     }
 
-    private void fromOwnLeader(Cluster cluster, NodeId from, NiceMessage.LeaderHeartBeat beat, boolean names) {
-        if (!beat.members().isEmpty() && !names) {
+    private void fromOwnLeader(Cluster cluster, NodeId from, NiceMessage.LeaderHeartBeat beat, boolean includesSelf) {
+        if (!beat.members().isEmpty() && !includesSelf) {
             state.counters.outdated++;
             return;
         }
         cluster.leaderHeard();
         cluster.term = Math.max(cluster.term, beat.term());
-        if (names) {
+        if (includesSelf) {
             heartBeats.adopt(cluster, beat);
         }
         heartBeats.takePulse(cluster, from, beat.pulse());
@@ -155,10 +155,10 @@ final class Leadership {
 
     /** Yields to the winner of a conflict: asks it to admit the members that it lacks, and leaves the upper layers. */
     private void stepDown(Cluster cluster, NodeId to, NiceMessage.LeaderHeartBeat beat) {
-        List<NodeId> unnamed = new ArrayList<>(cluster.members());
-        unnamed.removeAll(beat.members());
-        if (!unnamed.isEmpty()) {
-            state.send(to, new NiceMessage.MergeRequest(cluster.layer, cluster.term, unnamed));
+        List<NodeId> missing = new ArrayList<>(cluster.members());
+        missing.removeAll(beat.members());
+        if (!missing.isEmpty()) {
+            state.send(to, new NiceMessage.MergeRequest(cluster.layer, cluster.term, missing));
         }
         leaveFrom(cluster.layer + 1);
     }
@@ -232,7 +232,7 @@ final class Leadership {
         }
     }
 
-    private void tellAll(Cluster cluster, List<NodeId> members) {
+    private void announceRemoval(Cluster cluster, List<NodeId> members) {
         for (NodeId member : members) {
             state.send(member, new NiceMessage.Remove(cluster.layer));
         }

@@ -15,7 +15,7 @@ import java.util.random.RandomGenerator;
  * other classes of this package. The protocol pauses while the tree is idle ({@link Input.IdleChanged}).
  */
 public final class Nice implements TreeProtocol {
-    private static final int LONELY_FAILURES = 3;
+    private static final int FAILURES_BEFORE_FOUNDING = 3;
 
     /** After an idle period, joins are spread this many times as widely as heartbeats: they open many connections. */
     private static final int JOIN_SPREAD_FACTOR = 10;
@@ -39,7 +39,7 @@ public final class Nice implements TreeProtocol {
     /** The cached earliest timer. Recomputing it after every message would cost more than handling most messages. */
     private long wakeNanos = NEVER;
     /** Whether {@link #wakeNanos} is still valid after the {@link Input} that is being handled. */
-    private boolean timersStand;
+    private boolean timersUnchanged;
 
     /**
      * Creates a member that starts with its first non-empty list of contacts.
@@ -65,16 +65,12 @@ public final class Nice implements TreeProtocol {
             return List.of();
         }
         state.now = nowNanos;
-        timersStand = false;
-        if (input instanceof Input.Received received) {
-            received(received.from(), received.message());
-        } else {
-            input.accept(inputs);
-        }
+        timersUnchanged = false;
+        input.accept(inputs);
         if (state.offersDue) {
             offers.emitIfChanged();
         }
-        if (!timersStand) {
+        if (!timersUnchanged) {
             wakeNanos = started && !left ? earliestTimer() : NEVER;
         }
         return state.takeEffects();
@@ -120,7 +116,7 @@ public final class Nice implements TreeProtocol {
             }
         }
         if (state.isRendezvous() && state.layers.isEmpty() && (!sameRendezvous || contacts.size() == 1)) {
-            formAlone();
+            foundCluster();
         }
         if (!sameRendezvous) {
             rendezvous.rendezvousChanged();
@@ -128,7 +124,7 @@ public final class Nice implements TreeProtocol {
         timers();
     }
 
-    private void formAlone() {
+    private void foundCluster() {
         join.stop();
         state.layers.add(new Cluster(state, 0, state.self, 0, List.of()));
         rendezvous.pollNow();
@@ -138,9 +134,9 @@ public final class Nice implements TreeProtocol {
         if (!started) {
             return;
         }
-        if (state.isRendezvous() && state.layers.isEmpty() && join.failures() >= LONELY_FAILURES) {
+        if (state.isRendezvous() && state.layers.isEmpty() && join.failures() >= FAILURES_BEFORE_FOUNDING) {
             // All others join through this member, and its own joins keep failing, so it founds a cluster.
-            formAlone();
+            foundCluster();
         }
         if (!state.idle && state.now >= nextBeatNanos) {
             beat();
@@ -158,7 +154,7 @@ public final class Nice implements TreeProtocol {
             state.overload.add(state.now);
         }
         if (lateNanos > 2 * state.settings.beatNanos() || state.now < graceEndsNanos) {
-            failure.forgetSilence();
+            failure.restartTimeouts();
         }
         nextBeatNanos = state.now + state.jittered(state.settings.beatNanos());
         state.peers.beat(state.layers);
@@ -179,8 +175,8 @@ public final class Nice implements TreeProtocol {
         }
         if (nice.isWithin(limits)) {
             nice.accept(from, mail);
-            timersStand &= state.now < wakeNanos;
-            if (!timersStand) {
+            timersUnchanged &= state.now < wakeNanos;
+            if (!timersUnchanged) {
                 timers();
             }
         } else {
@@ -207,7 +203,7 @@ public final class Nice implements TreeProtocol {
             nextBeatNanos = state.now + (long) (state.random.nextDouble() * spreadNanos);
             // Suspect no peer for a while, because peers resume at different times and have to reconnect.
             graceEndsNanos = state.now + 2 * spreadNanos;
-            failure.forgetSilence();
+            failure.restartTimeouts();
             heartBeats.resume();
             join.resume(JOIN_SPREAD_FACTOR * spreadNanos);
             rendezvous.pollNow();
@@ -223,18 +219,18 @@ public final class Nice implements TreeProtocol {
         @Override
         public void heartBeat(NodeId from, NiceMessage.HeartBeat message) {
             heartBeats.onHeartBeat(from, message.pulse());
-            timersStand = true;
+            timersUnchanged = true;
         }
 
         @Override
         public void leaderHeartBeat(NodeId from, NiceMessage.LeaderHeartBeat message) {
-            timersStand = leadership.onLeaderHeartBeat(from, message);
+            timersUnchanged = leadership.onLeaderHeartBeat(from, message);
         }
 
         @Override
         public void probe(NodeId from, NiceMessage.Probe message) {
             state.send(from, new NiceMessage.ProbeReply(message.nonce()));
-            timersStand = true;
+            timersUnchanged = true;
         }
 
         @Override
@@ -247,7 +243,7 @@ public final class Nice implements TreeProtocol {
                                 peer.gone = false;
                                 state.sample(peer, state.now - peer.probeSentNanos);
                                 peer.probeSentNanos = -1;
-                                timersStand = !join.isActive();
+                                timersUnchanged = !join.isActive();
                                 join.onProbed(from);
                             },
                             () -> state.counters.outdated++);
@@ -312,45 +308,38 @@ public final class Nice implements TreeProtocol {
 
     private final class Inputs extends BuilderInputs {
         @Override
-        public Boolean contactsChanged(Input.ContactsChanged input) {
+        public void contactsChanged(Input.ContactsChanged input) {
             Nice.this.contactsChanged(input.oldestFirst());
-            return true;
         }
 
         @Override
-        public Boolean received(Input.Received input) {
+        public void received(Input.Received input) {
             Nice.this.received(input.from(), input.message());
-            return true;
         }
 
         @Override
-        public Boolean tick(Input.Tick input) {
+        public void tick(Input.Tick input) {
             timers();
-            return true;
         }
 
         @Override
-        public Boolean linkClosed(Input.LinkClosed input) {
+        public void linkClosed(Input.LinkClosed input) {
             Nice.this.linkClosed(input.peer(), input.processGone());
-            return true;
         }
 
         @Override
-        public Boolean rttMeasured(Input.RttMeasured input) {
+        public void rttMeasured(Input.RttMeasured input) {
             state.peers.find(input.peer()).ifPresent(peer -> state.sample(peer, input.rttNanos()));
-            return true;
         }
 
         @Override
-        public Boolean idleChanged(Input.IdleChanged input) {
+        public void idleChanged(Input.IdleChanged input) {
             Nice.this.idleChanged(input.idle());
-            return true;
         }
 
         @Override
-        public Boolean leaveRequested(Input.LeaveRequested input) {
+        public void leaveRequested(Input.LeaveRequested input) {
             leave();
-            return true;
         }
     }
 }

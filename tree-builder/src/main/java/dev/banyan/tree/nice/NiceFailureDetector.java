@@ -37,8 +37,8 @@ final class NiceFailureDetector {
     }
 
     /** Restarts all failure timeouts after a stall or an idle period, in which silence indicates no failure. */
-    void forgetSilence() {
-        state.layers.forEach(Cluster::forgetSilence);
+    void restartTimeouts() {
+        state.layers.forEach(Cluster::restartTimeouts);
     }
 
     /** Takes over this member's highest cluster, or asks to be admitted to it again, if either is due. */
@@ -117,12 +117,12 @@ final class NiceFailureDetector {
     }
 
     private boolean isLeaderSilent(Cluster cluster) {
-        return state.now - cluster.leaderHeardNanos > state.patient(state.settings.peerTimeoutNanos());
+        return state.now - cluster.leaderHeardNanos > state.extendedNanos(state.settings.peerTimeoutNanos());
     }
 
     private boolean isSilent(Cluster cluster, int index) {
-        long patience = cluster.isLed() ? state.settings.peerTimeoutNanos() : state.settings.siblingTimeoutNanos();
-        return state.now - cluster.heardNanos(index) > state.patient(patience);
+        long timeoutNanos = cluster.isLed() ? state.settings.peerTimeoutNanos() : state.settings.siblingTimeoutNanos();
+        return state.now - cluster.heardNanos(index) > state.extendedNanos(timeoutNanos);
     }
 
     private void dropSilent(Cluster cluster) {
@@ -143,13 +143,13 @@ final class NiceFailureDetector {
         return alive;
     }
 
-    private void leaderLost(Cluster cluster, int patienceBeats) {
+    private void leaderLost(Cluster cluster, int extraBeats) {
         int index = cluster.indexOf(cluster.leader);
         if (index >= 0) {
             cluster.markDead(index);
         }
         cluster.refreshOwnRow();
-        long wait = state.patient((patienceBeats + ownRank(cluster)) * state.settings.beatNanos());
+        long wait = state.extendedNanos((extraBeats + ownRank(cluster)) * state.settings.beatNanos());
         cluster.takeoverAtNanos = state.now + wait;
     }
 
@@ -180,7 +180,7 @@ final class NiceFailureDetector {
         cluster.setMembers(alive(cluster));
         cluster.follow(state.self, cluster.term + 1);
         state.counters.takeovers++;
-        leadership.lookAbove(above.filter(roster -> !roster.members().isEmpty()));
+        leadership.joinAbove(above.filter(roster -> !roster.members().isEmpty()));
     }
 
     /**

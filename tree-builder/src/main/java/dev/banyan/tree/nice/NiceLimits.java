@@ -27,14 +27,6 @@ public record NiceLimits(int maxLayers, int maxMembers) {
 
     /** Whether the list is within the size limit and strictly ascending, which excludes duplicates. */
     public boolean members(List<NodeId> members) {
-        if (members.size() > maxMembers) {
-            return false;
-        }
-        for (int i = 1; i < members.size(); i++) {
-            if (members.get(i - 1).compareTo(members.get(i)) >= 0) {
-                return false;
-            }
-        }
-        return true;
+        return members.size() <= maxMembers && NodeId.areAscending(members);
     }
 }

@@ -1,51 +1,40 @@
 package dev.banyan.tree.nice;
 
 import dev.banyan.tree.latency.FalseAlarms;
-import dev.banyan.tree.protocol.Effect;
-import dev.banyan.tree.protocol.Effects;
+import dev.banyan.tree.protocol.BuilderState;
 import dev.banyan.tree.protocol.NodeId;
-import dev.banyan.tree.protocol.TreeProtocol;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
 
-/** The state shared by the components of {@link Nice}, including the current time and the pending effects. */
-final class NiceState {
+/** The state shared by the components of {@link Nice}. */
+final class NiceState extends BuilderState {
     /** The number of recent samples whose minimum is the round-trip time. */
     private static final int RTT_SAMPLES = 8;
 
-    static final long NEVER = TreeProtocol.NEVER;
     /** The number of send times kept for echoes. Each beat uses one per layer, and an echo may be several beats old. */
     private static final int SEQUENCES_KEPT = 64;
 
-    final NodeId self;
     final NiceSettings settings;
-    final RandomGenerator random;
     final PeerTable peers;
     final Counters counters = new Counters();
     /** This member's clusters, indexed by layer. It leads all of them except possibly the last. */
     final List<Cluster> layers = new ArrayList<>();
 
-    List<NodeId> contacts = List.of();
-    long now;
-    boolean offersDue;
-
     /** Whether the protocol is paused: this member sends no periodic heartbeats and suspects no peer. */
     boolean idle;
 
-    /** The timeout multiplier. It rises when a response arrives late or a timer fires late; see {@link #patient}. */
+    /** The timeout multiplier. It rises when a response arrives late or a timer fires late; see {@link #extendedNanos}. */
     final FalseAlarms overload = new FalseAlarms();
 
-    private final Effects<Effect> effects = new Effects<>();
     private final long[] sequenceSentNanos = new long[SEQUENCES_KEPT];
     private int sequence;
     private int nonce;
 
     NiceState(NodeId self, NiceSettings settings, RandomGenerator random) {
-        this.self = self;
+        super(self, random);
         this.settings = settings;
-        this.random = random;
         this.peers = new PeerTable(RTT_SAMPLES);
     }
 
@@ -59,20 +48,6 @@ final class NiceState {
         long takeovers;
         long moves;
         long walks;
-    }
-
-    void send(NodeId to, NiceMessage message) {
-        if (!to.equals(self)) {
-            effects.add(new Effect.Send(to, message));
-        }
-    }
-
-    void emit(Effect effect) {
-        effects.add(effect);
-    }
-
-    List<Effect> takeEffects() {
-        return effects.take();
     }
 
     Optional<NodeId> rendezvous() {
@@ -114,12 +89,12 @@ final class NiceState {
     }
 
     /** Returns a timeout or a pause, extended while this member or its peers are overloaded. */
-    long patient(long usualNanos) {
+    long extendedNanos(long usualNanos) {
         return overload.factor() * usualNanos;
     }
 
     long queryTimeoutNanos() {
-        return patient(settings.queryTimeout().toNanos());
+        return extendedNanos(settings.queryTimeout().toNanos());
     }
 
     int nextNonce() {
@@ -159,10 +134,5 @@ final class NiceState {
             peer.probeSentNanos = now;
             send(peer.id, new NiceMessage.Probe(peer.probeNonce));
         }
-    }
-
-    /** Returns a random 0.9 to 1.1 times the duration, so that the timers of members do not synchronise. */
-    long jittered(long nanos) {
-        return nanos - nanos / 10 + (long) (random.nextDouble() * (nanos / 5.0));
     }
 }

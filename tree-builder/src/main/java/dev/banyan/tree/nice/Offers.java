@@ -1,22 +1,14 @@
 package dev.banyan.tree.nice;
 
-import dev.banyan.tree.protocol.Candidate;
-import dev.banyan.tree.protocol.Effect;
+import dev.banyan.tree.protocol.BuilderPeer;
+import dev.banyan.tree.protocol.BuilderState;
 import java.util.ArrayList;
 import java.util.List;
 
-/**
- * Offers the live, measured members of this node's clusters and of the super-cluster of its highest one as candidate
- * parents. A new list is emitted only if the set changes, or a round-trip time changes by more than a tenth.
- */
+/** Offers the live, measured members of this node's clusters and of its last super-cluster as candidate parents. */
 final class Offers {
-    static final int CANDIDATE_LIMIT = 24;
-
-    private static final int WORTH_TELLING_PART = 10;
-
     private final NiceState state;
     private final List<Peer> gathered = new ArrayList<>();
-    private List<Peer> offered = new ArrayList<>();
     private long mark;
 
     Offers(NiceState state) {
@@ -26,23 +18,13 @@ final class Offers {
     void emitIfChanged() {
         state.offersDue = false;
         gather();
-        if (gathered.size() > CANDIDATE_LIMIT) {
-            gathered.sort(Offers::nearestFirst);
-            gathered.subList(CANDIDATE_LIMIT, gathered.size()).clear();
+        if (gathered.size() > BuilderState.CANDIDATE_LIMIT) {
+            gathered.sort(BuilderPeer.NEAREST_FIRST);
         }
-        // There are no candidates between leaving one cluster and joining another. Keep the previous list.
-        if (gathered.isEmpty() || !differs()) {
-            return;
+        // There are no candidates between leaving one cluster and joining another. Keep the previous offer.
+        if (!gathered.isEmpty()) {
+            state.offer(gathered);
         }
-        gathered.sort(Offers::nearestFirst);
-        offered.forEach(peer -> peer.offeredNanos = 0);
-        offered = new ArrayList<>(gathered);
-        List<Candidate> candidates = new ArrayList<>(offered.size());
-        for (Peer peer : offered) {
-            peer.offeredNanos = peer.rtt.minNanos();
-            candidates.add(new Candidate(peer.id, peer.offeredNanos));
-        }
-        state.emit(new Effect.OfferCandidates(candidates));
     }
 
     private void gather() {
@@ -65,23 +47,5 @@ final class Offers {
             peer.gatherMark = mark;
             gathered.add(peer);
         }
-    }
-
-    private boolean differs() {
-        if (gathered.size() != offered.size()) {
-            return true;
-        }
-        for (Peer peer : gathered) {
-            long moved = Math.abs(peer.rtt.minNanos() - peer.offeredNanos);
-            if (peer.offeredNanos == 0 || moved > peer.offeredNanos / WORTH_TELLING_PART) {
-                return true;
-            }
-        }
-        return false;
-    }
-
-    private static int nearestFirst(Peer a, Peer b) {
-        int order = Long.compare(a.rtt.minNanos(), b.rtt.minNanos());
-        return order != 0 ? order : a.id.compareTo(b.id);
     }
 }

@@ -1,11 +1,11 @@
 package dev.banyan.tree.nice;
 
 import dev.banyan.tree.latency.RttEstimate;
+import dev.banyan.tree.protocol.BuilderPeer;
 import dev.banyan.tree.protocol.NodeId;
 
 /** This member's measurements of one peer. */
-final class Peer {
-    final NodeId id;
+final class Peer extends BuilderPeer {
     final RttEstimate rtt;
     /** The sequence number (-1 if none) and the arrival time of the peer's last heartbeat. */
     int sequenceHeard = -1;
@@ -19,14 +19,17 @@ final class Peer {
     boolean gone;
     /** The beat in which this peer was last used; see {@link PeerTable}. */
     long usedBeat;
-    /** The peer's round-trip time in the last list that {@link Offers} emitted; 0 if it was not in that list. */
-    long offeredNanos;
     /** The last pass in which {@link Offers} collected this peer, which may be in several clusters. */
     long gatherMark;
 
     Peer(NodeId id, int rttSamples) {
-        this.id = id;
+        super(id);
         this.rtt = new RttEstimate(rttSamples);
+    }
+
+    @Override
+    public long roundTripNanos() {
+        return rtt.minNanos();
     }
 
     /** Round trip in microseconds, at least 1; 0 if unknown. */

@@ -16,7 +16,7 @@ final class PeerTable {
     private final int rttSamples;
     private long beat;
     /** No entry expires before this heartbeat round. */
-    private long nextForgettingBeat;
+    private long nextExpiryBeat;
 
     PeerTable(int rttSamples) {
         this.rttSamples = rttSamples;
@@ -48,7 +48,7 @@ final class PeerTable {
                 peer.usedBeat = beat;
             }
         }
-        if (beat >= nextForgettingBeat) {
+        if (beat >= nextExpiryBeat) {
             forget();
         }
     }
@@ -59,6 +59,6 @@ final class PeerTable {
         for (Peer peer : peers.values()) {
             leastUsed = Math.min(leastUsed, peer.usedBeat);
         }
-        nextForgettingBeat = leastUsed + KEEP_BEATS + 1;
+        nextExpiryBeat = leastUsed + KEEP_BEATS + 1;
     }
 }

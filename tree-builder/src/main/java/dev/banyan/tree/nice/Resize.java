@@ -16,7 +16,7 @@ import java.util.Optional;
 final class Resize {
     private static final int QUIET_BEATS = 2;
     /** After this many beats without change, an oversized cluster is split even if some distances are unknown. */
-    private static final int PATIENCE_BEATS = 4;
+    private static final int FORCED_SPLIT_BEATS = 4;
 
     private static final int MERGE_PAUSE_BEATS = 3;
 
@@ -46,7 +46,7 @@ final class Resize {
         int layer = request.layer();
         if (state.leads(layer)) {
             admit(state.layers.get(layer), from);
-        } else if (layer == state.layers.size() && growsFor(from)) {
+        } else if (layer == state.layers.size() && mayAddLayerFor(from)) {
             join.stop();
             List<NodeId> both = List.of(from);
             Cluster below = state.layers.get(layer - 1);
@@ -100,7 +100,7 @@ final class Resize {
         cluster.announceSoon(announceDelay());
     }
 
-    private boolean growsFor(NodeId from) {
+    private boolean mayAddLayerFor(NodeId from) {
         int layer = state.layers.size();
         // Of two leaders that both seek a cluster in the next layer, the one with the smaller ID founds it.
         boolean free = !join.isActive() || state.self.compareTo(from) < 0;
@@ -136,7 +136,7 @@ final class Resize {
         boolean isTop = cluster.layer == state.top();
         if (size > state.settings.maxRegularSize()) {
             boolean settled = cluster.quietBeats >= QUIET_BEATS && cluster.isComplete();
-            if (settled || cluster.quietBeats >= PATIENCE_BEATS || size >= 6 * NiceSettings.K) {
+            if (settled || cluster.quietBeats >= FORCED_SPLIT_BEATS || size >= 6 * NiceSettings.K) {
                 split(cluster);
             }
         } else if (isTop && size == 1 && cluster.layer > 0) {

@@ -1,6 +1,7 @@
 package dev.banyan.tree.planned;
 
 import dev.banyan.tree.latency.RttEstimate;
+import dev.banyan.tree.protocol.BuilderPeer;
 import dev.banyan.tree.protocol.NodeId;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -43,11 +44,8 @@ final class Peers {
     private static final long MAX_RTT_NANOS = 60_000_000_000L;
 
     /** The measurements and the probe state of one peer. */
-    static final class Peer {
-        final NodeId id;
+    static final class Peer extends BuilderPeer {
         final RttEstimate rtt;
-        /** The round-trip time with which the peer was last offered; 0 if it is not a candidate. */
-        long offeredNanos;
 
         private int nonce;
         private long sentNanos = PlanState.NEVER;
@@ -55,17 +53,15 @@ final class Peers {
         private int unanswered;
 
         private Peer(NodeId id, int samples) {
-            this.id = id;
+            super(id);
             this.rtt = new RttEstimate(samples);
         }
 
-        long rttNanos() {
+        @Override
+        public long roundTripNanos() {
             return rtt.minNanos();
         }
     }
-
-    static final Comparator<Peer> NEAREST_FIRST =
-            Comparator.comparingLong(Peer::rttNanos).thenComparing(peer -> peer.id);
 
     private final PlanState state;
     private final TreeMap<NodeId, Peer> peers = new TreeMap<>();
@@ -79,7 +75,7 @@ final class Peers {
 
     void start() {
         for (int i = 0; i < FIRST_PROBES; i++) {
-            probeSomebody();
+            probeRandomContact();
         }
         nextRoundNanos = state.now + state.jittered(PROBE_INTERVAL.toNanos());
     }
@@ -95,21 +91,21 @@ final class Peers {
         state.offersDue = true;
     }
 
-    /** Returns the planned peers whose round-trip time is known. */
-    List<Peer> plannedMeasured() {
-        List<Peer> measured = new ArrayList<>();
+    /** Offers the measured peers as candidate parents: the planned peers, and then the nearest others. */
+    void offerCandidates() {
+        state.offersDue = false;
+        List<Peer> candidates = new ArrayList<>();
         for (NodeId name : planned) {
             Peer peer = peers.get(name);
             if (peer != null && peer.rtt.isKnown()) {
-                measured.add(peer);
+                candidates.add(peer);
             }
         }
-        return measured;
-    }
-
-    /** Returns all peers whose round-trip time is known. */
-    List<Peer> measured() {
-        return peers.values().stream().filter(peer -> peer.rtt.isKnown()).toList();
+        candidates.addAll(peers.values().stream()
+                .filter(peer -> peer.rtt.isKnown() && !planned.contains(peer.id))
+                .sorted(BuilderPeer.NEAREST_FIRST)
+                .toList());
+        state.offer(candidates);
     }
 
     void tick() {
@@ -121,7 +117,7 @@ final class Peers {
         probePlanned();
         longestUnmeasured().ifPresent(peer -> probe(peer.id));
         for (int i = 0; i < PROBES_PER_ROUND; i++) {
-            probeSomebody();
+            probeRandomContact();
         }
         state.offersDue = true;
     }
@@ -188,11 +184,11 @@ final class Peers {
 
     private Optional<Peer> longestUnmeasured() {
         return peers.values().stream()
-                .filter(peer -> peer.offeredNanos != 0)
+                .filter(Peer::isOffered)
                 .min(Comparator.<Peer>comparingLong(peer -> peer.measuredNanos).thenComparing(peer -> peer.id));
     }
 
-    private void probeSomebody() {
+    private void probeRandomContact() {
         if (!state.contacts.isEmpty()) {
             probe(state.contacts.get(state.random.nextInt(state.contacts.size())));
         }
@@ -202,7 +198,7 @@ final class Peers {
         if (node.equals(state.self)) {
             return;
         }
-        Peer peer = meet(node);
+        Peer peer = getOrAdd(node);
         if (peer != null && peer.sentNanos == PlanState.NEVER) {
             peer.nonce = ++nonce;
             peer.sentNanos = state.now;
@@ -211,7 +207,7 @@ final class Peers {
     }
 
     /** Returns the peer's entry, creating it if necessary; null if the table is full and nothing can be evicted. */
-    private @Nullable Peer meet(NodeId node) {
+    private @Nullable Peer getOrAdd(NodeId node) {
         Peer known = peers.get(node);
         if (known != null) {
             return known;
@@ -232,7 +228,7 @@ final class Peers {
         TreeSet<NodeId> kept = new TreeSet<>(planned);
         return peers.values().stream()
                 .filter(peer -> peer.sentNanos == PlanState.NEVER && !kept.contains(peer.id))
-                .max(NEAREST_FIRST)
+                .max(BuilderPeer.NEAREST_FIRST)
                 .orElse(null);
     }
 }

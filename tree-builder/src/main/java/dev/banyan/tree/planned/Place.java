@@ -30,7 +30,7 @@ record Place(Optional<NodeId> parent, List<NodeId> alternatives) {
      * Whether both positions have the same parent and the same first alternative. The other alternatives matter less,
      * and change whenever a nearby member joins.
      */
-    boolean isMuchLike(Place other) {
+    boolean isSimilarTo(Place other) {
         return parent.equals(other.parent)
                 && alternatives.stream()
                         .findFirst()

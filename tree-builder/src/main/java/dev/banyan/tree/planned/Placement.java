@@ -1,6 +1,5 @@
 package dev.banyan.tree.planned;
 
-import dev.banyan.tree.protocol.Effect;
 import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.protocol.TreeEvent;
 import java.util.Optional;
@@ -107,7 +106,7 @@ final class Placement {
         take(Place.NONE);
         if (!refused) {
             refused = true;
-            state.emit(new Effect.Tell(new TreeEvent.GroupOutgrewBuilder(state.self, limit)));
+            state.tell(new TreeEvent.GroupOutgrewBuilder(state.self, limit));
         }
     }
 

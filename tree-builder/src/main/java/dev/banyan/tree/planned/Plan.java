@@ -57,7 +57,7 @@ final class Plan {
             limits.put(index, entry.member.slots());
         }
         forest = grow(new ForestRoster(index(root.get().id), limits));
-        relate(forest);
+        indexChildren(forest);
         return roster.entries().size() - fitting.size();
     }
 
@@ -142,7 +142,7 @@ final class Plan {
         return fresh.meanDelayNanos(STRIPE) < bound ? fresh : kept;
     }
 
-    private void relate(Forest planned) {
+    private void indexChildren(Forest planned) {
         children.clear();
         for (int member : planned.roster().members()) {
             int parent = planned.parent(STRIPE, member);

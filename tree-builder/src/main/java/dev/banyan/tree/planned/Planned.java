@@ -20,7 +20,6 @@ public final class Planned implements TreeProtocol {
     private final Peers peers;
     private final Placement placement;
     private final Planner planner;
-    private final Offers offers;
     private final Mail mail = new Mail();
     private final Inputs inputs = new Inputs();
     private boolean started;
@@ -36,7 +35,6 @@ public final class Planned implements TreeProtocol {
         peers = new Peers(state);
         placement = new Placement(state, peers);
         planner = new Planner(state, placement);
-        offers = new Offers(state, peers);
     }
 
     @Override
@@ -45,15 +43,19 @@ public final class Planned implements TreeProtocol {
         if (left) {
             return List.of();
         }
-        if (input.accept(inputs) && started && !left) {
+        input.accept(inputs);
+        return state.takeEffects();
+    }
+
+    private void advance() {
+        if (started) {
             peers.tick();
             placement.tick();
             planner.tick();
             if (state.offersDue) {
-                offers.emitIfChanged();
+                peers.offerCandidates();
             }
         }
-        return state.takeEffects();
     }
 
     @Override
@@ -90,11 +92,11 @@ public final class Planned implements TreeProtocol {
         return new PlannedStats(
                 c.malformed,
                 c.outdated,
-                c.unbelievable + state.vivaldi.rejectedCount(),
+                c.implausible + state.vivaldi.rejectedCount(),
                 c.beyondLimit,
                 c.unplaced,
                 c.plans,
-                c.placesTold);
+                c.placesSent);
     }
 
     private void follow(List<NodeId> contacts) {
@@ -114,11 +116,11 @@ public final class Planned implements TreeProtocol {
     }
 
     private void received(NodeId from, TreeMessage message) {
-        if (!(message instanceof PlanMessage said) || !started || from.equals(state.self)) {
+        if (!(message instanceof PlanMessage typed) || !started || from.equals(state.self)) {
             return;
         }
-        if (said.isPossible(from)) {
-            said.accept(from, mail);
+        if (typed.isPossible(from)) {
+            typed.accept(from, mail);
         } else {
             state.counters.malformed++;
         }
@@ -164,42 +166,41 @@ public final class Planned implements TreeProtocol {
 
     private final class Inputs extends BuilderInputs {
         @Override
-        public Boolean contactsChanged(Input.ContactsChanged input) {
+        public void contactsChanged(Input.ContactsChanged input) {
             follow(input.oldestFirst());
-            return true;
+            advance();
         }
 
         @Override
-        public Boolean received(Input.Received input) {
+        public void received(Input.Received input) {
             Planned.this.received(input.from(), input.message());
-            return true;
+            advance();
         }
 
         @Override
-        public Boolean tick(Input.Tick input) {
-            return true;
+        public void tick(Input.Tick input) {
+            advance();
         }
 
         @Override
-        public Boolean linkClosed(Input.LinkClosed input) {
+        public void linkClosed(Input.LinkClosed input) {
             if (input.processGone()) {
                 planner.forget(List.of(input.peer()));
                 peers.forget(List.of(input.peer()));
             }
-            return true;
+            advance();
         }
 
         @Override
-        public Boolean rttMeasured(Input.RttMeasured input) {
+        public void rttMeasured(Input.RttMeasured input) {
             peers.measured(input.peer(), input.rttNanos());
-            return true;
+            advance();
         }
 
         @Override
-        public Boolean leaveRequested(Input.LeaveRequested input) {
+        public void leaveRequested(Input.LeaveRequested input) {
             placement.bye();
             left = true;
-            return true;
         }
     }
 }

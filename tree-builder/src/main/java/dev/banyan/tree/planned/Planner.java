@@ -1,6 +1,5 @@
 package dev.banyan.tree.planned;
 
-import dev.banyan.tree.protocol.Effect;
 import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.protocol.TreeEvent;
 import java.time.Duration;
@@ -30,7 +29,7 @@ final class Planner {
     private long plannedNanos;
     private long planAtNanos = PlanState.NEVER;
     private long sweepAtNanos = PlanState.NEVER;
-    private boolean refusalTold;
+    private boolean refusalReported;
 
     Planner(PlanState state, Placement own) {
         this.state = state;
@@ -60,8 +59,8 @@ final class Planner {
     }
 
     void onHere(NodeId from, PlanMessage.Here here) {
-        if (!state.vivaldi.isBelievable(here.coordinate())) {
-            state.counters.unbelievable++;
+        if (!state.vivaldi.isPlausible(here.coordinate())) {
+            state.counters.implausible++;
             return;
         }
         if (!roster.contains(from) && !roster.hasRoom()) {
@@ -77,7 +76,7 @@ final class Planner {
             return;
         }
         if (entry.placedEpoch > here.epoch()) {
-            tell(entry);
+            sendPlace(entry);
         } else {
             state.send(from, new PlanMessage.Heard());
         }
@@ -95,7 +94,7 @@ final class Planner {
             if (roster.forgetSilent()) {
                 planSoon();
             }
-            refusalTold &= !roster.hasRoom();
+            refusalReported &= !roster.hasRoom();
             if (plan != null || !roster.entries().isEmpty()) {
                 sweepSoon();
             }
@@ -114,24 +113,24 @@ final class Planner {
         planAtNanos = state.now + RENEW_INTERVAL.toNanos();
         for (PlanRoster.Entry entry : roster.entries()) {
             Place next = current.of(entry.id);
-            boolean standing = entry.placedEpoch != 0
-                    && next.isMuchLike(entry.place)
+            boolean unchanged = entry.placedEpoch != 0
+                    && next.isSimilarTo(entry.place)
                     && entry.place.alternatives().stream().allMatch(roster::contains);
-            if (!standing) {
+            if (!unchanged) {
                 entry.place = next;
                 entry.placedEpoch = epoch;
-                tell(entry);
+                sendPlace(entry);
             }
         }
     }
 
-    private void tell(PlanRoster.Entry entry) {
+    private void sendPlace(PlanRoster.Entry entry) {
         PlanMessage.Placed placed =
                 new PlanMessage.Placed(entry.placedEpoch, entry.place.parent(), entry.place.alternatives());
         if (entry.id.equals(state.self)) {
             own.onPlaced(state.self, placed);
         } else {
-            state.counters.placesTold++;
+            state.counters.placesSent++;
             state.send(entry.id, placed);
         }
     }
@@ -140,9 +139,9 @@ final class Planner {
         state.counters.beyondLimit++;
         int limit = state.settings.memberLimit();
         state.send(from, new PlanMessage.Refused(limit));
-        if (!refusalTold) {
-            refusalTold = true;
-            state.emit(new Effect.Tell(new TreeEvent.GroupOutgrewBuilder(from, limit)));
+        if (!refusalReported) {
+            refusalReported = true;
+            state.tell(new TreeEvent.GroupOutgrewBuilder(from, limit));
         }
     }
 

@@ -1,69 +1,42 @@
 package dev.banyan.tree.protocol;
 
-/**
- * Base class for the input handlers of a tree builder. Each method returns whether the input concerned the builder. By
- * default, the inputs that are meant for {@code tree.attach} are ignored.
- */
-public abstract class BuilderInputs implements Input.Visitor<Boolean> {
+/** Base class for the input handlers of a tree builder. It ignores the inputs that are meant for the attachment. */
+public abstract class BuilderInputs implements Input.Visitor {
     protected BuilderInputs() {}
 
     @Override
-    public Boolean candidatesOffered(Input.CandidatesOffered input) {
-        return false;
-    }
+    public void candidatesOffered(Input.CandidatesOffered input) {}
 
     @Override
-    public Boolean linkOffered(Input.LinkOffered input) {
-        return false;
-    }
+    public void linkOffered(Input.LinkOffered input) {}
 
     @Override
-    public Boolean linkOpened(Input.LinkOpened input) {
-        return false;
-    }
+    public void linkOpened(Input.LinkOpened input) {}
 
     @Override
-    public Boolean linkSuspected(Input.LinkSuspected input) {
-        return false;
-    }
+    public void linkSuspected(Input.LinkSuspected input) {}
 
     @Override
-    public Boolean linkRecovered(Input.LinkRecovered input) {
-        return false;
-    }
+    public void linkRecovered(Input.LinkRecovered input) {}
 
     @Override
-    public Boolean movesHeld(Input.MovesHeld input) {
-        return false;
-    }
+    public void movesHeld(Input.MovesHeld input) {}
 
     @Override
-    public Boolean starved(Input.Starved input) {
-        return false;
-    }
+    public void starved(Input.Starved input) {}
 
     @Override
-    public Boolean activity(Input.Activity input) {
-        return false;
-    }
+    public void activity(Input.Activity input) {}
 
     @Override
-    public Boolean idleChanged(Input.IdleChanged input) {
-        return false;
-    }
+    public void idleChanged(Input.IdleChanged input) {}
 
     @Override
-    public Boolean siteLabelled(Input.SiteLabelled input) {
-        return false;
-    }
+    public void siteLabelled(Input.SiteLabelled input) {}
 
     @Override
-    public Boolean introduced(Input.Introduced input) {
-        return false;
-    }
+    public void introduced(Input.Introduced input) {}
 
     @Override
-    public Boolean natTested(Input.NatTested input) {
-        return false;
-    }
+    public void natTested(Input.NatTested input) {}
 }

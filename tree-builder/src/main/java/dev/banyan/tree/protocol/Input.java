@@ -2,12 +2,11 @@ package dev.banyan.tree.protocol;
 
 import java.util.List;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
 /** An input to a {@link TreeProtocol}. Each input is handled completely before the next. */
 public sealed interface Input {
     /** Dispatches on the kind of input. Adding a kind causes a compile error until every state machine handles it. */
-    <R extends @Nullable Object> R accept(Visitor<R> visitor);
+    void accept(Visitor visitor);
 
     /**
      * The contacts have changed. The first input of this kind also starts the state machine; a tree builder waits for a
@@ -19,24 +18,24 @@ public sealed interface Input {
         }
 
         @Override
-        public <R extends @Nullable Object> R accept(Visitor<R> visitor) {
-            return visitor.contactsChanged(this);
+        public void accept(Visitor visitor) {
+            visitor.contactsChanged(this);
         }
     }
 
     /** A message arrived, over the control channel or over the link to a tree neighbour. */
     record Received(NodeId from, TreeMessage message) implements Input {
         @Override
-        public <R extends @Nullable Object> R accept(Visitor<R> visitor) {
-            return visitor.received(this);
+        public void accept(Visitor visitor) {
+            visitor.received(this);
         }
     }
 
     /** The time requested by {@link TreeProtocol#nextWakeNanos} has been reached. A tick may also arrive early. */
     record Tick() implements Input {
         @Override
-        public <R extends @Nullable Object> R accept(Visitor<R> visitor) {
-            return visitor.tick(this);
+        public void accept(Visitor visitor) {
+            visitor.tick(this);
         }
     }
 
@@ -47,8 +46,8 @@ public sealed interface Input {
         }
 
         @Override
-        public <R extends @Nullable Object> R accept(Visitor<R> visitor) {
-            return visitor.candidatesOffered(this);
+        public void accept(Visitor visitor) {
+            visitor.candidatesOffered(this);
         }
     }
 
@@ -61,22 +60,17 @@ public sealed interface Input {
      * @param request the peer's slot request, if it has no reservation
      */
     record LinkOffered(NodeId peer, long reservation, Optional<TreeMessage> request) implements Input {
-        /** Creates the input for a peer that presents a reservation. */
-        public LinkOffered(NodeId peer, long reservation) {
-            this(peer, reservation, Optional.empty());
-        }
-
         @Override
-        public <R extends @Nullable Object> R accept(Visitor<R> visitor) {
-            return visitor.linkOffered(this);
+        public void accept(Visitor visitor) {
+            visitor.linkOffered(this);
         }
     }
 
     /** The tree link that this node dialled to the peer is open. */
     record LinkOpened(NodeId peer) implements Input {
         @Override
-        public <R extends @Nullable Object> R accept(Visitor<R> visitor) {
-            return visitor.linkOpened(this);
+        public void accept(Visitor visitor) {
+            visitor.linkOpened(this);
         }
     }
 
@@ -87,32 +81,32 @@ public sealed interface Input {
      */
     record LinkClosed(NodeId peer, String cause, boolean processGone) implements Input {
         @Override
-        public <R extends @Nullable Object> R accept(Visitor<R> visitor) {
-            return visitor.linkClosed(this);
+        public void accept(Visitor visitor) {
+            visitor.linkClosed(this);
         }
     }
 
     /** The tree link to the peer has been silent for so long that the peer may have failed. The link is still open. */
     record LinkSuspected(NodeId peer) implements Input {
         @Override
-        public <R extends @Nullable Object> R accept(Visitor<R> visitor) {
-            return visitor.linkSuspected(this);
+        public void accept(Visitor visitor) {
+            visitor.linkSuspected(this);
         }
     }
 
     /** Data has arrived again on a suspected tree link. */
     record LinkRecovered(NodeId peer) implements Input {
         @Override
-        public <R extends @Nullable Object> R accept(Visitor<R> visitor) {
-            return visitor.linkRecovered(this);
+        public void accept(Visitor visitor) {
+            visitor.linkRecovered(this);
         }
     }
 
     /** A round trip to a tree neighbour was measured on the link. */
     record RttMeasured(NodeId peer, long rttNanos) implements Input {
         @Override
-        public <R extends @Nullable Object> R accept(Visitor<R> visitor) {
-            return visitor.rttMeasured(this);
+        public void accept(Visitor visitor) {
+            visitor.rttMeasured(this);
         }
     }
 
@@ -122,8 +116,8 @@ public sealed interface Input {
      */
     record MovesHeld(boolean held) implements Input {
         @Override
-        public <R extends @Nullable Object> R accept(Visitor<R> visitor) {
-            return visitor.movesHeld(this);
+        public void accept(Visitor visitor) {
+            visitor.movesHeld(this);
         }
     }
 
@@ -136,16 +130,16 @@ public sealed interface Input {
     record Activity(boolean lasting) implements Input {
 
         @Override
-        public <R extends @Nullable Object> R accept(Visitor<R> visitor) {
-            return visitor.activity(this);
+        public void accept(Visitor visitor) {
+            visitor.activity(this);
         }
     }
 
     /** The node has become starved, or has recovered. */
     record Starved(boolean starved) implements Input {
         @Override
-        public <R extends @Nullable Object> R accept(Visitor<R> visitor) {
-            return visitor.starved(this);
+        public void accept(Visitor visitor) {
+            visitor.starved(this);
         }
     }
 
@@ -156,16 +150,16 @@ public sealed interface Input {
      */
     record IdleChanged(boolean idle) implements Input {
         @Override
-        public <R extends @Nullable Object> R accept(Visitor<R> visitor) {
-            return visitor.idleChanged(this);
+        public void accept(Visitor visitor) {
+            visitor.idleChanged(this);
         }
     }
 
     /** This node's site label has changed. The site is {@link Site#NONE} if the label was removed. */
     record SiteLabelled(Site site) implements Input {
         @Override
-        public <R extends @Nullable Object> R accept(Visitor<R> visitor) {
-            return visitor.siteLabelled(this);
+        public void accept(Visitor visitor) {
+            visitor.siteLabelled(this);
         }
     }
 
@@ -177,8 +171,8 @@ public sealed interface Input {
      */
     record NatTested(String publicAddress) implements Input {
         @Override
-        public <R extends @Nullable Object> R accept(Visitor<R> visitor) {
-            return visitor.natTested(this);
+        public void accept(Visitor visitor) {
+            visitor.natTested(this);
         }
     }
 
@@ -189,55 +183,55 @@ public sealed interface Input {
         }
 
         @Override
-        public <R extends @Nullable Object> R accept(Visitor<R> visitor) {
-            return visitor.introduced(this);
+        public void accept(Visitor visitor) {
+            visitor.introduced(this);
         }
     }
 
     /** Requests that the node leave the group gracefully. {@link TreeEvent.Left} reports completion. */
     record LeaveRequested() implements Input {
         @Override
-        public <R extends @Nullable Object> R accept(Visitor<R> visitor) {
-            return visitor.leaveRequested(this);
+        public void accept(Visitor visitor) {
+            visitor.leaveRequested(this);
         }
     }
 
     /** One method per kind of input. */
-    interface Visitor<R extends @Nullable Object> {
-        R contactsChanged(ContactsChanged input);
+    interface Visitor {
+        void contactsChanged(ContactsChanged input);
 
-        R received(Received input);
+        void received(Received input);
 
-        R tick(Tick input);
+        void tick(Tick input);
 
-        R candidatesOffered(CandidatesOffered input);
+        void candidatesOffered(CandidatesOffered input);
 
-        R linkOffered(LinkOffered input);
+        void linkOffered(LinkOffered input);
 
-        R linkOpened(LinkOpened input);
+        void linkOpened(LinkOpened input);
 
-        R linkClosed(LinkClosed input);
+        void linkClosed(LinkClosed input);
 
-        R linkSuspected(LinkSuspected input);
+        void linkSuspected(LinkSuspected input);
 
-        R linkRecovered(LinkRecovered input);
+        void linkRecovered(LinkRecovered input);
 
-        R rttMeasured(RttMeasured input);
+        void rttMeasured(RttMeasured input);
 
-        R movesHeld(MovesHeld input);
+        void movesHeld(MovesHeld input);
 
-        R activity(Activity input);
+        void activity(Activity input);
 
-        R starved(Starved input);
+        void starved(Starved input);
 
-        R idleChanged(IdleChanged input);
+        void idleChanged(IdleChanged input);
 
-        R siteLabelled(SiteLabelled input);
+        void siteLabelled(SiteLabelled input);
 
-        R natTested(NatTested input);
+        void natTested(NatTested input);
 
-        R introduced(Introduced input);
+        void introduced(Introduced input);
 
-        R leaveRequested(LeaveRequested input);
+        void leaveRequested(LeaveRequested input);
     }
 }

@@ -52,6 +52,11 @@ public record Member(
         return connectivity.orElse(Connectivity.DIRECT);
     }
 
+    /** See {@link Connectivity#metered}. */
+    public boolean isMetered() {
+        return connectivityOrDirect().metered();
+    }
+
     /** See {@link Connectivity#isBehindNat}. */
     public boolean isBehindNat() {
         return connectivityOrDirect().isBehindNat();

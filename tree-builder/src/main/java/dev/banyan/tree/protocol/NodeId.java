@@ -1,5 +1,7 @@
 package dev.banyan.tree.protocol;
 
+import java.util.List;
+
 /**
  * Identifies one incarnation of a node, that is, one run of it. A restart under the same name creates another
  * {@code NodeId} with a larger incarnation number.
@@ -32,6 +34,16 @@ public record NodeId(String name, long incarnation, String address) implements C
     /** Returns the identity of an edge node that only dials out. */
     public static NodeId outbound(String name, long incarnation) {
         return new NodeId(name, incarnation, OUTBOUND);
+    }
+
+    /** Whether the list is strictly ascending, which excludes duplicates. */
+    public static boolean areAscending(List<NodeId> nodes) {
+        for (int i = 1; i < nodes.size(); i++) {
+            if (nodes.get(i - 1).compareTo(nodes.get(i)) >= 0) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /** Whether this is an edge node, dialable or not. */

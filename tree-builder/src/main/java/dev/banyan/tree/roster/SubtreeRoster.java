@@ -42,7 +42,7 @@ public abstract class SubtreeRoster<C extends RosterRecord<C>> {
         /** The member has exited or left, and will never return under this ID. Only at the root. */
         GONE,
         /** The member was evicted because it was missing for longer than the grace period. Only at the root. */
-        STRUCK,
+        EVICTED,
         /** The member is no longer known to be below this node. */
         DETACHED
     }
@@ -67,10 +67,10 @@ public abstract class SubtreeRoster<C extends RosterRecord<C>> {
     private final LinkedHashMap<NodeId, Absence> missing = new LinkedHashMap<>();
     /** The records queued for the parent, ancestors before their descendants. */
     private final LinkedHashMap<NodeId, C> news = new LinkedHashMap<>();
-    /** The members whose subtrees are still to be sent for {@link #reportAllAnew}, ahead of {@link #news}. */
-    private final ArrayDeque<NodeId> untold = new ArrayDeque<>();
+    /** The members whose subtrees are still to be sent for {@link #reportAll}, ahead of {@link #news}. */
+    private final ArrayDeque<NodeId> unreported = new ArrayDeque<>();
     /** No grace period expires before this time. */
-    private long strikeNanos = Long.MAX_VALUE;
+    private long evictionNanos = Long.MAX_VALUE;
 
     /**
      * Creates an empty roster.
@@ -111,7 +111,7 @@ public abstract class SubtreeRoster<C extends RosterRecord<C>> {
     protected abstract void forgotten(C last, Loss loss);
 
     /** Called when a record is rejected because the roster is full. */
-    protected abstract void refused(C memberRecord);
+    protected void refused(C memberRecord) {}
 
     /** Whether the member is below this node. */
     public boolean contains(NodeId node) {
@@ -215,61 +215,64 @@ public abstract class SubtreeRoster<C extends RosterRecord<C>> {
      * @param via the child that sent the report
      */
     public void apply(NodeId via, List<C> memberRecords) {
-        boolean isNews = false;
-        LinkedHashMap<NodeId, List<C>> byTold = new LinkedHashMap<>();
+        boolean isNew = false;
+        LinkedHashMap<NodeId, List<C>> byReportedParent = new LinkedHashMap<>();
         for (C memberRecord : memberRecords) {
-            isNews |= !isKnown(via, memberRecord);
+            isNew |= !isKnown(via, memberRecord);
             memberRecord
                     .parent()
-                    .ifPresent(parent -> byTold.computeIfAbsent(parent, p -> new ArrayList<>())
+                    .ifPresent(parent -> byReportedParent
+                            .computeIfAbsent(parent, p -> new ArrayList<>())
                             .add(memberRecord));
         }
-        memberRecords.forEach(this::missSubtree);
+        memberRecords.forEach(this::markSubtreeMissing);
         for (C memberRecord : memberRecords) {
             if (memberRecord.parent().isEmpty()) {
                 ended(via, memberRecord);
             }
         }
-        Deque<NodeId> onTheLine = new ArrayDeque<>();
-        onTheLine.add(self);
-        byTold.keySet().stream().filter(parent -> isOnLine(via, parent)).forEach(onTheLine::add);
-        while (!onTheLine.isEmpty()) {
-            List<C> below = byTold.remove(onTheLine.poll());
+        Deque<NodeId> accepted = new ArrayDeque<>();
+        accepted.add(self);
+        byReportedParent.keySet().stream()
+                .filter(parent -> isInBranch(via, parent))
+                .forEach(accepted::add);
+        while (!accepted.isEmpty()) {
+            List<C> below = byReportedParent.remove(accepted.poll());
             for (C memberRecord : below == null ? List.<C>of() : below) {
                 // If any record of the report is new, forward all of them, including unchanged ones. The new record of
                 // a member makes each ancestor mark that member's descendants as missing. The ancestor needs the
                 // unchanged records of those descendants to clear the marks.
-                if (attach(via, memberRecord, isNews)) {
-                    onTheLine.add(memberRecord.node());
+                if (attach(via, memberRecord, isNew)) {
+                    accepted.add(memberRecord.node());
                 }
             }
         }
     }
 
-    private boolean isOnLine(NodeId via, NodeId node) {
+    private boolean isInBranch(NodeId via, NodeId node) {
         Entry<C> known = entries.get(node);
         return known != null && known.via().equals(via) && !missing.containsKey(node);
     }
 
     private boolean isKnown(NodeId via, C memberRecord) {
         Entry<C> known = entries.get(memberRecord.node());
-        return known != null && known.memberRecord().equals(memberRecord) && isOnLine(via, memberRecord.node());
+        return known != null && known.memberRecord().equals(memberRecord) && isInBranch(via, memberRecord.node());
     }
 
-    private void missSubtree(C memberRecord) {
+    private void markSubtreeMissing(C memberRecord) {
         NodeId node = memberRecord.node();
         Entry<C> known = entries.get(node);
-        boolean isNews =
+        boolean isNew =
                 known == null || memberRecord.number() > known.memberRecord().number();
-        if (!node.equals(self) && memberRecord.parent().isPresent() && isNews) {
+        if (!node.equals(self) && memberRecord.parent().isPresent() && isNew) {
             Absence absence = new Absence(nowNanos());
-            below(node).forEach(member -> miss(member, absence));
+            below(node).forEach(member -> markMissing(member, absence));
         }
     }
 
-    private void miss(NodeId node, Absence absence) {
+    private void markMissing(NodeId node, Absence absence) {
         missing.putIfAbsent(node, absence);
-        strikeNanos = Math.min(strikeNanos, absence.sinceNanos + graceNanos());
+        evictionNanos = Math.min(evictionNanos, absence.sinceNanos + graceNanos());
     }
 
     /**
@@ -284,23 +287,23 @@ public abstract class SubtreeRoster<C extends RosterRecord<C>> {
             if (!isRoot() && !node.equals(self)) {
                 // This node has already removed the member together with a detached subtree. Forward the record anyway,
                 // because the root may still list the member.
-                tell(memberRecord);
+                enqueue(memberRecord);
             }
             return;
         }
         long number = known.memberRecord().number();
-        boolean isOfThisLine = known.via().equals(via) || missing.containsKey(node);
-        if (memberRecord.number() < number || (memberRecord.number() == number && !isOfThisLine)) {
+        boolean isOfThisBranch = known.via().equals(via) || missing.containsKey(node);
+        if (memberRecord.number() < number || (memberRecord.number() == number && !isOfThisBranch)) {
             return;
         }
         if (!isRoot()) {
             forgetSubtree(node, Loss.DETACHED);
-            tell(memberRecord);
+            enqueue(memberRecord);
         } else if (memberRecord.gone()) {
-            List.copyOf(childrenOf(node)).forEach(child -> miss(child, new Absence(nowNanos())));
+            List.copyOf(childrenOf(node)).forEach(child -> markMissing(child, new Absence(nowNanos())));
             forget(known, memberRecord, Loss.GONE);
         } else {
-            miss(node, new Absence(nowNanos()));
+            markMissing(node, new Absence(nowNanos()));
         }
     }
 
@@ -332,7 +335,7 @@ public abstract class SubtreeRoster<C extends RosterRecord<C>> {
             requeue(node);
         }
         if (passOn) {
-            tell(memberRecord);
+            enqueue(memberRecord);
         }
         attached(memberRecord, known == null ? null : known.memberRecord());
         return true;
@@ -365,34 +368,34 @@ public abstract class SubtreeRoster<C extends RosterRecord<C>> {
     }
 
     /** Evicts the members that have been missing for longer than the grace period. */
-    public void strikeOverdue() {
-        if (nowNanos() < strikeNanos) {
+    public void evictOverdue() {
+        if (nowNanos() < evictionNanos) {
             return;
         }
         List<NodeId> overdue = new ArrayList<>();
-        strikeNanos = Long.MAX_VALUE;
+        evictionNanos = Long.MAX_VALUE;
         missing.forEach((node, absence) -> {
             long due = absence.sinceNanos + graceNanos();
             if (nowNanos() >= due) {
                 overdue.add(node);
             } else {
-                strikeNanos = Math.min(strikeNanos, due);
+                evictionNanos = Math.min(evictionNanos, due);
             }
         });
         for (NodeId node : overdue) {
             Entry<C> known = entries.get(node);
             if (known != null) {
-                forgetSubtree(node, isRoot() ? Loss.STRUCK : Loss.DETACHED);
+                forgetSubtree(node, isRoot() ? Loss.EVICTED : Loss.DETACHED);
                 if (!isRoot()) {
-                    tell(known.memberRecord().ended());
+                    enqueue(known.memberRecord().ended());
                 }
             }
         }
     }
 
-    /** Returns the earliest time at which {@link #strikeOverdue} may evict a member, or {@link Long#MAX_VALUE}. */
-    public long nextStrikeNanos() {
-        return missing.isEmpty() ? Long.MAX_VALUE : strikeNanos;
+    /** Returns the earliest time at which {@link #evictOverdue} may evict a member, or {@link Long#MAX_VALUE}. */
+    public long nextEvictionNanos() {
+        return missing.isEmpty() ? Long.MAX_VALUE : evictionNanos;
     }
 
     private void forgetSubtree(NodeId top, Loss loss) {
@@ -402,7 +405,7 @@ public abstract class SubtreeRoster<C extends RosterRecord<C>> {
             Entry<C> entry = entries.get(node);
             if (entry != null) {
                 forget(entry, entry.memberRecord(), loss);
-                unsay(node);
+                withdraw(node);
             }
         }
     }
@@ -411,10 +414,10 @@ public abstract class SubtreeRoster<C extends RosterRecord<C>> {
      * Withdraws the queued record of a removed member. If that record reported a change of parent, it is replaced by
      * one that ends the attachment, so that ancestors do not keep the member at its previous position.
      */
-    private void unsay(NodeId node) {
-        C unsaid = news.remove(node);
-        if (unsaid != null && unsaid.number() > 1) {
-            news.put(node, unsaid.ended());
+    private void withdraw(NodeId node) {
+        C queued = news.remove(node);
+        if (queued != null && queued.number() > 1) {
+            news.put(node, queued.ended());
         }
     }
 
@@ -430,19 +433,19 @@ public abstract class SubtreeRoster<C extends RosterRecord<C>> {
     // ---- Reports to the parent
 
     private void requeue(NodeId node) {
-        C unsaid = news.remove(node);
-        if (unsaid != null) {
-            news.put(node, unsaid);
+        C queued = news.remove(node);
+        if (queued != null) {
+            news.put(node, queued);
         }
     }
 
-    private void tell(C memberRecord) {
+    private void enqueue(C memberRecord) {
         NodeId node = memberRecord.node();
-        C unsaid = news.get(node);
-        if (unsaid != null && unsaid.number() > memberRecord.number()) {
+        C queued = news.get(node);
+        if (queued != null && queued.number() > memberRecord.number()) {
             return;
         }
-        if (unsaid != null && unsaid.number() < memberRecord.number()) {
+        if (queued != null && queued.number() < memberRecord.number()) {
             // Move the record to the end of the queue, behind the record of its new parent.
             news.remove(node);
         }
@@ -454,35 +457,35 @@ public abstract class SubtreeRoster<C extends RosterRecord<C>> {
      * kept, because the root still lists those members. Missing members are omitted, because they will be reported
      * through their new parents.
      */
-    public void reportAllAnew() {
+    public void reportAll() {
         news.values().removeIf(memberRecord -> memberRecord.parent().isPresent());
-        untold.clear();
-        untold.addAll(childrenOf(self));
+        unreported.clear();
+        unreported.addAll(childrenOf(self));
     }
 
     /** Whether any records are waiting to be reported to the parent. */
     public boolean hasNews() {
-        return !news.isEmpty() || !untold.isEmpty();
+        return !news.isEmpty() || !unreported.isEmpty();
     }
 
     /** Discards the records that are waiting to be reported, for a node that has no parent to report to. */
     public void dropNews() {
         news.clear();
-        untold.clear();
+        unreported.clear();
     }
 
     /** Dequeues at most {@code most} membership records for a report, ancestors before their descendants. */
     public List<C> takeNews(int most) {
-        List<C> taken = new ArrayList<>(Math.min(most, news.size() + untold.size()));
-        while (taken.size() < most && !untold.isEmpty()) {
-            NodeId node = untold.remove();
+        List<C> taken = new ArrayList<>(Math.min(most, news.size() + unreported.size()));
+        while (taken.size() < most && !unreported.isEmpty()) {
+            NodeId node = unreported.remove();
             Entry<C> entry = entries.get(node);
             if (entry != null && !missing.containsKey(node)) {
                 // If this member also has a record in the news queue, that record stays there and is sent again. The
                 // queue may hold an earlier record of an ancestor's move, which makes the parent mark this member as
                 // missing. The repeated record then clears the mark.
                 taken.add(entry.memberRecord());
-                untold.addAll(childrenOf(node));
+                unreported.addAll(childrenOf(node));
             }
         }
         Iterator<C> waiting = news.values().iterator();

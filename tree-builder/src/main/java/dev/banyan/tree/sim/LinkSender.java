@@ -95,8 +95,8 @@ final class LinkSender {
             end.bufferedBytes -= first.bytes();
             node.bufferedBytes -= first.bytes();
             long lowWater = buffers.lowWaterBytes();
-            if (!end.drainTold && end.unconfirmedBytes > lowWater && end.bufferedBytes <= lowWater) {
-                end.drainTold = true;
+            if (!end.drainScheduled && end.unconfirmedBytes > lowWater && end.bufferedBytes <= lowWater) {
+                end.drainScheduled = true;
                 timeline.schedule(timeline.nowNanos(), EventKind.LINK_DRAINED, node.index, 0, end, null);
             }
         }

@@ -212,7 +212,7 @@ final class Links {
     }
 
     void drained(SimLinkEnd end) {
-        end.drainTold = false;
+        end.drainScheduled = false;
         if (end.state == State.OPEN) {
             end.unconfirmedBytes = end.bufferedBytes;
             host.tell(end.node, new SimEvent.LinkDrained(end.id, end.bufferedBytes));

@@ -38,7 +38,7 @@ final class SimLinkEnd {
      */
     long unconfirmedBytes;
 
-    boolean drainTold;
+    boolean drainScheduled;
     /** Whether the first unsent message is waiting for the node's rate-limited uplink, or is being sent over it. */
     boolean waitsForUplink;
     /** Whether sending is paused, because too many bytes are in flight or the peer's downlink is congested. */

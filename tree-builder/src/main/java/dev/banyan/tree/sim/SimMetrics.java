@@ -16,10 +16,9 @@ public final class SimMetrics {
     private static final int DATAGRAMS_SENT = 0;
 
     private static final int DATAGRAM_BYTES_SENT = 1;
-    private static final int DATAGRAMS_RECEIVED = 2;
-    private static final int DATAGRAM_BYTES_RECEIVED = 3;
-    private static final int BUFFERED_BYTES_MAX = 4;
-    private static final int PLAIN_COUNTERS = 5;
+    private static final int DATAGRAM_BYTES_RECEIVED = 2;
+    private static final int BUFFERED_BYTES_MAX = 3;
+    private static final int PLAIN_COUNTERS = 4;
     /** Offsets into the counters of one category. The categories follow the counters above in a node's row. */
     private static final int DATAGRAM_BYTES_OF = 0;
 
@@ -63,11 +62,6 @@ public final class SimMetrics {
     /** Bytes of the datagrams of one category the node sent, lost ones included. */
     public long datagramBytesSent(int node, int category) {
         return at(node, counter(category, DATAGRAM_BYTES_OF));
-    }
-
-    /** Datagrams the node received. */
-    public long datagramsReceived(int node) {
-        return at(node, DATAGRAMS_RECEIVED);
     }
 
     /** Bytes of the datagrams the node received. */
@@ -135,9 +129,7 @@ public final class SimMetrics {
     }
 
     void datagramReceived(int node, int bytes) {
-        int row = node * rowLength;
-        counters[row + DATAGRAMS_RECEIVED]++;
-        counters[row + DATAGRAM_BYTES_RECEIVED] += bytes;
+        counters[node * rowLength + DATAGRAM_BYTES_RECEIVED] += bytes;
     }
 
     void datagramLost() {

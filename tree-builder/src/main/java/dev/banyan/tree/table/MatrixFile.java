@@ -123,9 +123,9 @@ public final class MatrixFile {
                     source + ": contains only values; add a first line with the names of the points");
         }
         List<Line> values = lines.subList(named ? 1 : 0, lines.size());
-        long begun =
+        long labelledRows =
                 values.stream().filter(line -> !millis.isValue(line.cell(0))).count();
-        if (named && !corner && begun * 2 <= values.size()) {
+        if (named && !corner && labelledRows * 2 <= values.size()) {
             List<String> names = first.cells(0, first.filledWidth());
             requireNames(names, first::at);
             return matrix(names, inOrder(names, values), 0);

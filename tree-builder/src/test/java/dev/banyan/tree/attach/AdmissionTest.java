@@ -23,7 +23,8 @@ class AdmissionTest {
         Stand stand = Stand.root(4);
         AttachMessage answer = stand.ask("c", Urgency.JOIN);
         assertThat(answer).isInstanceOf(AttachMessage.AttachAccepted.class);
-        stand.tell(new Input.LinkOffered(id("c"), ((AttachMessage.AttachAccepted) answer).reservation()));
+        stand.tell(new Input.LinkOffered(
+                id("c"), ((AttachMessage.AttachAccepted) answer).reservation(), Optional.empty()));
         assertThat(stand.effects).contains(new Effect.AcceptLink(id("c")));
         assertThat(stand.attachment.children()).containsExactly(id("c"));
     }
@@ -139,7 +140,7 @@ class AdmissionTest {
         AttachMessage.AttachAccepted accepted = (AttachMessage.AttachAccepted)
                 stand.ask("c", stand.request("c", Urgency.JOIN, 1, Optional.of(id("a"))));
         assertThat(stand.last(AttachMessage.MoveRequested.class, "a")).isEmpty();
-        stand.tell(new Input.LinkOffered(id("c"), accepted.reservation()));
+        stand.tell(new Input.LinkOffered(id("c"), accepted.reservation(), Optional.empty()));
         assertThat(stand.last(AttachMessage.MoveRequested.class, "a"))
                 .contains(new AttachMessage.MoveRequested(id("c")));
     }
@@ -148,8 +149,8 @@ class AdmissionTest {
     void aReservationIsForItsHolderAndItsNumberAlone() {
         Stand stand = Stand.root(4);
         AttachMessage.AttachAccepted accepted = (AttachMessage.AttachAccepted) stand.ask("c", Urgency.JOIN);
-        stand.tell(new Input.LinkOffered(id("d"), accepted.reservation()));
-        stand.tell(new Input.LinkOffered(id("c"), accepted.reservation() + 1));
+        stand.tell(new Input.LinkOffered(id("d"), accepted.reservation(), Optional.empty()));
+        stand.tell(new Input.LinkOffered(id("c"), accepted.reservation() + 1, Optional.empty()));
         assertThat(stand.attachment.children()).isEmpty();
         assertThat(stand.indexOf(e ->
                         e instanceof Effect.RefuseLink refuse && refuse.peer().equals(id("d"))))
@@ -211,7 +212,7 @@ class AdmissionTest {
         stand.adopt("a", 10 * MILLI);
         stand.adopt("b", 10 * MILLI);
         MembershipRecord below = new MembershipRecord(Stand.member("orphan"), 1, Optional.of(id("a")), false, false);
-        stand.receive("a", new AttachMessage.Report(List.of(below), 3, 3, Stand.origin()));
+        stand.receive("a", new AttachMessage.Report(List.of(below), 3, 3, Stand.origin(), Optional.empty()));
         return stand;
     }
 
@@ -223,7 +224,7 @@ class AdmissionTest {
         assertThat(stand.closed("a")).isTrue();
         AttachMessage.AttachAccepted accepted =
                 stand.last(AttachMessage.AttachAccepted.class, "orphan").orElseThrow();
-        stand.tell(new Input.LinkOffered(id("orphan"), accepted.reservation()));
+        stand.tell(new Input.LinkOffered(id("orphan"), accepted.reservation(), Optional.empty()));
         assertThat(stand.attachment.children()).containsExactly(id("b"), id("orphan"));
     }
 

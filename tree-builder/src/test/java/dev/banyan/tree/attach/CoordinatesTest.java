@@ -14,7 +14,9 @@ class CoordinatesTest {
 
     private static AttachMessage.ProbeReply reply(long sequence, Coordinate coordinate) {
         return new AttachMessage.ProbeReply(
-                sequence, new Position(Optional.of(Stand.member("old")), true, 0, 2, 3, coordinate));
+                sequence,
+                new Position(Optional.of(Stand.member("old")), true, 0, 2, 3, coordinate, Optional.empty()),
+                Optional.empty());
     }
 
     @Test

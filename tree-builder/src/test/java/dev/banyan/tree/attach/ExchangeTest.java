@@ -39,16 +39,19 @@ class ExchangeTest {
     private void followParentAt(Coordinate coordinate) {
         Position position = Stand.full("old", 100 * MILLI);
         place.follow(
-                id("p"), "", 200 * MILLI, new Position(position.root(), true, position.delayNanos(), 0, 0, coordinate));
+                id("p"),
+                "",
+                200 * MILLI,
+                new Position(position.root(), true, position.delayNanos(), 0, 0, coordinate, Optional.empty()));
     }
 
     /** The full parent "g" is 20 ms from the root and 10 ms from this node; its child is 30 ms from it, at that place. */
     private long changeWith(Coordinate child, int childSubtree) {
         Position full = Stand.full("old", 20 * MILLI);
         table.answered(id("g"), 20 * MILLI, full);
-        ChildHint hint = new ChildHint(CHILD, 60 * MILLI, 2, 0, childSubtree, child);
+        ChildHint hint = new ChildHint(CHILD, 60 * MILLI, 2, 0, childSubtree, child, Optional.empty());
         Takeover.Searcher searcher = new Takeover.Searcher(Urgency.MOVE, Long.MAX_VALUE, 5, 0, place);
-        return exchange.withStranger(searcher, table.get(id("g")), full, hint);
+        return exchange.withOtherChild(searcher, table.get(id("g")), full, hint);
     }
 
     private static Coordinate at(double seconds, double error) {
@@ -109,7 +112,7 @@ class ExchangeTest {
         Stand roomy = Stand.root(4);
         roomy.adopt("a", 10 * MILLI);
         AttachAccepted accepted = (AttachAccepted) roomy.ask("c", wants("a", "x"));
-        roomy.tell(new Input.LinkOffered(id("c"), accepted.reservation()));
+        roomy.tell(new Input.LinkOffered(id("c"), accepted.reservation(), Optional.empty()));
         assertThat(roomy.attachment.children()).containsExactly(id("a"), id("c"));
         assertThat(roomy.last(VacateRequested.class, "a")).isEmpty();
         assertThat(roomy.last(MoveRequested.class, "a")).isEmpty();
@@ -117,7 +120,15 @@ class ExchangeTest {
 
     private static AttachRequest wants(String place, String offered) {
         return new AttachRequest(
-                1, Stand.member("c"), 1, 20 * MILLI, Urgency.MOVE, 3, Optional.of(id(place)), Optional.of(id(offered)));
+                1,
+                Stand.member("c"),
+                1,
+                20 * MILLI,
+                Urgency.MOVE,
+                3,
+                Optional.of(id(place)),
+                Optional.of(id(offered)),
+                Optional.empty());
     }
 
     @Test
@@ -125,7 +136,9 @@ class ExchangeTest {
         Stand stand = Stand.attached(4);
         stand.receive("p", new VacateRequested(id("x")));
         assertThat(stand.attachment.parent()).contains(id("p"));
-        stand.receive("old", new ProbeReply(stand.probeOf("old").orElseThrow(), Stand.position("old", 0, 2)));
+        stand.receive(
+                "old",
+                new ProbeReply(stand.probeOf("old").orElseThrow(), Stand.position("old", 0, 2), Optional.empty()));
         stand.passUnderBeacon(500, "p");
         stand.grant("old");
         assertThat(stand.closed("p")).isFalse();
@@ -174,7 +187,8 @@ class ExchangeTest {
             stand.passUnderBeacon(100, "p");
         }
         stand.now += 20 * MILLI;
-        stand.receive("old", new ProbeReply(stand.probeOf("old").orElseThrow(), Stand.full("old", 0)));
+        stand.receive(
+                "old", new ProbeReply(stand.probeOf("old").orElseThrow(), Stand.full("old", 0), Optional.empty()));
         stand.passUnderBeacon(500, "p");
         redirect(stand);
         stand.passUnderBeacon(1000, "p");
@@ -193,11 +207,13 @@ class ExchangeTest {
 
     private static AttachRedirected redirected(long sequence) {
         return new AttachRedirected(
-                sequence, Stand.full("old", 0), List.of(new ChildHint(CHILD, 20 * MILLI, 2, 0, 1, at(0, 0.1))));
+                sequence,
+                Stand.full("old", 0),
+                List.of(new ChildHint(CHILD, 20 * MILLI, 2, 0, 1, at(0, 0.1), Optional.empty())));
     }
 
     /** A position of a node that knows well where it is. */
     private static Position certain(long delayNanos) {
-        return new Position(Stand.full("old", 0).root(), true, delayNanos, 0, 0, at(0, 0.1));
+        return new Position(Stand.full("old", 0).root(), true, delayNanos, 0, 0, at(0, 0.1), Optional.empty());
     }
 }

@@ -42,7 +42,7 @@ class HandoverTest {
         full.receive("a", new Detached(false));
         assertThat(full.attachment.usedSlots()).isEqualTo(2);
         long reservation = full.last(AttachAccepted.class, "c").orElseThrow().reservation();
-        full.tell(new Input.LinkOffered(id("c"), reservation));
+        full.tell(new Input.LinkOffered(id("c"), reservation, Optional.empty()));
         assertThat(full.attachment.children()).containsExactly(id("b"), id("c"));
     }
 
@@ -81,7 +81,8 @@ class HandoverTest {
     @Test
     void aJoinerWithoutAParentTakesTheChildWhosePlaceItIsToHave() {
         Stand joiner = Stand.joining(4);
-        joiner.receive("old", new ProbeReply(joiner.probeOf("old").orElseThrow(), Stand.full("old", 0)));
+        joiner.receive(
+                "old", new ProbeReply(joiner.probeOf("old").orElseThrow(), Stand.full("old", 0), Optional.empty()));
         joiner.pass(500);
         joiner.receive(
                 "old",
@@ -90,7 +91,9 @@ class HandoverTest {
                         Stand.full("old", 0),
                         List.of(Stand.hint("leaf", 5 * MILLI, 0, 0))));
         joiner.now += 20 * MILLI;
-        joiner.receive("leaf", new ProbeReply(joiner.probeOf("leaf").orElseThrow(), Stand.full("old", MILLI)));
+        joiner.receive(
+                "leaf",
+                new ProbeReply(joiner.probeOf("leaf").orElseThrow(), Stand.full("old", MILLI), Optional.empty()));
         joiner.pass(500);
         joiner.receive(
                 "leaf",

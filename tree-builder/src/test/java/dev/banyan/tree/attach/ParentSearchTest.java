@@ -10,6 +10,7 @@ import dev.banyan.tree.protocol.Effect;
 import dev.banyan.tree.protocol.Input;
 import dev.banyan.tree.protocol.TreeEvent;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class ParentSearchTest {
@@ -17,11 +18,14 @@ class ParentSearchTest {
     void aJoinerAsksTheOneThatGivesTheLeastDelayToTheRoot() {
         Stand stand = Stand.joining(4);
         stand.receive(
-                "old", new AttachMessage.ProbeReply(stand.probeOf("old").orElseThrow(), Stand.position("old", 0, 2)));
+                "old",
+                new AttachMessage.ProbeReply(
+                        stand.probeOf("old").orElseThrow(), Stand.position("old", 0, 2), Optional.empty()));
         stand.now += 300 * MILLI;
         stand.receive(
                 "p",
-                new AttachMessage.ProbeReply(stand.probeOf("p").orElseThrow(), Stand.position("old", 20 * MILLI, 2)));
+                new AttachMessage.ProbeReply(
+                        stand.probeOf("p").orElseThrow(), Stand.position("old", 20 * MILLI, 2), Optional.empty()));
         stand.pass(500);
         assertThat(stand.requestTo("old").urgency()).isEqualTo(Urgency.JOIN);
         assertThat(stand.last(AttachMessage.AttachRequest.class, "p")).isEmpty();
@@ -88,7 +92,9 @@ class ParentSearchTest {
     void aRedirectLeadsToTheChildren() {
         Stand stand = Stand.joining(4);
         stand.receive(
-                "old", new AttachMessage.ProbeReply(stand.probeOf("old").orElseThrow(), Stand.position("old", 0, 0)));
+                "old",
+                new AttachMessage.ProbeReply(
+                        stand.probeOf("old").orElseThrow(), Stand.position("old", 0, 0), Optional.empty()));
         stand.pass(500);
         AttachMessage.AttachRequest request = stand.requestTo("old");
         stand.receive(
@@ -97,7 +103,8 @@ class ParentSearchTest {
                         request.sequence(), Stand.position("old", 0, 0), List.of(Stand.hint("kid", 5 * MILLI, 4, 3))));
         stand.receive(
                 "kid",
-                new AttachMessage.ProbeReply(stand.probeOf("kid").orElseThrow(), Stand.position("old", MILLI, 2)));
+                new AttachMessage.ProbeReply(
+                        stand.probeOf("kid").orElseThrow(), Stand.position("old", MILLI, 2), Optional.empty()));
         stand.pass(500);
         assertThat(stand.requestTo("kid").urgency()).isEqualTo(Urgency.JOIN);
     }
@@ -120,7 +127,10 @@ class ParentSearchTest {
     void probesOthersWhenAllThatOnceHadRoomAreDead() {
         Stand stand = Stand.joining(4);
         List<String> dead = List.of("a", "b", "c", "d", "e", "f", "g", "h");
-        stand.receive("p", new AttachMessage.ProbeReply(stand.probeOf("p").orElseThrow(), Stand.position("old", 0, 0)));
+        stand.receive(
+                "p",
+                new AttachMessage.ProbeReply(
+                        stand.probeOf("p").orElseThrow(), Stand.position("old", 0, 0), Optional.empty()));
         stand.pass(500);
         stand.receive(
                 "p",
@@ -186,8 +196,8 @@ class ParentSearchTest {
         Stand stand = Stand.attached(4);
         stand.answerProbes("old");
         long late = stand.attachment.delayNanos() + MILLI;
-        stand.receive("late", new AttachMessage.ProbeReply(1, Stand.position("old", late, 2)));
-        stand.receive("early", new AttachMessage.ProbeReply(1, Stand.position("old", 0, 2)));
+        stand.receive("late", new AttachMessage.ProbeReply(1, Stand.position("old", late, 2), Optional.empty()));
+        stand.receive("early", new AttachMessage.ProbeReply(1, Stand.position("old", 0, 2), Optional.empty()));
         stand.effects.clear();
         stand.passUnderBeacon(2 * AttachSettings.IMPROVE_INTERVAL.toMillis(), "p");
         assertThat(stand.probeOf("early")).isPresent();
@@ -203,7 +213,7 @@ class ParentSearchTest {
             stand.passUnderBeacon(100, "p");
         }
         long sequence = stand.probeOf("old").orElseThrow();
-        stand.receive("old", new AttachMessage.ProbeReply(sequence, Stand.position("old", 0, 0)));
+        stand.receive("old", new AttachMessage.ProbeReply(sequence, Stand.position("old", 0, 0), Optional.empty()));
         stand.effects.clear();
         stand.passUnderBeacon(4 * interval, "p");
         assertThat(stand.last(AttachMessage.Report.class, "p").orElseThrow().coordinate())

@@ -77,7 +77,7 @@ class PlaceChangesTest {
         Stand root = Stand.root(4);
         root.adopt("c", 1_000_000);
         MembershipRecord newer = new MembershipRecord(Stand.member("c"), 9, Optional.of(Stand.ME), false, false);
-        root.receive("c", new AttachMessage.Report(List.of(newer), 4, 4, Stand.origin()));
+        root.receive("c", new AttachMessage.Report(List.of(newer), 4, 4, Stand.origin(), Optional.empty()));
         root.effects.clear();
 
         root.tell(new Input.LinkClosed(id("c"), "gone", true));

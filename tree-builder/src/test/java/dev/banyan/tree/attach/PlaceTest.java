@@ -100,7 +100,7 @@ class PlaceTest {
         long top = place.beaconLostAt();
         follow("old", "old", "a", "b");
         assertThat(place.beaconLostAt())
-                .isEqualTo(top + 2 * settings.depthPatience().toNanos());
+                .isEqualTo(top + 2 * settings.depthDelay().toNanos());
         String[] path = new String[60];
         for (int i = 0; i < path.length; i++) {
             path[i] = "n" + i;

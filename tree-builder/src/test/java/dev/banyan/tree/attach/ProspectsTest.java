@@ -36,7 +36,7 @@ class ProspectsTest {
     }
 
     private static Position standing(long delayNanos, int free, Coordinate coordinate) {
-        return new Position(Optional.of(member("old")), true, delayNanos, free, free, coordinate);
+        return new Position(Optional.of(member("old")), true, delayNanos, free, free, coordinate, Optional.empty());
     }
 
     private Coordinate away(double seconds) {
@@ -103,8 +103,12 @@ class ProspectsTest {
         settleAtTheOrigin();
         table.answered(id("kid"), 20 * MILLI, standing(300 * MILLI, 0, away(0.02)));
         assertThat(within()).isEmpty();
-        table.hinted(standing(10 * MILLI, 0, away(0)), new ChildHint(id("kid"), 10 * MILLI, 4, 1, 1, away(0.02)));
-        table.hinted(standing(50 * MILLI, 0, away(0)), new ChildHint(id("other"), 10 * MILLI, 4, 1, 1, away(0.02)));
+        table.hinted(
+                standing(10 * MILLI, 0, away(0)),
+                new ChildHint(id("kid"), 10 * MILLI, 4, 1, 1, away(0.02), Optional.empty()));
+        table.hinted(
+                standing(50 * MILLI, 0, away(0)),
+                new ChildHint(id("other"), 10 * MILLI, 4, 1, 1, away(0.02), Optional.empty()));
         assertThat(within()).containsExactly(id("kid"), id("other"));
     }
 
@@ -112,8 +116,8 @@ class ProspectsTest {
     void aChildOfAFullPeerIsPromisingIfTheWayOverBothMayBeShorter() {
         settleAtTheOrigin();
         Position parent = standing(20 * MILLI, 0, away(0));
-        ChildHint near = new ChildHint(id("near"), 20 * MILLI, 4, 1, 1, away(0.02));
-        ChildHint far = new ChildHint(id("far"), 20 * MILLI, 4, 1, 1, away(0.4));
+        ChildHint near = new ChildHint(id("near"), 20 * MILLI, 4, 1, 1, away(0.02), Optional.empty());
+        ChildHint far = new ChildHint(id("far"), 20 * MILLI, 4, 1, 1, away(0.4), Optional.empty());
         assertThat(prospects.isPromising(parent, near, BOUND, 1000)).isTrue();
         assertThat(prospects.isPromising(parent, far, BOUND, 1000)).isFalse();
     }

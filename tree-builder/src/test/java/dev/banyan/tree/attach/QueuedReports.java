@@ -54,7 +54,7 @@ final class QueuedReports {
             } else if (choice < 9) {
                 report();
             } else {
-                middle.reportAllAnew();
+                middle.reportAll();
             }
         }
     }

@@ -14,6 +14,7 @@ import dev.banyan.tree.protocol.PlaceReason.Basis;
 import dev.banyan.tree.protocol.PlaceReason.Verdict;
 import dev.banyan.tree.protocol.TreeEvent;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** What a member says of why it has its place. */
@@ -33,7 +34,8 @@ class ReasonsTest {
     }
 
     private static void probed(Stand stand, String peer, Position position) {
-        stand.receive(peer, new AttachMessage.ProbeReply(stand.probeOf(peer).orElseThrow(), position));
+        stand.receive(
+                peer, new AttachMessage.ProbeReply(stand.probeOf(peer).orElseThrow(), position, Optional.empty()));
     }
 
     @Test

@@ -68,7 +68,7 @@ class RootClaimsTest {
         Stand stand = successor();
         stand.tell(new Input.LinkClosed(id("old"), "cut", false));
         assertThat(isRoot(stand)).isFalse();
-        stand.receive("old", new AttachMessage.ProbeReply(0, Stand.position("old", 0, 1)));
+        stand.receive("old", new AttachMessage.ProbeReply(0, Stand.position("old", 0, 1), Optional.empty()));
         stand.pass(stand.settings.probeTimeout().toMillis() + 1);
         assertThat(isRoot(stand)).isFalse();
     }
@@ -206,8 +206,9 @@ class RootClaimsTest {
     @Test
     void anOlderMemberThatRespondedOnceAndThenFellSilentDoesNotPreventANewTree() {
         Stand stand = Stand.joining(4);
-        Position detached = new Position(Optional.empty(), false, 0, 3, 4, Stand.origin());
-        stand.receive("old", new AttachMessage.ProbeReply(stand.probeOf("old").orElseThrow(), detached));
+        Position detached = new Position(Optional.empty(), false, 0, 3, 4, Stand.origin(), Optional.empty());
+        stand.receive(
+                "old", new AttachMessage.ProbeReply(stand.probeOf("old").orElseThrow(), detached, Optional.empty()));
         stand.pass(5 * stand.settings.claimAfter().toMillis());
         assertThat(isRoot(stand)).isTrue();
     }

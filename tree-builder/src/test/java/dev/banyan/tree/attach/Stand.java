@@ -33,7 +33,7 @@ final class Stand {
 
     Stand(int slots) {
         attachment = new Attachment(
-                new Member(ME, new Rank(0, MY_AGE, ME), slots, "me:1"), settings, new SplittableRandom(1));
+                new Member(ME, new Rank(0, MY_AGE, ME), slots, "me:1"), settings, new SplittableRandom(1), () -> true);
     }
 
     /** The defaults, with one slot kept for orphans. */
@@ -45,7 +45,7 @@ final class Stand {
                 s.natSlots(),
                 s.beaconInterval(),
                 s.beaconTimeout(),
-                s.depthPatience(),
+                s.depthDelay(),
                 s.orphanGrace(),
                 s.requestTimeout(),
                 s.probeTimeout(),
@@ -100,8 +100,9 @@ final class Stand {
     void answerProbes(String... peers) {
         for (String peer : peers) {
             probeOf(peer)
-                    .ifPresent(sequence ->
-                            receive(peer, new AttachMessage.ProbeReply(sequence, position("old", 10 * MILLI, 2))));
+                    .ifPresent(sequence -> receive(
+                            peer,
+                            new AttachMessage.ProbeReply(sequence, position("old", 10 * MILLI, 2), Optional.empty())));
         }
         pass(settings.probeTimeout().toMillis() + 1);
     }
@@ -124,17 +125,17 @@ final class Stand {
     }
 
     static Position position(String root, long delayNanos, int free) {
-        return new Position(Optional.of(member(root)), true, delayNanos, free, free + 1, origin());
+        return new Position(Optional.of(member(root)), true, delayNanos, free, free + 1, origin(), Optional.empty());
     }
 
     /** Of a member without a slot for anybody. */
     static Position full(String root, long delayNanos) {
-        return new Position(Optional.of(member(root)), true, delayNanos, 0, 0, origin());
+        return new Position(Optional.of(member(root)), true, delayNanos, 0, 0, origin(), Optional.empty());
     }
 
     /** Of a child without children, near everybody. */
     static ChildHint hint(String child, long rttNanos, int slots, int free) {
-        return new ChildHint(id(child), rttNanos, slots, free, 1, origin());
+        return new ChildHint(id(child), rttNanos, slots, free, 1, origin(), Optional.empty());
     }
 
     static Coordinate origin() {
@@ -154,7 +155,7 @@ final class Stand {
 
     AttachMessage.AttachRequest request(String child, Urgency urgency, int subtreeSize, Optional<NodeId> displaces) {
         return new AttachMessage.AttachRequest(
-                1, member(child), 1, 20 * MILLI, urgency, subtreeSize, displaces, Optional.empty());
+                1, member(child), 1, 20 * MILLI, urgency, subtreeSize, displaces, Optional.empty(), Optional.empty());
     }
 
     /** The machine's answer to a request for a slot. */
@@ -175,7 +176,7 @@ final class Stand {
     /** A child asks, dials and is there. */
     void adopt(String child, long rttNanos) {
         AttachMessage.AttachAccepted accepted = (AttachMessage.AttachAccepted) ask(child, Urgency.ORPHAN);
-        tell(new Input.LinkOffered(id(child), accepted.reservation()));
+        tell(new Input.LinkOffered(id(child), accepted.reservation(), Optional.empty()));
         tell(new Input.RttMeasured(id(child), rttNanos));
     }
 

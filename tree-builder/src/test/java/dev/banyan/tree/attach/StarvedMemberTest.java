@@ -7,6 +7,7 @@ import dev.banyan.tree.protocol.Effect;
 import dev.banyan.tree.protocol.Input;
 import dev.banyan.tree.protocol.NodeId;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -80,7 +81,7 @@ class StarvedMemberTest {
     void itFollowsARedirectToAChildWithAFreeSlotWithoutProbing() {
         Stand stand = joining(List.of(Stand.id("old")));
         Position full = Stand.full("old", 0);
-        stand.receive("old", new AttachMessage.ProbeReply(stand.probeOf("old").orElseThrow(), full));
+        stand.receive("old", new AttachMessage.ProbeReply(stand.probeOf("old").orElseThrow(), full, Optional.empty()));
         long sequence = stand.requestTo("old").sequence();
         stand.effects.clear();
 

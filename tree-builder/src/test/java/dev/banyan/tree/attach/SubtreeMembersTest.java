@@ -90,7 +90,7 @@ class SubtreeMembersTest {
         attached("a", "x", 2, "a");
         passMillis(2 * Stand.settings().orphanGrace().toMillis());
         assertThat(parents()).containsKey(id("x"));
-        assertThat(roster.nextStrikeNanos()).isEqualTo(Long.MAX_VALUE);
+        assertThat(roster.nextEvictionNanos()).isEqualTo(Long.MAX_VALUE);
     }
 
     @Test
@@ -165,7 +165,7 @@ class SubtreeMembersTest {
         attached("a", "a", 1, "me");
         roster.takeNews(10);
         detached("a", "a", 1, true);
-        roster.reportAllAnew();
+        roster.reportAll();
         assertThat(roster.takeNews(10))
                 .anyMatch(c -> c.member().id().equals(id("a")) && c.parent().isEmpty());
     }
@@ -247,7 +247,7 @@ class SubtreeMembersTest {
         attached("a", "x", 1, "a");
         attached("a", "y", 1, "a");
         attached("a", "x", 2, "y");
-        roster.reportAllAnew();
+        roster.reportAll();
         assertThat(roster.takeNews(10)).extracting(MembershipRecord::node).containsExactly(id("a"), id("y"), id("x"));
     }
 

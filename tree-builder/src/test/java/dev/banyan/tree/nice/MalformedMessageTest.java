@@ -96,7 +96,8 @@ class MalformedMessageTest {
     void inputsOfTheAttachmentMachineHaveNoEffect() {
         Solo solo = Solo.rendezvous();
         assertThat(solo.nice.handle(solo.now, new Input.LinkOpened(X))).isEmpty();
-        assertThat(solo.nice.handle(solo.now, new Input.LinkOffered(X, 1))).isEmpty();
+        assertThat(solo.nice.handle(solo.now, new Input.LinkOffered(X, 1, Optional.empty())))
+                .isEmpty();
         assertThat(solo.nice.handle(solo.now, new Input.LinkSuspected(X))).isEmpty();
         assertThat(solo.nice.handle(solo.now, new Input.LinkRecovered(X))).isEmpty();
         assertThat(solo.nice.handle(solo.now, new Input.MovesHeld(true))).isEmpty();

@@ -6,6 +6,7 @@ import static dev.banyan.tree.nice.Solo.ME;
 import static dev.banyan.tree.nice.Solo.X;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.banyan.tree.protocol.BuilderState;
 import dev.banyan.tree.protocol.Candidate;
 import dev.banyan.tree.protocol.Input;
 import dev.banyan.tree.protocol.NodeId;
@@ -72,7 +73,7 @@ class OffersTest {
             solo.receive(joiner, new NiceMessage.JoinCluster(0));
         }
         solo.advance(Duration.ofMillis(150));
-        assertThat(solo.offered).hasSize(Offers.CANDIDATE_LIMIT);
+        assertThat(solo.offered).hasSize(BuilderState.CANDIDATE_LIMIT);
         assertThat(solo.offered).isSortedAccordingTo(Comparator.comparingLong(Candidate::rttNanos));
         assertThat(solo.offered.get(0).rttNanos()).isEqualTo(61_000_000);
     }

@@ -3,6 +3,7 @@ package dev.banyan.tree.planned;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.banyan.tree.forest.CompactTree;
+import dev.banyan.tree.protocol.BuilderState;
 import dev.banyan.tree.protocol.Candidate;
 import dev.banyan.tree.protocol.Input;
 import dev.banyan.tree.protocol.NodeId;
@@ -63,7 +64,7 @@ class PlannedGroupTest {
                             parent,
                             world.delayNanos(node, world.node(parent)) + world.delayNanos(world.node(parent), node)));
             assertThat(node.offered).isSortedAccordingTo((a, b) -> Long.compare(a.rttNanos(), b.rttNanos()));
-            assertThat(node.offered).hasSizeLessThanOrEqualTo(Offers.CANDIDATE_LIMIT);
+            assertThat(node.offered).hasSizeLessThanOrEqualTo(BuilderState.CANDIDATE_LIMIT);
         }
     }
 

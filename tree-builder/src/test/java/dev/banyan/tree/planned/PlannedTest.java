@@ -163,7 +163,7 @@ class PlannedTest {
         now += 30 * MILLI;
         receive(A, new PlanMessage.ProbeReply(probe.nonce(), absurd()));
         assertThat(planned.coordinate()).isEqualTo(before);
-        assertThat(planned.stats().unbelievable()).isEqualTo(1);
+        assertThat(planned.stats().implausible()).isEqualTo(1);
     }
 
     @Test
@@ -173,7 +173,7 @@ class PlannedTest {
         now += 3 * SECOND;
         assertThat(handle(new Input.Tick()))
                 .noneMatch(e -> e instanceof Effect.Send send && send.message() instanceof PlanMessage.Placed);
-        assertThat(planned.stats().unbelievable()).isEqualTo(1);
+        assertThat(planned.stats().implausible()).isEqualTo(1);
         assertThat(planned.stats().plans()).isEqualTo(1);
     }
 

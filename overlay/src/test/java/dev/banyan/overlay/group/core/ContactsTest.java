@@ -26,7 +26,8 @@ class ContactsTest {
 
     private static Contacts of(NodeId self) {
         Member member = new Member(self, new Rank(0, self.incarnation(), self), 4, "");
-        return new Contacts(self, new Attachment(member, SETTINGS, new SplittableRandom(1)), new MemberTable(member));
+        return new Contacts(
+                self, new Attachment(member, SETTINGS, new SplittableRandom(1), () -> true), new MemberTable(member));
     }
 
     private static NodeId core(int age) {

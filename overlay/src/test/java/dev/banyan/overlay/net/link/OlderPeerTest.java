@@ -136,7 +136,7 @@ class OlderPeerTest {
         Member child = new Member(edge(1), new Rank(0, Long.MAX_VALUE / 2, edge(1)), 0, "");
         byte[] request = CborCodec.ofTreeMessages(4096)
                 .encode(new AttachMessage.AttachRequest(
-                        1, child, 1, 1, Urgency.ORPHAN, 1, Optional.empty(), Optional.empty()));
+                        1, child, 1, 1, Urgency.ORPHAN, 1, Optional.empty(), Optional.empty(), Optional.empty()));
         LinkKind kind = new LinkKind.Tree(0, Base64.getEncoder().encodeToString(request));
 
         try (RawPeer older = dial(new Hello(4, 5, "banyan", "g", edge(1), nodeId(), kind))) {

@@ -76,7 +76,7 @@ final class LiveReports {
         state.earlyDrops.offer(null, parent);
         state.archive.offered().forEach(stream -> announcer.offer(stream, parent));
         hasReported = false;
-        roster.reportAllAnew();
+        roster.reportAll();
         reportedCounts.clear();
         reportedExtents.clear();
         streamNews.addAll(state.streams.values());

@@ -166,7 +166,7 @@ final class LiveRootDuty {
     }
 
     void tick() {
-        roster.strikeOverdue();
+        roster.evictOverdue();
         if (!state.root) {
             return;
         }
@@ -261,9 +261,9 @@ final class LiveRootDuty {
 
     long nextWakeNanos() {
         if (!state.root) {
-            return roster.nextStrikeNanos();
+            return roster.nextEvictionNanos();
         }
-        long next = Math.min(roster.nextStrikeNanos(), endings.nextWakeNanos(calmSinceNanos));
+        long next = Math.min(roster.nextEvictionNanos(), endings.nextWakeNanos(calmSinceNanos));
         if (frozen && isNew()) {
             next = Math.min(next, settledNanos());
         }

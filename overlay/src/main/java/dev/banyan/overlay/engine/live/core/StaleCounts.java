@@ -181,7 +181,7 @@ final class StaleCounts {
 
         void update(List<LiveMembershipRecord> memberRecords) {
             apply(child.peer, memberRecords.stream().map(this::anchored).toList());
-            strikeOverdue();
+            evictOverdue();
             dropNews();
         }
 

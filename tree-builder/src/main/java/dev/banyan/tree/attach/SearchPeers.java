@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /** Chooses the peers that a {@link ParentSearch} probes and excludes. */
-final class SearchSurroundings implements ParentSearch.Surroundings {
+final class SearchPeers {
     /** The number of random group members that a look probes. */
     private static final int LOOK_CONTACTS = 6;
 
@@ -21,23 +21,13 @@ final class SearchSurroundings implements ParentSearch.Surroundings {
     private final AttachParts parts;
     private final AttachContext context;
 
-    SearchSurroundings(AttachParts parts) {
+    SearchPeers(AttachParts parts) {
         this.parts = parts;
         this.context = parts.context;
     }
 
-    @Override
-    public Optional<String> plannedAddress(NodeId node) {
-        return isReconnecting(node) ? Optional.of(parts.place.parentAddress()) : parts.failover.addressOf(node);
-    }
-
-    @Override
-    public boolean isReconnecting(NodeId node) {
-        return parts.reconnect.isTarget(node);
-    }
-
-    @Override
-    public List<NodeId> sources() {
+    /** Returns the peers to probe when this node joins or needs a new parent, best first. */
+    List<NodeId> sources() {
         if (context.starved) {
             return fewSources();
         }
@@ -94,8 +84,7 @@ final class SearchSurroundings implements ParentSearch.Surroundings {
      * promised a slot. Some random contacts and the nearest unknown ancestor are added to discover new candidates. A
      * node that needs an outbound or NAT slot probes the {@link #outboundProspects} instead.
      */
-    @Override
-    public List<NodeId> prospects(long boundNanos) {
+    List<NodeId> prospects(long boundNanos) {
         if (!context.id().isDialable()) {
             return outboundProspects();
         }
@@ -108,7 +97,11 @@ final class SearchSurroundings implements ParentSearch.Surroundings {
         LinkedHashSet<NodeId> prospects = new LinkedHashSet<>();
         parts.improvement.promised().ifPresent(prospects::add);
         prospects.addAll(parts.prospects.within(
-                boundNanos, subtreeSize(), 2 * lookNanos(), parts.place.root(), node -> !isExcluded(node)));
+                boundNanos,
+                parts.roster.sizeWithSelf(),
+                2 * parts.improvement.intervalNanos(),
+                parts.place.root(),
+                node -> !isExcluded(node)));
         List<NodeId> contacts = parts.rootDuty.contacts();
         for (int i = 0; i < LOOK_CONTACTS && !contacts.isEmpty(); i++) {
             prospects.add(contacts.get(context.random.nextInt(contacts.size())));
@@ -152,46 +145,29 @@ final class SearchSurroundings implements ParentSearch.Surroundings {
         return prospects;
     }
 
-    @Override
-    public boolean isPromising(NodeId parent, ChildHint hint, long boundNanos) {
+    /** Whether a child of a full peer is worth a probe, as a parent below the cost bound or for a displacement. */
+    boolean isPromising(NodeId parent, ChildHint hint, long boundNanos) {
         CandidateTable.Known known = parts.table.get(parent);
         if (known == null || known.position == null) {
             return true;
         }
-        Takeover.Searcher searcher =
-                new Takeover.Searcher(Urgency.MOVE, Long.MAX_VALUE, subtreeSize(), freeSlots(), parts.place);
-        return parts.prospects.isPromising(known.position, hint, boundNanos, subtreeSize())
+        Takeover.Searcher searcher = new Takeover.Searcher(
+                Urgency.MOVE,
+                Long.MAX_VALUE,
+                parts.roster.sizeWithSelf(),
+                parts.children.freeOrphanSlots(),
+                parts.place);
+        return parts.prospects.isPromising(known.position, hint, boundNanos, parts.roster.sizeWithSelf())
                 || (searcher.freeSlots() > 0
                         && parts.takeover.mightTake(searcher, known, hint, parts.prospects.leastRttNanos(hint)));
     }
 
-    @Override
-    public long lookNanos() {
-        return parts.improvement.intervalNanos();
-    }
-
-    @Override
-    public boolean isExcluded(NodeId node) {
+    /** Whether the node cannot become this node's new parent now. */
+    boolean isExcluded(NodeId node) {
         return node.equals(context.id())
                 || !node.isDialable()
                 || parts.place.hasParent(node)
                 || parts.roster.contains(node)
                 || parts.children.hasReservation(node);
-    }
-
-    @Override
-    public int subtreeSize() {
-        return parts.roster.size() + 1;
-    }
-
-    @Override
-    public int freeSlots() {
-        return parts.children.freeOrphanSlots();
-    }
-
-    @Override
-    public void searchExhausted(int fullMembers) {
-        parts.reachability.searchExhausted(fullMembers);
-        parts.claims.foundAnewIfOldest();
     }
 }
