@@ -11,6 +11,7 @@ import java.io.CharConversionException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.regex.Pattern;
@@ -23,8 +24,11 @@ import java.util.regex.Pattern;
  * remedy, to follow the name of the file.
  */
 public final class TextFile {
-    /** Concatenated files have byte order marks in the middle too. */
-    private static final Pattern MARKS = Pattern.compile("^\uFEFF+", Pattern.MULTILINE);
+    /** Byte order marks, which concatenated files have in the middle too, and the Ctrl-Z that {@code copy} appends. */
+    private static final Pattern MARKS = Pattern.compile("^[\uFEFF\\x1A]+|\\x1A$", Pattern.MULTILINE);
+
+    /** The end of a line of ASCII, with CRLF or LF, if it is decoded as UTF-16LE. */
+    private static final Pattern ASCII_LINE_END = Pattern.compile("\\u0A0D|[\\u2100-\\u7EFF][\\u0A20-\\u0A7E]");
 
     /** A decoder substitutes this character for malformed input. */
     private static final char REPLACEMENT = '\uFFFD';
@@ -67,14 +71,18 @@ public final class TextFile {
 
     /** Replaces malformed input instead of rejecting it. Only for PEM, which is ASCII amid comments in any encoding. */
     public static String decodeLeniently(byte[] bytes) throws IOException {
-        String text = new String(bytes, charset(bytes));
+        Charset charset = charset(bytes);
+        String text = new String(bytes, charset);
         if (text.startsWith("PK\3\4")) {
             throw new CharConversionException(
                     "is an office document or an archive, not a text file; save it as plain text or CSV");
         }
         // UTF-16 that a shell has appended to UTF-8 decodes as NULs. UTF-8 that it has appended to UTF-16 decodes as
-        // valid nonsense, but loses its last line feed.
-        if (text.indexOf(0) >= 0 || (bytes.length > 0 && bytes[bytes.length - 1] == '\n' && !text.endsWith("\n"))) {
+        // valid nonsense, but loses its line feeds.
+        if (text.indexOf(0) >= 0
+                || (bytes.length > 0 && bytes[bytes.length - 1] == '\n' && !text.endsWith("\n"))
+                || (charset.equals(StandardCharsets.UTF_16LE)
+                        && ASCII_LINE_END.matcher(text).find())) {
             throw new CharConversionException("mixes encodings or is not text; save it as UTF-8");
         }
         return MARKS.matcher(text).replaceAll("");
