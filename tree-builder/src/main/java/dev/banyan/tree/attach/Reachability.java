@@ -16,9 +16,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>An edge node may advertise a port that others cannot reach. It still receives attach requests over the connections
  * that it has opened, and reserves slots for children that never dial. As the root, it heads a tree that no node can
- * join. Nor can it displace a child, which would have to dial it. After {@link #MISSED_DIALS_MAX} such failures, it gives up
- * its slots and its rank until it restarts or rejoins, and its parents give it an outbound slot. Failures are not
- * counted behind NAT, or once another node has connected to it.
+ * join. Nor can it displace a child, which would have to dial it. After {@link #MISSED_DIALS_MAX} such failures, it
+ * gives up its slots and its rank until it restarts or rejoins, and its parents give it an outbound slot. Failures are
+ * not counted behind NAT, or once another node has connected to it.
  */
 final class Reachability {
     /** The failed dials after which this node considers itself unreachable. One may be due to a child that died. */

@@ -13,7 +13,9 @@ import org.jspecify.annotations.Nullable;
  * long that the root evicts this node.
  */
 final class Reconnect {
-    /** If the link closes again within this time, the fault is probably permanent and the node looks for another parent. */
+    /**
+     * If the link closes again within this time, the fault is probably permanent and the node looks for another parent.
+     */
     static final Duration INTERVAL_MIN = Duration.ofSeconds(10);
 
     private final AttachParts parts;

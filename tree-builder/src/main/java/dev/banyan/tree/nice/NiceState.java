@@ -25,7 +25,9 @@ final class NiceState extends BuilderState {
     /** Whether the protocol is paused: this member sends no periodic heartbeats and suspects no peer. */
     boolean idle;
 
-    /** The timeout multiplier. It rises when a response arrives late or a timer fires late; see {@link #extendedNanos}. */
+    /**
+     * The timeout multiplier. It rises when a response arrives late or a timer fires late; see {@link #extendedNanos}.
+     */
     final FalseAlarms overload = new FalseAlarms();
 
     private final long[] sequenceSentNanos = new long[SEQUENCES_KEPT];

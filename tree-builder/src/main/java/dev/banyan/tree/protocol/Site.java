@@ -98,7 +98,10 @@ public record Site(String path, boolean inferred) implements Comparable<Site> {
         return scopes;
     }
 
-    /** Returns how many of this site's {@link #scopes} do not contain the other site: 0 for the same site, and more for a more distant one. */
+    /**
+     * Returns how many of this site's {@link #scopes} do not contain the other site: 0 for the same site, and more for
+     * a more distant one.
+     */
     public int distanceTo(Site other) {
         if (path.equals(other.path)) {
             return 0;

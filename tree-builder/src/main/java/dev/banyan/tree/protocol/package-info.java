@@ -1,6 +1,7 @@
 /**
- * The types that all tree protocols share: identities, the inputs, effects and messages of a state machine, and the base
- * classes of tree builders. This package must not contain the rules of one protocol, or use sockets, clocks or actors.
+ * The types that all tree protocols share: identities, the inputs, effects and messages of a state machine, and the
+ * base classes of tree builders. This package must not contain the rules of one protocol, or use sockets, clocks or
+ * actors.
  *
  * <h2>Glossary of the module</h2>
  * <dl>
