@@ -1,5 +1,7 @@
 package dev.banyan.overlay.files.release.scan;
 
+import dev.banyan.overlay.base.platform.RawNames;
+import java.text.Normalizer;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
@@ -15,7 +17,7 @@ record IgnorePattern(
         Pattern regex, boolean isPath, boolean onlyDirectories, boolean isException, boolean isAnyName, String suffix) {
     /** Parses a line; empty if it has no pattern, or one that cannot match. */
     static Optional<IgnorePattern> of(String line) {
-        String rest = stripTrailingSpaces(line);
+        String rest = stripTrailingSpaces(composed(line));
         if (rest.isEmpty()) {
             return Optional.empty();
         }
@@ -39,6 +41,14 @@ record IgnorePattern(
                         isException,
                         isAnyName,
                         suffix));
+    }
+
+    /** Returns a raw name in Unicode NFC. macOS may store an accent as a separate character, which looks the same. */
+    static String composed(String raw) {
+        String text = RawNames.decoded(raw);
+        return Normalizer.isNormalized(text, Normalizer.Form.NFC)
+                ? raw
+                : RawNames.ofText(Normalizer.normalize(text, Normalizer.Form.NFC));
     }
 
     private static String stripTrailingSpaces(String line) {

@@ -161,8 +161,10 @@ final class IgnoreRules implements DirectoryScan.Selection {
 
     private Optional<IgnorePattern> match(String path, boolean isDirectory) {
         String below = directory.isEmpty() ? path : path.substring(directory.length() + 1);
+        String composed = patterns.isEmpty() ? below : IgnorePattern.composed(below);
+        boolean hasTwoForms = !composed.equals(below);
         for (IgnorePattern pattern : patterns) {
-            if (pattern.matches(below, isDirectory)) {
+            if (pattern.matches(below, isDirectory) || (hasTwoForms && pattern.matches(composed, isDirectory))) {
                 return Optional.of(pattern);
             }
         }

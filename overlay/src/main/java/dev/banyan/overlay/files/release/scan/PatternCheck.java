@@ -30,7 +30,10 @@ final class PatternCheck {
                     "'\\' is an escape; separate directories with '/'"),
             new Mistake("(?<!\\\\)\\s#", "a comment needs a line of its own"),
             new Mistake("^\\s+\\S|\\t *$", "leading white space and trailing tabs are part of the pattern"),
-            new Mistake("^([\"']).*\\1$", "quotes are part of the pattern"),
+            new Mistake(
+                    "(?<!\\\\)([\\xA0\\p{Cf}&&[^\\u200C\\u200D]]|^\\p{Z}|[\\p{Z}&&[^ ]] *$|^\\xEF\\xBB\\xBF)",
+                    "an invisible character, such as a non-breaking space or a byte order mark, is part of the pattern"),
+            new Mistake("^([\"']).*\\1$|^[\\p{Pi}„‚].*[\\p{Pi}\\p{Pf}] *$", "quotes are part of the pattern"),
             new Mistake("(?<!\\\\)\\{[^}]*,[^}]*}", "braces are not expanded; write one pattern for each alternative"));
 
     /** @param path raw pattern of a whole path below the directory that is sent */
@@ -50,7 +53,7 @@ final class PatternCheck {
 
     /** A raw line of the ignore file in {@code directory}. */
     void line(String location, String directory, String line) {
-        if (!line.isBlank() && !hasMistake(location, line) && line.startsWith("!")) {
+        if (!line.isBlank() && !hasMistake(location, RawNames.decoded(line)) && line.startsWith("!")) {
             remember(location, directory, line.substring(1), true, false);
         }
     }

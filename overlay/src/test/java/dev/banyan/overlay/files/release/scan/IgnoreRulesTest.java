@@ -162,6 +162,13 @@ class IgnoreRulesTest {
                 .hasMessageContainingAll("nothing was sent", ".banyanignore: line 2 is not valid UTF-8");
     }
 
+    @ParameterizedTest
+    @CsvSource({"café, cafe\u0301", "cafe\u0301, café", "cafe\u0301, cafe\u0301", "cafe*, cafe\u0301"})
+    void anAccentMatchesWhetherItIsComposedOrNot(String pattern, String name) {
+        assertThat(IgnoreRules.of(temp, List.of(pattern), List.of()).takes(RawNames.ofText(name), false))
+                .isFalse();
+    }
+
     @Test
     void anUmlautAndThePatternForFolderIconsMatchWhatTheyMean() throws IOException {
         Files.write(temp.resolve(".banyanignore"), "größe\nIcon\r\r\n".getBytes(StandardCharsets.UTF_8));

@@ -86,6 +86,13 @@ class SendWarningsTest {
                 " .env",
                 ".env\t",
                 "\".env\"",
+                "“.env”",
+                ".env\u00A0",
+                "my\u00A0keys",
+                "\u202A.env",
+                ".env\u3000",
+                "*.tmp\uFEFF.env",
+                "ï»¿.env",
                 "*.{pem,key}",
                 "[ab"
             })
@@ -93,6 +100,12 @@ class SendWarningsTest {
         assertThat(refusal(pattern)).contains("may not match", "--exclude");
         Files.writeString(root.resolve("lib/.banyanignore"), "*.log\r\n" + pattern + "\r\n");
         assertThat(refusal()).contains("lib/.banyanignore:2");
+    }
+
+    @Test
+    void aPatternMayContainInnerSpacesJoinersAndEscapedInvisibleCharacters() throws IOException {
+        assertThat(warnings("a b ", "a\u3000b", "a\u200Db", "a\\\u00A0b", "voilà"))
+                .isEmpty();
     }
 
     @Test
