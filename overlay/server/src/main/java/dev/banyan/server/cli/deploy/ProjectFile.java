@@ -90,6 +90,11 @@ record ProjectFile(Path file, Config config) {
      * repository and have the same owner.
      */
     static Optional<Path> search(Path directory) {
+        // Notepad appends ".txt" and Explorer hides it. Without the project file, its exclusions would not apply.
+        Path misnamed = directory.resolve(NAME + ".txt");
+        if (Files.exists(misnamed) && Files.notExists(directory.resolve(NAME))) {
+            throw new UsageException(misnamed + " is not read as a project file; rename it to " + NAME);
+        }
         List<Path> upwards =
                 Stream.iterate(directory, Objects::nonNull, Path::getParent).toList();
         long levelsToRoot = upwards.stream()
@@ -123,7 +128,13 @@ record ProjectFile(Path file, Config config) {
     }
 
     String name() {
-        return config.getString("name");
+        String name = config.getString("name");
+        // Such a name would differ from that of --name, and the file would be skipped.
+        if (name.matches("(?s).*[\\p{Pi}\\p{Pf}\\u200B\\xA0].*")) {
+            throw new ConfigException.BadValue(
+                    config.getValue("name").origin(), "name", "remove its typographic quotes or invisible characters");
+        }
+        return name;
     }
 
     /** The path of the content to deploy, resolved against the directory of this file. */
