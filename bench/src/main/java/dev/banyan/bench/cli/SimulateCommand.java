@@ -14,11 +14,11 @@ import dev.banyan.server.cli.CommandFailedException;
 import dev.banyan.server.cli.Console;
 import dev.banyan.server.cli.DurationConverter;
 import dev.banyan.server.cli.Progress;
+import dev.banyan.tree.config.TextFile;
 import dev.banyan.tree.latency.LatencyMatrix;
 import dev.banyan.tree.member.BuilderProtocol;
 import dev.banyan.tree.sim.SimViolation;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -81,6 +81,8 @@ final class SimulateCommand implements Runnable {
     private static final int DEFAULT_ROUTERS = 10_000;
     /** Narada is designed for small groups: its control traffic is quadratic in the number of members. */
     private static final int SWEPT_NARADA_MEMBERS_MAX = 128;
+
+    private static final int COMPARED_BYTES_MAX = 256 << 20;
 
     private static final int CHURN_MEMBERS = 128;
     private static final Duration CHURN_HEARTBEAT = Duration.ofSeconds(5);
@@ -347,7 +349,7 @@ final class SimulateCommand implements Runnable {
 
     private Comparison comparison(Path file) {
         try {
-            return Comparison.with(Files.readString(file));
+            return Comparison.with(TextFile.read(file, COMPARED_BYTES_MAX));
         } catch (IOException | IllegalArgumentException e) {
             throw output.usageError(
                     "--compare must be a file written with --json, was " + file + ": " + ReportOutput.reason(e));

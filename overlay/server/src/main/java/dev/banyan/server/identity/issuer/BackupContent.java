@@ -3,12 +3,13 @@ package dev.banyan.server.identity.issuer;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.banyan.overlay.base.digest.Sha256;
+import dev.banyan.tree.config.TextFile;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.nio.charset.StandardCharsets;
+import java.nio.charset.Charset;
 import java.util.Base64;
 import java.util.SortedMap;
 import java.util.zip.GZIPInputStream;
@@ -34,6 +35,7 @@ record BackupContent(
     private static final String MAGIC = "banyan-issuer-backup";
     private static final String FORMAT = "1";
     private static final int BYTES_MAX = 256 << 20;
+    private static final int HEAD_BYTES = 128;
     private static final int COLUMNS = 76;
     private static final ObjectMapper JSON =
             new ObjectMapper().enable(DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES);
@@ -53,10 +55,14 @@ record BackupContent(
     }
 
     static BackupContent decode(InputStream in) throws IOException {
-        if (!MAGIC.equals(new String(in.readNBytes(MAGIC.length()), StandardCharsets.US_ASCII))) {
+        // PowerShell saves redirected output as UTF-16. The head keeps a wrong file from being read whole.
+        byte[] head = in.readNBytes(HEAD_BYTES);
+        Charset charset = TextFile.charset(head);
+        String start = new String(head, charset).replace("\uFEFF", "").stripLeading();
+        if (!start.startsWith(MAGIC)) {
             throw new IOException("it is not a file of 'banyan ca backup'; if it is encrypted, decrypt it first");
         }
-        String[] parts = new String(in.readNBytes(BYTES_MAX), StandardCharsets.US_ASCII)
+        String[] parts = (start.substring(MAGIC.length()) + new String(in.readNBytes(BYTES_MAX), charset))
                 .strip()
                 .split("\\s+", 3);
         if (!parts[0].equals(FORMAT) && parts[0].matches("[0-9]{1,9}")) {

@@ -15,6 +15,7 @@ import dev.banyan.server.identity.issuer.TokenEntry;
 import dev.banyan.tree.config.Section;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -182,6 +183,16 @@ class IssuerBackupTest {
 
         assertThat(cluster.identity("new").exists()).isTrue();
         assertThat(staging).doesNotExist();
+    }
+
+    @Test
+    void restoresABackupThatPowerShellHasRedirected() throws IOException {
+        configure("new", "");
+        Files.writeString(backup, "\uFEFF" + Files.readString(backup).replace("\n", "\r\n"), StandardCharsets.UTF_16LE);
+
+        restore("new").succeeds();
+
+        assertThat(cluster.identity("new").exists()).isTrue();
     }
 
     @Test
