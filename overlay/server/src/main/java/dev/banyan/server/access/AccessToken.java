@@ -48,7 +48,7 @@ public record AccessToken(List<String> addresses, ServerPin pin, String grant, O
      * @throws IllegalArgumentException with a message for the user, which does not contain the text
      */
     public static AccessToken parse(String text) {
-        String bare = text.replaceAll("[\\s\\p{Z}\\p{Cf}\"']", "");
+        String bare = text.replaceAll("[\\s\\p{Z}\\p{Cf}\\p{Pi}\\p{Pf}\"']", "");
         if (!bare.startsWith(PREFIX)) {
             throw new IllegalArgumentException("this is not an access token, which starts with '" + PREFIX
                     + "'; create one with 'banyan access create' on the node with the remote port");

@@ -51,6 +51,7 @@ class AccessFormatsTest {
         AccessToken token = AccessToken.parse("'" + text.substring(0, 60) + "\r\n" + text.substring(60) + "'");
 
         assertThat(token.text()).isEqualTo(text);
+        assertThat(AccessToken.parse("“" + text + "”")).isEqualTo(token);
         assertThat(token.addresses()).containsExactly("127.0.0.1:23443");
         assertThat(authenticator.authenticate(text).grant().permissions())
                 .isEqualTo(

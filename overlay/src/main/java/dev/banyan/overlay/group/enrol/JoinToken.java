@@ -65,7 +65,7 @@ public record JoinToken(String id, String secret, IssuerLocation issuer, String 
     public static JoinToken parse(String text) {
         // The printed command continues with a pipe or with options.
         String bare = text.replaceFirst("(?s)(\\||\\s--(name|address|label|directory)[ =]).*", "")
-                .replaceAll("[\\s\\p{Z}\\p{Cf}\"']", "");
+                .replaceAll("[\\s\\p{Z}\\p{Cf}\\p{Pi}\\p{Pf}\"']", "");
         if (!bare.contains(PREFIX)) {
             throw new IllegalArgumentException("this is not a join token, which starts with '" + PREFIX
                     + "'; create one with 'banyan token create' on the issuer");

@@ -60,7 +60,11 @@ record HubEnvironment(Map<String, String> variables) {
                         + "/token");
         try {
             Path path = Path.of(file.startsWith("~/") ? home + file.substring(1) : file);
-            return Optional.of(TextFile.read(path, TOKEN_BYTES_MAX).strip()).filter(token -> !token.isEmpty());
+            String text = TextFile.read(path, TOKEN_BYTES_MAX).strip();
+            if (!text.matches("\\p{Graph}*")) {
+                throw new IOException("the token contains a space or a character outside ASCII");
+            }
+            return Optional.of(text).filter(token -> !token.isEmpty());
         } catch (NoSuchFileException e) {
             return Optional.empty();
         } catch (IOException e) {

@@ -27,7 +27,7 @@ import java.util.regex.Pattern;
  */
 final class Netrc {
     private static final int BYTES_MAX = 1 << 20;
-    private static final Pattern TOKEN = Pattern.compile("\"(?<quoted>(?:[^\"\\\\]|\\\\.)*+)\"|(?<bare>\\S+)");
+    private static final Pattern TOKEN = Pattern.compile("\"(?<quoted>(?:[^\"\\\\]|\\\\.)*+)\"|(?<bare>[^\\s\\h]+)");
     private static final Pattern MACRO = Pattern.compile("(?ms)^[ \\t]*macdef\\s.*?(^[ \\t]*$|\\z)");
 
     /** {@code user:password} by host, in lower case. */

@@ -36,6 +36,12 @@ class NetrcTest {
     }
 
     @Test
+    void aNonBreakingSpaceSeparatesWords() {
+        assertThat(Netrc.parse("machine\u00A0a.test login me password p\u00A0").login("a.test"))
+                .contains("me:p");
+    }
+
+    @Test
     void skipsAByteOrderMark(@TempDir Path directory) throws IOException {
         Path file = Files.writeString(directory.resolve("netrc"), "\uFEFFmachine a.test login me password p\r\n");
         assertThat(Netrc.read(new TestConsole().console(), Map.of("NETRC", file.toString()))

@@ -202,7 +202,8 @@ class JoinCommandTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"%s\n", "%s\r\n", "\uFEFF \"%s\" ", "./banyan join %s", "banyan join %s --name web-1\n"})
+    @ValueSource(
+            strings = {"%s\n", "%s\r\n", "\uFEFF \"%s\" ", "“%s”", "./banyan join %s", "banyan join %s --name web-1\n"})
     void aTokenFileMayContainWhatWasCopiedWithTheToken(String form) throws IOException {
         String token = cluster.token();
         String wrapped = token.substring(0, 60) + "\n" + token.substring(60);
