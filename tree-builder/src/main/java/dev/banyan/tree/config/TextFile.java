@@ -29,7 +29,7 @@ public final class TextFile {
 
     /** The end of a line of ASCII, with CRLF, LF or no line end, if it is decoded as UTF-16LE. */
     private static final Pattern ASCII_LINE_END =
-            Pattern.compile("\\u0A0D|[\\u2100-\\u7EFF][\\u0A20-\\u0A7E]|\\n[\\u2020-\\u7E7E]+\\z");
+            Pattern.compile("\\u0A0D|[\\u2020-\\u7E7E][\\u0A20-\\u0A7E]|\\n[\\u2020-\\u7E7E]+\\z");
 
     /** A decoder substitutes this character for malformed input. */
     private static final char REPLACEMENT = '\uFFFD';
