@@ -43,6 +43,14 @@ class ProjectFileTest {
     }
 
     @Test
+    void aFileThatWouldBeSkippedByMistakeIsRefused() throws IOException {
+        Path file = Files.writeString(root.resolve(ProjectFile.NAME + ".txt"), "name = “shop”");
+
+        assertThatThrownBy(() -> ProjectFile.search(root)).hasMessageContaining("rename it to " + ProjectFile.NAME);
+        assertThatThrownBy(() -> ProjectFile.read(file)).hasMessageContaining("typographic quotes");
+    }
+
+    @Test
     void anEightBitEncodingIsRefused() throws IOException {
         Path file =
                 Files.write(root.resolve(ProjectFile.NAME), "name = shop\r\npath = Bäume\r\n".getBytes("windows-1252"));
