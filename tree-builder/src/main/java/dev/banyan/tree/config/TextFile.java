@@ -27,9 +27,8 @@ public final class TextFile {
     /** Byte order marks, which concatenated files have in the middle too, and the Ctrl-Z that {@code copy} appends. */
     private static final Pattern MARKS = Pattern.compile("^[\uFEFF\\x1A]+|\\x1A$", Pattern.MULTILINE);
 
-    /** The end of a line of ASCII, with CRLF, LF or no line end, if it is decoded as UTF-16LE. */
-    private static final Pattern ASCII_LINE_END =
-            Pattern.compile("\\u0A0D|[\\u2020-\\u7E7E][\\u0A20-\\u0A7E]|\\n[\\u2020-\\u7E7E]+\\z");
+    /** The CRLF or LF of an ASCII line, decoded as UTF-16LE. Real text has neither sequence. */
+    private static final Pattern ASCII_LINE_END = Pattern.compile("\\u0A0D|[\\u2020-\\u7E7E][\\u0A20-\\u0A7E]");
 
     /** A decoder substitutes this character for malformed input. */
     private static final char REPLACEMENT = '\uFFFD';

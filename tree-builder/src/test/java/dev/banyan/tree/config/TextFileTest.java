@@ -38,7 +38,7 @@ class TextFileTest {
 
     @Test
     void utf16MayContainAsianScripts() throws IOException {
-        String text = "# 密码\nਪੰਜਾਬ\n上海\n";
+        String text = "# 密码\nਪੰਜਾਬ\n上海";
         assertThat(read(text.getBytes(StandardCharsets.UTF_16LE))).isEqualTo(text);
     }
 
@@ -51,7 +51,6 @@ class TextFileTest {
         "UTF-8 appended to UTF-16, fffe61000a00620a, save it as UTF-8",
         "a line of ASCII with CRLF amid UTF-16, fffe0a0061620d0a0a00, mixes encodings",
         "a line of ASCII with LF amid UTF-16, fffe0a006120630a0a00, mixes encodings",
-        "ASCII without a line end appended to UTF-16, fffe0a006162, mixes encodings",
         "a spreadsheet, 504b03041400, office document"
     })
     void otherContentIsRefusedWithItsCause(String kind, String hex, String cause) {
