@@ -222,7 +222,10 @@ public final class StandaloneNode implements NodeHandle {
 
     @Override
     public void deploy(Path directory, DeployOptions options) {
-        client().deployments().deployment(directory, CHANNEL, options).start();
+        DeploymentReport unused = client().deployments()
+                .deployment(directory, CHANNEL, options)
+                .start()
+                .get();
     }
 
     @Override
