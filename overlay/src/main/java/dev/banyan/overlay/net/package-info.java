@@ -1,4 +1,4 @@
-/** Authenticated connections between nodes. It knows neither groups nor the data that connections carry. */
+/** Authenticated connections between nodes. This package knows neither groups nor the data that connections carry. */
 @NullMarked
 package dev.banyan.overlay.net;
 

@@ -12,12 +12,12 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Selects contacts from any number of members in constant memory: the oldest ones, on which all members agree, and others by a hash of both names.
- * The result does not depend on the order of the offers, and a member that joins a group of N changes it with a probability of about 32 / N.
+ * Selects contacts from any number of members in constant memory: the oldest ones, on which all members agree, and others by a hash of their name and this node's.
+ * The result does not depend on the order of the offers, and a member that joins a group of N changes the result with a probability of about 32 / N.
  */
 final class ContactSample {
     static final int OLDEST = 16;
-    /** Includes this node, unless it is among the oldest or not dialable. */
+    /** The number of contacts besides the oldest. This node counts as one, unless it is among the oldest or not dialable. */
     static final int OTHERS = 16;
 
     /** The order of contacts: core nodes first, then by incarnation. */
@@ -29,9 +29,9 @@ final class ContactSample {
 
     private final NodeId self;
     private final TreeSet<NodeId> oldest = new TreeSet<>(BY_AGE);
-    /** Holds enough to leave {@link #OTHERS} even if all the oldest are in it. */
+    /** The first members in hash order; enough to supply {@link #OTHERS} contacts even if the set also contains all the oldest. */
     private final TreeSet<NodeId> byHash;
-    /** The union of both, by name. */
+    /** The union of {@link #oldest} and {@link #byHash}, by name. */
     private final Map<String, NodeId> held = new LinkedHashMap<>();
 
     ContactSample(NodeId self) {
@@ -88,7 +88,7 @@ final class ContactSample {
         return true;
     }
 
-    /** Leaves a gap that members offered earlier do not fill. */
+    /** The vacancy stays, because the sample does not remember the members that it has rejected. */
     void remove(NodeId member) {
         oldest.remove(member);
         byHash.remove(member);
@@ -101,7 +101,7 @@ final class ContactSample {
         return held.get(name);
     }
 
-    /** A few more members than {@link #contacts} lists; a view. */
+    /** A view of all members in the sample, which may be more than {@link #contacts} returns. */
     Collection<NodeId> held() {
         return held.values();
     }

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>Until an edge node is known, the contacts are the cluster's list. Nodes of 0.3.0 expect that order.
  *   <li>From then on, they are a {@link ContactSample} of the table and the cluster's list.
- *   <li>A node without a position in the tree adds the introduced members. It drops them when the table has arrived, since they may be dead.
+ *   <li>A node without a position in the tree adds the introduced members. Since they may be dead, it drops them once the table has arrived.
  *   <li>The root appends members outside its tree, and polls them to find other roots.
  * </ul>
  */
@@ -27,7 +27,7 @@ final class Contacts {
     /** Changes of the table within this time cause one update. */
     static final long DEBOUNCE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
-    /** The most introduced members that a root polls. */
+    /** The maximum number of introduced members that a root polls. */
     static final int STRANGERS_MAX = 16;
 
     /** New core nodes count as recent until the cluster's list has been unchanged for this long. */
@@ -175,13 +175,14 @@ final class Contacts {
         if (!root && attachment.isAttached() && !(sample.held().isEmpty() && local.isEmpty())) {
             introductions.clear();
         }
-        // The root notices a failure long before the cluster does, and edge nodes follow the root.
+        // Skip core nodes that the table marks as departed: the root notices a failure long before the cluster does,
+        // and edge nodes follow the root.
         clusterList().stream().filter(member -> !table.hasDeparted(member)).forEach(sample::offer);
         TreeSet<NodeId> all = new TreeSet<>(ContactSample.BY_AGE);
         all.addAll(sample.contacts());
         all.addAll(local);
         if (!root && !introductions.isEmpty()) {
-            // A sample of their own, so that a table of dead members cannot displace them.
+            // The introduced members get a separate sample, so that dead members in the table cannot displace them.
             ContactSample introduced = new ContactSample(self);
             introductions.latestFirst().forEach(introduced::offer);
             all.addAll(introduced.contacts());

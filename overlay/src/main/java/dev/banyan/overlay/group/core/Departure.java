@@ -15,7 +15,7 @@ final class Departure {
         NOT_LEAVING,
         /** Publishers append their last messages. */
         PUBLISHERS,
-        /** The members that must acknowledge those messages receive them. */
+        /** The node waits until its last messages have been acknowledged. */
         STREAMS,
         TRANSFERS,
         TREE

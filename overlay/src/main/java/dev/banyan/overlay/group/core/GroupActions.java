@@ -14,7 +14,7 @@ import java.util.Optional;
  * has returned. The core numbers the tree links and never reuses a number.
  */
 public interface GroupActions {
-    /** Sends over the control channel: at most once, in order per pair of nodes. */
+    /** Sends over the control channel or a mail link: at most once, in order per pair of nodes. */
     void mail(NodeId to, TreeMessage message);
 
     /** Passes a measurement or an event to the tree builder. */

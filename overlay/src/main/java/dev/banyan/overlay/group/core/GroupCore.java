@@ -188,8 +188,8 @@ public final class GroupCore {
     }
 
     /**
-     * Returns the role of a peer that dials a bulk link for one of this node's transfers. It is {@link LinkRole#CHILD}, except that a neighbour in the tree
-     * keeps its role there if the transfer is neither open nor addressed to a selection.
+     * Returns the role of a peer that dials a bulk link for one of this node's transfers. It is {@link LinkRole#CHILD}, except that a tree neighbour
+     * has the same role as on its tree link, unless the transfer is {@linkplain TransferHeader#isOpen open} or addressed to selected members.
      *
      * @return empty if the link must be refused, because neither a plan nor the tree connects the two nodes in this transfer
      */
@@ -207,7 +207,7 @@ public final class GroupCore {
         return header.isPlanned() ? Optional.of(LinkRole.CHILD) : Optional.empty();
     }
 
-    /** The site of a peer of a transfer, if it is known to be another one than this node's. */
+    /** The site of a peer of a transfer, if that site is known and differs from this node's. */
     public Optional<Site> otherSiteOf(TransferId id, NodeId peer) {
         return coordinator
                 .peer(id, peer)
@@ -252,7 +252,7 @@ public final class GroupCore {
         }
     }
 
-    /** The streams of topics. They are created by the first call, so that a group without topics costs nothing. */
+    /** The streams of topics. The first call creates them, so that a group without topics costs nothing. */
     public LiveFeed streams(long now) {
         LiveFeed current = streams;
         if (current == null) {
@@ -294,7 +294,7 @@ public final class GroupCore {
         ownEntry.register().ifPresent(value -> put(now, MemberEntry.TABLE, self.incarnation(), Optional.of(value)));
     }
 
-    /** The core nodes of the group as the cluster sees them now, oldest first, including this node. */
+    /** Sets the core nodes of the group as the cluster sees them now, oldest first, including this node. */
     public void contacts(long now, List<NodeId> oldestFirst) {
         begin(now);
         contacts.clusterChanged(oldestFirst, now);
@@ -302,7 +302,7 @@ public final class GroupCore {
         finish();
     }
 
-    /** A seed has named members of the group, in no order; some may be dead. Empty if the seed knows none. */
+    /** A seed has named members of the group, in no order; some may be dead. The list is empty if the seed knows none. */
     public void introduced(long now, List<NodeId> members) {
         begin(now);
         contacts.introduced(members, now);
@@ -342,7 +342,7 @@ public final class GroupCore {
         finish();
     }
 
-    /** The tree builder's candidates, which replace the previous ones. */
+    /** Sets the tree builder's candidates, which replace the previous ones. */
     public void candidates(long now, List<Candidate> nearestFirst) {
         begin(now);
         tellTree(new Input.CandidatesOffered(nearestFirst));
@@ -484,12 +484,12 @@ public final class GroupCore {
         finish();
     }
 
-    /** Returns the state core for an input, and creates it on first use. */
+    /** Returns the state core, creating it on first use. Invalidates the cached wake time, because the caller is about to pass an input. */
     private StateCore stateForInput() {
         stateWakeKnown = false;
         StateCore current = state;
         if (current == null) {
-            current = new StateCore(self, settings.state(), stateActions, new FromMemberTable());
+            current = new StateCore(self, settings.state(), stateActions, new MemberTableChanges());
             memberTable.readFrom(current);
             state = current;
             for (TreeLink link : links.all()) {
@@ -504,7 +504,7 @@ public final class GroupCore {
         return current;
     }
 
-    private final class FromMemberTable implements MemberTableListener {
+    private final class MemberTableChanges implements MemberTableListener {
         private final NameConflict conflict = new NameConflict(self);
 
         @Override
@@ -618,7 +618,7 @@ public final class GroupCore {
         finish();
     }
 
-    /** Called after each input to the streams, which may have drained. */
+    /** Called after each input to the streams. Reports their traffic to the pacing, and lets a departure proceed if they have drained. */
     private void streamsAdvanced(long now) {
         if (streams != null && streams.core().flowBytes() != flowBytes) {
             flowBytes = streams.core().flowBytes();
@@ -734,7 +734,7 @@ public final class GroupCore {
             transferEffects.execute(effect);
         }
         coordinatorWakeNanos = coordinator.nextWakeNanos();
-        holdMoves();
+        updateMovesHeld();
     }
 
     void tellStreams(LiveFeed.Call input) {
@@ -752,7 +752,7 @@ public final class GroupCore {
     }
 
     /** Postpones optional changes of parent during a transfer, because they delay the whole subtree and duplicate data. */
-    private void holdMoves() {
+    private void updateMovesHeld() {
         boolean hold = coordinator.isUnderWay();
         if (hold != movesHeld) {
             movesHeld = hold;

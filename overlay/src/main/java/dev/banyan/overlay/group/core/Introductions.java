@@ -17,7 +17,7 @@ final class Introductions {
     private static final long KEPT_NANOS = TimeUnit.SECONDS.toNanos(60);
 
     private final NodeId self;
-    /** When each was last named; earliest first. */
+    /** When a seed last named each member; earliest first. */
     private final LinkedHashMap<NodeId, Long> named = new LinkedHashMap<>();
 
     Introductions(NodeId self) {
@@ -28,7 +28,8 @@ final class Introductions {
         // Backwards, so that the beginning of an answer is evicted last.
         for (int i = members.size() - 1; i >= 0; i--) {
             NodeId member = members.get(i);
-            // This node's own address can only reach this node, whichever incarnation the seed remembers.
+            // Skip any member with this node's address, including an earlier incarnation: dialling it would reach this
+            // node.
             if (member.isDialable() && !member.address().equals(self.address())) {
                 named.remove(member);
                 named.put(member, nowNanos);

@@ -17,9 +17,9 @@ import java.util.Optional;
  * @param id the member, whose name is that of the entry's owner
  * @param linkAddress {@code host:port} of its link port; {@code outbound} if it only dials out
  * @param version the newest protocol version that it supports
- * @param site a hyphen or absent if it is {@link Site#NONE}; otherwise URL-encoded, after a letter that says whether it is inferred
- * @param buildVersion the version of Banyan that it runs; absent from the values of 0.1.0, which a node of 0.3.0 may relay
- * @param connectivity absent if it is {@link Connectivity#DIRECT}; otherwise the public address or a hyphen, and then {@code metered} or a hyphen
+ * @param site written as {@code I} (inferred) or {@code L} (labelled) and the URL-encoded path; a hyphen or no field means {@link Site#NONE}
+ * @param buildVersion the version of Banyan that the member runs; absent from the values of 0.1.0, which a node of 0.3.0 may relay
+ * @param connectivity omitted for {@link Connectivity#DIRECT}; otherwise two fields: the public address or a hyphen, and {@code metered} or a hyphen
  */
 public record MemberEntry(
         NodeId id, String linkAddress, int version, Site site, String buildVersion, Connectivity connectivity) {

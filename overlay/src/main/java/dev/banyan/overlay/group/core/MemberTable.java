@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
  * Maintains the contact samples from the member table, in constant memory and constant time per entry. The table is read in
  * full only to replace a contact that has departed.
  *
- * <p>A member behind NAT is a contact only for its own network. Such members have a separate sample, so that a branch
- * without its uplink can form a tree however large the group is.
+ * <p>A member behind NAT is a contact only for its own network. Such members have a separate sample, so that a branch office
+ * that has lost its uplink can form a tree however large the group is.
  */
 final class MemberTable {
     private final NodeId self;
@@ -36,7 +36,7 @@ final class MemberTable {
         this.local = new ContactSample(self);
     }
 
-    /** Takes a change of this node's site or connectivity, and returns whether that may change the sample. */
+    /** Applies a change of this node's site or connectivity, and returns whether that may change the sample. */
     boolean selfChanged(Member now) {
         boolean matters = now.isBehindNat() || own.isBehindNat();
         own = now;
@@ -49,7 +49,7 @@ final class MemberTable {
         state = source;
     }
 
-    /** Takes a changed entry of another member, and returns whether the sample has changed. */
+    /** Applies a changed entry of another member, and returns whether the sample has changed. */
     boolean changed(Entry entry, boolean alive, long nowNanos) {
         MemberEntry value = MemberEntry.of(entry).orElse(null);
         NodeId member = value == null ? null : value.id();
@@ -80,7 +80,7 @@ final class MemberTable {
         return isLocal ? local : null;
     }
 
-    /** Takes a forgotten entry of another member, and returns whether the sample has changed. */
+    /** Removes another member whose entry the table has forgotten, and returns whether the sample has changed. */
     boolean forgotten(Entry entry) {
         return drop(entry.owner());
     }

@@ -5,13 +5,13 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Detects an older live member with this node's name, such as the original of a cloned machine. The two overwrite each other's entries in turn, which
- * an incarnation that has ended cannot do. A conflict between two core nodes is left to the cluster, which may disagree about their ages.
+ * Detects an older live member with this node's name, such as the original of a cloned machine. Two live nodes keep overwriting each other's entry,
+ * whereas a dead incarnation stops doing so. A conflict between two core nodes is left to the cluster, which may rank their ages differently.
  */
 final class NameConflict {
-    /** Lets a node that is being replaced finish leaving. */
+    /** How long a conflict may last, so that a node that is being replaced can finish leaving. */
     private static final long TOLERATED_NANOS = TimeUnit.SECONDS.toNanos(10);
-    /** After so long without an overwrite, a conflict has ended. Shorter than the tolerance, so that two late entries prove nothing. */
+    /** After so long without an overwrite, a conflict has ended. Shorter than the tolerance, so two delayed entries cannot stop a node. */
     private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(8);
 
     private final NodeId self;

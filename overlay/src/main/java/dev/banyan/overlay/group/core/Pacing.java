@@ -8,9 +8,9 @@ import dev.banyan.tree.protocol.TreeProtocol;
 import java.time.Duration;
 import java.util.Optional;
 
-/** Tells the tree when this node needs heartbeats at the full rate, and lets its links and builder follow the tree's rate. */
+/** Tells the tree when this node needs heartbeats at the full rate, and adapts the links' keep-alives and the builder to the tree's rate. */
 final class Pacing {
-    /** Data is reported at most this often, so that a message costs only a comparison. */
+    /** Traffic is reported to the tree at most this often, so that most messages cost only a comparison. */
     private static final long DATA_GAP_NANOS = Duration.ofSeconds(1).toNanos();
 
     /** Keep-alives detect a frozen neighbour, so they are more frequent than the heartbeats of an idle tree. */
@@ -53,7 +53,7 @@ final class Pacing {
         return Optional.of(new Input.Activity(transferring));
     }
 
-    /** A message went from a parent to its child. Both ends of the link change their rate with the same message. */
+    /** Called on both ends for each message from a parent to its child, so that the same {@code Pace} message sets the keep-alive rate of both. */
     void passedDown(TreeLink link, TreeMessage message) {
         if (message instanceof AttachMessage.Pace pace) {
             actions.pace(link.number, pace.intervalNanos() / KEEP_ALIVES_PER_HEARTBEAT);

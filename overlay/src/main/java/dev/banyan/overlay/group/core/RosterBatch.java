@@ -11,7 +11,7 @@ final class RosterBatch {
     private final Consumer<List<RosterMember>> onAttached;
     private final Consumer<List<TreeEvent.MemberDetached>> onDetached;
     private final List<RosterMember> attached = new ArrayList<>();
-    /** These follow all of {@link #attached}. */
+    /** These changes happened after all those in {@link #attached}. */
     private final List<TreeEvent.MemberDetached> detached = new ArrayList<>();
 
     RosterBatch(Consumer<List<RosterMember>> onAttached, Consumer<List<TreeEvent.MemberDetached>> onDetached) {

@@ -17,7 +17,7 @@ public record SiteSettings(String name) {
     /** The reserved state table in which each member writes its labels, one per line as {@code role=web}. */
     public static final String TABLE = "banyan.labels";
 
-    /** Reads {@code banyan}. */
+    /** Reads the settings from the section {@code banyan}. */
     public static SiteSettings from(Section banyan) {
         String name = banyan.optionalText("site-label").strip();
         if (name.contains("=") || name.contains(",")) {

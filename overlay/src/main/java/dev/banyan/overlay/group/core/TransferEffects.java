@@ -35,7 +35,7 @@ final class TransferEffects {
         }
     }
 
-    /** An effect without an address refers to the parent in the tree, which may have changed since. */
+    /** If the effect has no address, its peer was the tree parent. The dial fails if the parent has changed since then. */
     private void openBulkLink(CoordinatorEffect.OpenBulkLink effect) {
         effect.dataAddress()
                 .or(() -> Optional.ofNullable(links.to(effect.peer()))

@@ -7,16 +7,16 @@ import java.util.ArrayDeque;
 import java.util.Collection;
 
 /**
- * Applies back-pressure to the announcements, plans and query responses of one tree link. A new neighbour is sent those of all kept transfers, which in a
- * large group is more than a link may buffer, and would delay the root's heartbeats on a slow link.
+ * Applies back-pressure to the announcements, plans and query responses of one tree link. A new neighbour is sent the announcements and plans of all
+ * retained transfers. In a large group, that is more than a link may buffer, and would delay the root's heartbeats on a slow link.
  *
  * <ul>
  *   <li>Announcements wait while the link is not writable. Other messages wait only behind an announcement, so they keep their order: a
  *       neighbour knows a transfer before anything refers to it, and knows all offers when the first state message arrives.
  *   <li>Responses to queries may overfill the link a little, so that topic traffic does not delay a survey. Beyond that they wait, because the
  *       responses of a whole subtree arrive at once.
- *   <li>Plans go last, the most recent one first, since it most likely belongs to a running transfer. Unsent parts are dropped when a newer
- *       plan replaces theirs or the transfer ends.
+ *   <li>Plans go last, the most recent one first, since it most likely belongs to a running transfer. The unsent parts of a plan are dropped when a newer
+ *       plan replaces it or the transfer ends.
  * </ul>
  *
  * <p>Not thread-safe.
@@ -33,7 +33,7 @@ public final class TreeBacklog {
         void write(StateMessage message);
     }
 
-    /** Beyond this, messages are written regardless, and the link's own limit disconnects a peer that does not read. */
+    /** The limit of the ordered queue. Beyond it, messages are written even to a full link, and the link's own limit disconnects a peer that does not read. */
     static final int MESSAGES_MAX = 16_384;
 
     /** Beyond this, the oldest plan is dropped. A plan is only a hint. */
@@ -42,10 +42,10 @@ public final class TreeBacklog {
     /** The queued parts of one plan; enough for the routes of 100,000 members. A member whose route is dropped requests it. */
     private static final int PIECES_MAX = 16_384;
 
-    /** Bytes of responses that are written to a full link. A quarter of what the link tolerates by default. */
+    /** How many bytes of responses may be written to a link that is already full. A quarter of what the link tolerates by default. */
     static final int RESPONSE_OVERFILL_BYTES = 512 << 10;
 
-    /** Messages of at most one frame each. Beyond this, the oldest is dropped, and the querying member asks again. */
+    /** The limit on queued responses, each of at most one frame. Beyond it, the oldest is dropped, and the querying member asks again. */
     static final int RESPONSES_MAX = 2048;
 
     private final Wire wire;

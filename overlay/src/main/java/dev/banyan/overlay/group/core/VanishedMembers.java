@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 /**
  * A bounded sample of the members that vanished without leaving. They may be on the other side of a partition, so the root polls them.
  *
- * <p>Members that vanish at about the same time form a wave, and the largest wave gives up a member when the sample is full. Thus neither earlier nor
+ * <p>Members that vanish at about the same time form a wave, and a full sample evicts a member of the largest wave. Thus neither earlier nor
  * later failures displace all members of a partition, unless there are {@link #LIMIT} later waves.
  */
 final class VanishedMembers {

@@ -22,9 +22,10 @@ final class CurrentAddresses {
     private CurrentAddresses() {}
 
     /**
-     * Replaces a detected address that the machine has lost. One that it still has stays, because tokens and other nodes refer to it.
+     * Adds the addresses of an issuer that has moved to the edge seeds, and replaces a detected local address that the machine has lost.
+     * An address that the machine still has is kept, because tokens and other nodes refer to it.
      *
-     * @param detector returns the local address toward some peers
+     * @param detector returns the local address from which the given peers are reached
      */
     static Config apply(Config config, IdentityDirectory identity, Function<List<String>, Optional<String>> detector)
             throws IOException {

@@ -14,8 +14,8 @@ import java.util.stream.Stream;
 /**
  * The facts that a node reports to the issuer when it joins, and whenever they change.
  *
- * @param linkAddress where revocations can reach it; empty if it accepts no links or does not know its port yet
- * @param senders the names and patterns to which it grants a permission, and which the issuer therefore reserves
+ * @param linkAddress where revocations can reach the node; empty if the node accepts no links or does not know its port yet
+ * @param senders the names and patterns to which the node grants a permission, and which the issuer therefore reserves
  */
 public record Declaration(String linkAddress, List<String> senders) {
     private static final int SENDERS_MAX = 64;
@@ -51,7 +51,7 @@ public record Declaration(String linkAddress, List<String> senders) {
     /**
      * Returns the declaration of a node that accepts hooks, files and deployments from these nodes.
      *
-     * @param forTopics the names and patterns in its topic permissions, which are the first to be omitted at the limit
+     * @param forTopics the names and patterns in its topic permissions, which are omitted first if there are too many senders
      */
     public static Declaration of(
             String linkAddress,

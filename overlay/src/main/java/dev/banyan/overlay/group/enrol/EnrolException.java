@@ -24,7 +24,7 @@ public final class EnrolException extends IOException {
         return mayRetry;
     }
 
-    /** Whether another attempt or another name may succeed. */
+    /** The kind of failure, which tells whether another attempt or another name may succeed. */
     public EnrolResponse.Cause kind() {
         return kind;
     }

@@ -23,7 +23,7 @@ import java.util.stream.Stream;
  *
  * @param issuerKeyId binds the signature to one issuer
  * @param tokenId empty unless the purpose is {@link Purpose#JOIN}
- * @param secret the token's, followed by its {@linkplain JoinToken#proof proof} if it has one
+ * @param secret the token's secret, followed by the token's {@linkplain JoinToken#proof proof} if there is one
  * @param chain the node's current certificates; empty for {@link Purpose#JOIN}
  */
 public record EnrolRequest(
@@ -51,7 +51,7 @@ public record EnrolRequest(
     /**
      * A decoded request whose signatures have not been verified yet, because that is the expensive step.
      *
-     * @param nextKey the key that replaces the node's; it has signed the request too
+     * @param nextKey the key that is to replace the node's current key; the request is signed with both
      */
     public record Received(EnrolRequest request, Optional<PublicKey> nextKey, BooleanSupplier isSigned) {
         /** Whether the sender claims to have the key with this ID. */

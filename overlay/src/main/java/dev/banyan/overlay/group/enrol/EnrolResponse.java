@@ -20,7 +20,7 @@ public sealed interface EnrolResponse {
      * @param seedNodes control addresses for a core node
      * @param edgeSeeds link addresses for an edge node
      * @param issuerTime the issuer's clock
-     * @param deployers the default of {@code banyan.deploy.from}, as the token names it
+     * @param deployers the default of {@code banyan.deploy.from}, as specified by the token
      */
     record Granted(
             List<X509Certificate> chain,
@@ -37,7 +37,7 @@ public sealed interface EnrolResponse {
             }
         }
 
-        /** Verifies the certificate against the CAs that came with it, which issuers of earlier releases omit to do. */
+        /** Verifies the certificate against the CAs that came with it, because issuers of earlier releases do not check this. */
         void requireAnchored() throws IOException {
             if (!Certificates.isAnchored(chain, trusted)) {
                 throw new IOException(

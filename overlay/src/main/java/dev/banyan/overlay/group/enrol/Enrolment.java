@@ -68,8 +68,8 @@ public final class Enrolment {
     }
 
     /**
-     * Returns a warning if the configured token is not from the issuer of the stored identity. A CA rotation keeps the issuer's key. The
-     * node may still start, because the token can be the outdated one, for example after another issuer has adopted the CA.
+     * Returns a warning if the configured token is not from the issuer of the stored identity. A CA rotation keeps the issuer's key, so it causes no warning.
+     * This is not an error, because the token may be outdated and the identity valid, for example after another issuer has adopted the CA.
      */
     public static Optional<String> foreignToken(Config config, Map<String, String> environment) {
         Section banyan = Section.at(config, ROOT);
@@ -93,7 +93,7 @@ public final class Enrolment {
         }
     }
 
-    /** For a node without a token: throws a {@link com.typesafe.config.ConfigException} if it has been reset, or its join has failed. */
+    /** Throws a {@link com.typesafe.config.ConfigException} if the node has neither a name nor an identity, because it was reset or its join failed. */
     public static void requireJoined(Config config) {
         Section banyan = Section.at(config, ROOT);
         if (banyan.optionalText("name").isEmpty()
@@ -130,7 +130,7 @@ public final class Enrolment {
         try {
             Config routed = withProxy(config, identity);
             return CurrentAddresses.apply(
-                    closedByDefault(certificate.isPresent() ? routed : withIdentity(routed, identity)),
+                    withNoDeployersByDefault(certificate.isPresent() ? routed : withIdentity(routed, identity)),
                     identity,
                     peers -> LocalMachine.routedAddress(peers, route(Section.at(routed, ROOT))));
         } catch (IOException e) {
@@ -139,7 +139,7 @@ public final class Enrolment {
     }
 
     /** Anyone with a token can become a member, so an enrolled node without deployers grants nothing to other members. */
-    private static Config closedByDefault(Config config) {
+    private static Config withNoDeployersByDefault(Config config) {
         Section banyan = Section.at(config, ROOT);
         return banyan.has("deploy.from") || !banyan.texts("receive.hook-from").isEmpty()
                 ? config
@@ -191,7 +191,7 @@ public final class Enrolment {
         return banyan.optionalPath("state-directory").map(IdentityDirectory::in);
     }
 
-    /** Chosen at each start, because the address of a container changes. */
+    /** Sets the default hosts of the link and control ports. They are chosen at each start, because the address of a container changes. */
     private static Config withHosts(Config config, List<String> peers) {
         String address = LocalMachine.addressToward(peers, route(Section.at(config, ROOT)));
         Map<String, Object> hosts = new TreeMap<>();
@@ -257,7 +257,7 @@ public final class Enrolment {
         return Declaration.of(isKnown ? link.advertised(link.port()) : "", banyan);
     }
 
-    /** An unreadable file is reported when TLS starts. */
+    /** Returns false for an unreadable file, which is reported when TLS starts. */
     private static boolean expiresWithin(Duration time, Path certificate) {
         try {
             return PemFile.readCertificates(certificate).stream()

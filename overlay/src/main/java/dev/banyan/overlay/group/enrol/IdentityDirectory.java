@@ -35,7 +35,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The directory {@code identity} in a node's state directory. The certificate is written last, so a node has joined exactly if it exists. A node with
+ * The directory {@code identity} in a node's state directory. The certificate is written last, so it exists if and only if the node has joined. A node with
  * certificates from {@code banyan ca} stores only the issuer's location here. All methods block.
  */
 public record IdentityDirectory(Path path) {
@@ -67,7 +67,7 @@ public record IdentityDirectory(Path path) {
         return Files.exists(files().certificate());
     }
 
-    /** Returns the node's key, which is generated only if there is none, so that a repeated request costs no further use of a token. */
+    /** Returns the node's key, which is generated only if there is none, so that a repeated request does not count as another use of the token. */
     public KeyPair keys() throws IOException {
         Path file = files().key();
         if (!Files.exists(file)) {
@@ -142,8 +142,9 @@ public record IdentityDirectory(Path path) {
     public void store(String name, EnrolResponse.Granted granted, IssuerLocation issuer, Declaration declaration)
             throws IOException {
         granted.requireAnchored();
-        // The configuration has a copy of the first seeds, which counts as edited if it differs from these.
-        boolean isRepeated = exists()
+        // Keep the edge seeds of the first join. The configuration has a copy of them, which would otherwise differ and
+        // count as edited.
+        boolean isRejoin = exists()
                 && hasEnrolment()
                 && issuer().filter(known -> known.keyId().equals(issuer.keyId()))
                         .isPresent();
@@ -157,7 +158,7 @@ public record IdentityDirectory(Path path) {
                 "seed-nodes",
                 granted.seedNodes(),
                 "edge-seeds",
-                isRepeated ? enrolment().getStringList("edge-seeds") : granted.edgeSeeds());
+                isRejoin ? enrolment().getStringList("edge-seeds") : granted.edgeSeeds());
         remember(issuer);
         remember(issuer, declaration);
         SecretFiles.write(
@@ -169,7 +170,7 @@ public record IdentityDirectory(Path path) {
                         Content.of(files().certificate(), granted.chain())));
     }
 
-    /** False if the operator has put certificates from another source here. */
+    /** False if the operator has put certificates from another source into this directory. */
     boolean hasEnrolment() {
         return Files.exists(path.resolve("enrolment.conf"));
     }
@@ -186,12 +187,12 @@ public record IdentityDirectory(Path path) {
         return config;
     }
 
-    /** Empty if the node has joined at its first start, or with an earlier release. */
+    /** The recorded address; empty if the node joined with a configured token at its first start, or joined under an earlier release. */
     public Optional<Address> address() throws IOException {
         return read(ADDRESS, config -> new Address(config.getString("host"), config.getBoolean("detected")));
     }
 
-    /** Stores the result of {@link #address}. */
+    /** Stores the address that {@link #address} will return. */
     public void storeAddress(Address address) throws IOException {
         SecretFiles.write(content(ADDRESS, Map.of("host", address.host(), "detected", address.detected())));
     }
@@ -212,7 +213,7 @@ public record IdentityDirectory(Path path) {
     }
 
     /**
-     * Stores the result of {@link #proxy}. It is not in {@code node.conf}, because all users can read that file.
+     * Stores the route that {@link #proxy} will return. It may contain a password, so it is not kept in the world-readable {@code node.conf}.
      *
      * @param noProxy the configured patterns, which are not recorded
      */
@@ -243,7 +244,7 @@ public record IdentityDirectory(Path path) {
         SecretFiles.write(content("declared.conf", Map.of("digest", issuer.keyId() + declared.digest())));
     }
 
-    /** False if the file is unreadable, so that the next declaration replaces it. */
+    /** Whether this issuer has the declaration. False if the record is unreadable, so that the node declares again and rewrites the record. */
     boolean hasDeclared(IssuerLocation issuer, Declaration declaration) {
         try {
             return read("declared.conf", config -> config.getString("digest"))
@@ -290,7 +291,7 @@ public record IdentityDirectory(Path path) {
     /**
      * The nodes that the join token named for {@code banyan.deploy.from}.
      *
-     * @return empty if the configuration sets that key or {@code hook-from}, because the machine's own policy comes first
+     * @return empty if the configuration sets that key or {@code hook-from}, because the machine's own policy takes precedence
      */
     public List<String> deployers(Section banyan) throws IOException {
         boolean hasOwnPolicy =

@@ -73,12 +73,12 @@ public final class IssuerClient {
 
     /** Completes a handshake with the issuer, or throws the reason why that fails. */
     public void probe() throws EnrolException {
-        connected(socket -> true);
+        withConnection(socket -> true);
     }
 
     /** Sends a request once. */
     public EnrolResponse.Granted request(byte[] request) throws EnrolException {
-        return granted(connected(socket -> exchange(socket, request)));
+        return granted(withConnection(socket -> exchange(socket, request)));
     }
 
     /**
@@ -119,7 +119,7 @@ public final class IssuerClient {
         return (EnrolResponse.Granted) response;
     }
 
-    private <T> T connected(Exchange<T> exchange) throws EnrolException {
+    private <T> T withConnection(Exchange<T> exchange) throws EnrolException {
         List<String> failures = new ArrayList<>();
         boolean onlyImpostors = true;
         boolean onlyProxies = true;
@@ -183,7 +183,7 @@ public final class IssuerClient {
         }
     }
 
-    /** Reads single bytes, so that it consumes none of the issuer's. */
+    /** Performs the HTTP CONNECT exchange. Reads one byte at a time, so as not to consume data that follows the proxy's response. */
     private static void tunnel(Socket socket, ConnectExchange exchange) throws ProxyException {
         long endNanos = System.nanoTime() + TUNNEL_TIMEOUT.toNanos();
         try {

@@ -9,7 +9,7 @@ import java.util.List;
  * The issuer's addresses, and the key that authenticates it.
  *
  * @param addresses link addresses to try, in order; 1 to {@value #ADDRESSES_MAX}
- * @param keyId the {@linkplain Certificates#keyId ID} of the issuer's own TLS key, which no other member has
+ * @param keyId the {@linkplain dev.banyan.overlay.net.security.Certificates#keyId ID} of the issuer's own TLS key, which no other member has
  */
 public record IssuerLocation(List<String> addresses, String keyId) {
     /** The key of the durable record in which the issuer announces its location. */

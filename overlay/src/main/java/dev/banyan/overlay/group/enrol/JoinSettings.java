@@ -15,7 +15,7 @@ public final class JoinSettings {
     private final String variable;
     private final Duration timeout;
 
-    /** @param environment of the process, which may contain {@link JoinToken#VARIABLE} */
+    /** @param environment the environment variables, which may contain {@link JoinToken#VARIABLE} */
     public JoinSettings(Section join, Map<String, String> environment) {
         this.join = join;
         this.variable = environment.getOrDefault(JoinToken.VARIABLE, "");

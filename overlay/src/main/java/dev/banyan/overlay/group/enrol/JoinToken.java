@@ -63,7 +63,7 @@ public record JoinToken(String id, String secret, IssuerLocation issuer, String 
      * @throws IllegalArgumentException with a message for the user, which does not contain the text
      */
     public static JoinToken parse(String text) {
-        // The printed command continues with a pipe or with options.
+        // In a pasted join command, a pipe or options follow the token.
         String bare = text.replaceFirst("(?s)(\\||\\s--(name|address|label|directory)[ =]).*", "")
                 .replaceAll("[\\s\\p{Z}\\p{Cf}\\p{Pi}\\p{Pf}\"']", "");
         if (!bare.contains(PREFIX)) {

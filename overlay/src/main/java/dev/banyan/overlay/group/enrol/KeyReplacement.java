@@ -23,12 +23,12 @@ import org.slf4j.LoggerFactory;
  * issuer learns of it, then the certificate is replaced, and finally the unused key is removed. Symbolic links are followed. All methods block.
  *
  * @param current the key and certificate in the files
- * @param next empty if the key file cannot be written
+ * @param next the new key pair; empty if the key file cannot be written
  */
 public record KeyReplacement(SecuritySettings.Files files, Signer current, Optional<KeyPair> next) {
     private static final Logger LOG = LoggerFactory.getLogger(KeyReplacement.class);
 
-    /** Stores the next key. An unfinished replacement keeps its key, because the issuer may already have registered it. */
+    /** Stores the next key. If an earlier replacement is unfinished, reuses that next key, because the issuer may already have registered it. */
     public static KeyReplacement begin(SecuritySettings.Files files) throws IOException {
         Signer current = Signer.read(files.key(), files.certificate());
         Optional<KeyPair> pending = pending(files.key(), current.chain());
@@ -56,7 +56,7 @@ public record KeyReplacement(SecuritySettings.Files files, Signer current, Optio
         return next.orElseGet(() -> pair(current)).getPublic();
     }
 
-    /** Installs a certificate for either key; an issuer of an earlier release certifies the current one. */
+    /** Installs a certificate for the next or the current key; an issuer of an earlier release certifies the current one. */
     public void finish(List<X509Certificate> chain) throws IOException {
         KeyPair certified = Stream.concat(next.stream(), Stream.of(pair(current)))
                 .filter(keys -> keys.getPublic().equals(chain.get(0).getPublicKey()))

@@ -32,7 +32,7 @@ public final class LocalMachine {
 
     private LocalMachine() {}
 
-    /** The host name in lower case, adjusted to be a valid node name. If the machine has none of its own, the name is derived from the address. */
+    /** The host name in lower case, adjusted to be a valid node name. If the host name is missing or {@code localhost}, the name is derived from the address. */
     public static String name(String address) {
         String host = hostName().strip().toLowerCase(Locale.ROOT);
         if (host.isEmpty() || host.startsWith("localhost") || host.equals("(none)")) {
@@ -60,19 +60,19 @@ public final class LocalMachine {
         }
     }
 
-    /** The local address from which the first routable peer is reached, else that of the default route, of any interface, or loopback. */
+    /** The local address from which the first routable peer is reached. The fallbacks are the address of the default route, of any interface, and loopback. */
     public static String addressToward(List<String> peers) {
         return addressToward(peers, ProxySettings.DIRECT);
     }
 
-    /** As {@link #addressToward(List)}, where the proxy stands for the peers behind it. */
+    /** As {@link #addressToward(List)}, but uses the route to the proxy for peers that are reached through one. */
     public static String addressToward(List<String> peers, ProxySettings route) {
         return routedAddress(peers, route)
                 .or(() -> anyAddress().map(NetUtil::toAddressString))
                 .orElse(LOOPBACK);
     }
 
-    /** As {@link #addressToward}, but empty without a route, as before the network is up. */
+    /** As {@link #addressToward}, but empty if there is no route, for example before the network is up. */
     static Optional<String> routedAddress(List<String> peers, ProxySettings route) {
         return Stream.concat(
                         peers.stream().map(peer -> sourceAddress(DataAddress.parse(peer), route)),
@@ -82,7 +82,7 @@ public final class LocalMachine {
                 .map(NetUtil::toAddressString);
     }
 
-    /** A proxy on this machine says nothing about its network, and only the proxy can resolve the peer's name. */
+    /** Uses the route to the proxy, if any. For a proxy on loopback, uses the route to the peer, unless only the proxy can resolve the peer's name. */
     private static Optional<InetAddress> sourceAddress(InetSocketAddress peer, ProxySettings route) {
         Optional<HttpProxy> proxy = route.proxyFor(peer);
         return proxy.flatMap(via -> sourceAddress(via.address()))

@@ -31,7 +31,7 @@ public final class Renewal {
     private static final Duration WARN_EVERY = Duration.ofHours(1);
     private static final Duration CLOCK_SKEW_MAX = Duration.ofMinutes(1);
 
-    /** Retries happen at this fraction of the lifetime, unless that exceeds {@link #RETRY_MAX}. */
+    /** The longest retry delay is the certificate's lifetime divided by this, but at most {@link #RETRY_MAX}. */
     private static final int RETRY_PARTS = 40;
 
     /** Renewal is due after 50 to 60 % of the lifetime, so that nodes that joined together do not renew together. */
@@ -42,7 +42,7 @@ public final class Renewal {
     /**
      * The state of renewal.
      *
-     * @param issuer its addresses
+     * @param issuer the issuer's addresses
      * @param problem why the last attempt failed, if the certificate is due
      */
     public record Status(List<String> issuer, Instant due, Optional<String> problem) {}
@@ -101,13 +101,13 @@ public final class Renewal {
         return issuer;
     }
 
-    /** This node is the issuer, and handles its own requests without a connection. */
+    /** Passes all requests to a handler instead of opening a connection. Used when this node is the issuer. */
     public void useLocal(Function<byte[], EnrolResponse> handler) {
         local = handler;
     }
 
     /**
-     * The issuer has announced its location. It is ignored if the node's certificate is managed by another CA. Blocks briefly.
+     * Stores the location that the issuer has announced, unless the node's certificate is managed by another CA. Blocks briefly.
      *
      * @param authority the CA that signed the announcement
      */
@@ -204,7 +204,8 @@ public final class Renewal {
             throw new IOException(
                     "the issuer's CA expires at " + renewed.getNotAfter().toInstant() + "; rotate the CA");
         }
-        // The issuer's own file is the original, and the operator may just have edited it.
+        // Never overwrite the trusted CAs on the issuer's node: that file is the original, and the operator may just
+        // have edited it.
         if (files.equals(identity.files()) && local == null) {
             granted.requireAnchored();
             SecretFiles.write(Content.of(files.trusted(), granted.trusted()));

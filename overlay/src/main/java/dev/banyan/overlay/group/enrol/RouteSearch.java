@@ -25,7 +25,7 @@ public final class RouteSearch {
     private final IssuerLocation issuer;
     private final List<ProxySettings> routes;
 
-    /** The latest probe of each route that has had a turn, in order of preference. Its result is empty if it has reached the issuer. */
+    /** The latest probe of each route that has had a turn, in order of preference. A probe's result is its failure, or empty on success. */
     private final Map<ProxySettings, CompletableFuture<Optional<EnrolException>>> probes = new LinkedHashMap<>();
 
     /** @param routes in order of preference; at least one */
@@ -42,7 +42,7 @@ public final class RouteSearch {
      * @throws EnrolException with the failure of each route
      */
     public ProxySettings run(Duration timeout, Consumer<String> waiting) throws EnrolException {
-        // One share remains for the request.
+        // One share of the timeout is reserved for the enrolment request that follows.
         long turnNanos = Math.max(TURN_NANOS_MIN, Math.min(TURN_NANOS_MAX, timeout.toNanos() / (routes.size() + 1)));
         long endNanos = System.nanoTime() + Math.max(timeout.toNanos(), routes.size() * TURN_NANOS_MIN);
         return IssuerClient.retrying(() -> round(turnNanos, endNanos), timeout, waiting);
@@ -74,7 +74,7 @@ public final class RouteSearch {
         return probe.getNow(Optional.empty()).filter(EnrolException::mayRetry).isPresent();
     }
 
-    /** On its own thread, because a name lookup has no timeout. */
+    /** Starts a probe on a new thread, because a name lookup has no timeout. */
     private CompletableFuture<Optional<EnrolException>> start(ProxySettings route) {
         return CompletableFuture.supplyAsync(
                 () -> probe(route),

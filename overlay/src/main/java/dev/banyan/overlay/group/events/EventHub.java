@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Publishes events to streams and listeners, each with its own bounded buffer. Events that a slow consumer misses are
- * counted, and reported by a placeholder element if the event type has one, or else to the owner. Thread-safe.
+ * counted, and reported by a placeholder element if the event type has one, or else to the {@code onMissed} callback. Thread-safe.
  */
 public final class EventHub<T> {
     private static final class StreamConsumer<T> {
@@ -74,7 +74,7 @@ public final class EventHub<T> {
         if (closed) {
             queue.complete();
         } else {
-            // Without events, the queues of short-lived streams would otherwise accumulate.
+            // Publishing also removes completed queues, but they would accumulate while there are no events.
             consumers.removeIf(consumer -> consumer.queue.isCompleted());
             consumers.add(new StreamConsumer<>(queue));
         }

@@ -7,7 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Counts the slow receivers of each topic. Those beyond a limit share one counter per policy. Not thread-safe. */
+/** Counts the incidents of each slow receiver of each topic. Receivers beyond a limit share one counter per policy. Not thread-safe. */
 final class SlowReceivers {
     private record Key(String topic, String receiver, SlowPolicy policy) {}
 

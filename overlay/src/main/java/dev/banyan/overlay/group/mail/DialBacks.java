@@ -18,7 +18,7 @@ import java.util.Optional;
  * On the event loop of the mail links.
  */
 final class DialBacks {
-    /** Further requests are dropped; their senders repeat them. */
+    /** The limit on concurrent dials. Further requests are dropped; their senders repeat them. */
     private static final int DIALS_MAX = 128;
 
     private final LinkService service;

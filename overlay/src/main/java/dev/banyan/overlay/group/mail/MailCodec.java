@@ -12,7 +12,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /**
- * The frames of mail links. No frame contains the name or address of its sender: these are the link's, which the handshake has verified.
+ * The frames of mail links. No frame contains the name or address of its sender: both come from the link's verified handshake.
  * Thread-safe.
  */
 final class MailCodec {

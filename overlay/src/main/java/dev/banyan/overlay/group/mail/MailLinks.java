@@ -34,7 +34,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs a {@link MailPool} on real links. They share one event loop for files, so that control traffic and its TLS handshakes never delay
+ * Runs a {@link MailPool} on real links. They all run on one of the event loops for transfers, so that control traffic and its TLS handshakes never delay
  * tree links. Methods run on that loop unless noted.
  */
 final class MailLinks {
@@ -43,8 +43,8 @@ final class MailLinks {
         /**
          * Processes a frame.
          *
-         * @return whether this version knows its type
-         * @throws IOException if it is malformed
+         * @return whether this version knows the frame's type
+         * @throws IOException if the frame is malformed
          */
         boolean received(Link link, int type, byte[] payload) throws IOException;
 
@@ -136,7 +136,7 @@ final class MailLinks {
     private static final class SeedQuestion implements MailScreen.Question {
         @Override
         public void ask(Link link) {
-            // No search uses the sequence 0, so the response has no other effect.
+            // No search for seeds uses the sequence number 0, so the response has no other effect.
             send(link, MailCodec.encode(new SeedMessage.Check(0)));
         }
 
@@ -152,7 +152,7 @@ final class MailLinks {
                 }
                 return message instanceof SeedMessage.RetryLater ? MailScreen.Sign.UNCLEAR : MailScreen.Sign.NONE;
             } catch (IOException e) {
-                // The link's listener reports it.
+                // The link's listener reports the malformed frame.
                 return MailScreen.Sign.NONE;
             }
         }
@@ -251,7 +251,7 @@ final class MailLinks {
             }
         }
 
-        /** Deferred, because it can be called from within the pool, or on another thread. */
+        /** Defers its work, because it can be called from within the pool, or on another thread. */
         @Override
         public void closed(LinkEnd end) {
             later(() -> {

@@ -33,7 +33,7 @@ import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A node's mail links, and the {@link SeedCore} that uses them. Its state is confined to their event loop. Any thread. */
+/** A node's mail links, and the {@link SeedCore} that uses them. Callable from any thread; the state is confined to the links' event loop. */
 public final class MailService {
     /**
      * The service's collaborators.
@@ -72,7 +72,7 @@ public final class MailService {
     private final Alarm wake;
     private final Map<String, Session> sessions = new HashMap<>();
 
-    /** By address in the last call of {@link #keepOpen}: when a message was last sent. */
+    /** When a keep-alive was last sent to each address of the latest {@link #keepOpen} call. */
     private final Map<String, Long> keptNanos = new HashMap<>();
 
     private volatile boolean stopped;
@@ -112,7 +112,7 @@ public final class MailService {
             keptNanos.values().removeIf(sentNanos -> now - sentNanos >= KEEP_ALIVE_NANOS);
             for (String address : addresses) {
                 if (keptNanos.putIfAbsent(address, now) == null) {
-                    // No search uses the sequence 0, so the response is ignored.
+                    // No search for seeds uses the sequence number 0, so the response is ignored.
                     links.send(address, MailCodec.encode(new SeedMessage.Check(0)));
                 }
             }
@@ -148,7 +148,7 @@ public final class MailService {
         });
     }
 
-    /** On the loop. */
+    /** Passes an input to the seed core, and reschedules its timer. Runs on the links' event loop. */
     private void tell(LongConsumer input) {
         if (!stopped) {
             input.accept(wiring.nanoClock().getAsLong());

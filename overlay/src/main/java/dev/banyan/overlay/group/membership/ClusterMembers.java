@@ -87,7 +87,7 @@ final class ClusterMembers {
         return member.status().equals(MemberStatus.leaving()) || member.status().equals(MemberStatus.exiting());
     }
 
-    /** Returns the form in which addresses appear outside Pekko. */
+    /** Returns {@code host:port}, the form in which addresses appear outside Pekko. */
     static String hostPort(Address address) {
         return address.getHost().get() + ":" + address.getPort().get();
     }
@@ -96,7 +96,7 @@ final class ClusterMembers {
         return leader;
     }
 
-    /** By address. */
+    /** Sorted by address. */
     Collection<Member> all() {
         return Collections.unmodifiableCollection(members.values());
     }

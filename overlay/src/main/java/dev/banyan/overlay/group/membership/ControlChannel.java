@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 public final class ControlChannel implements TreePost {
 
     /** An ActorSystem and the references it resolved. */
-    private record Carrier(ControlSystem control, ConcurrentHashMap<NodeId, ActorRef<TreeBuilder.Command>> known) {}
+    private record Carrier(ControlSystem control, ConcurrentHashMap<NodeId, ActorRef<TreeBuilder.Command>> refs) {}
 
     private final String group;
     private final ToLongFunction<NodeId> delayNanos;
@@ -96,11 +96,11 @@ public final class ControlChannel implements TreePost {
     }
 
     private ActorRef<TreeBuilder.Command> refOf(Carrier current, NodeId node) {
-        if (current.known().size() >= knownMax) {
-            current.known().clear();
+        if (current.refs().size() >= knownMax) {
+            current.refs().clear();
         }
         ControlSystem control = current.control();
-        return current.known()
+        return current.refs()
                 .computeIfAbsent(
                         node,
                         n -> control.resolve(

@@ -76,7 +76,8 @@ final class ControlPort {
      */
     static Optional<String> obstacle(String address, boolean encrypted) {
         try {
-            // A stopping node closes the connection as one without TLS does, so a second attempt must confirm it.
+            // A stopping node closes the connection just like a node without TLS, so a second attempt must confirm the
+            // absence of TLS.
             boolean answered = answersTls(address) || (encrypted && answersTls(address));
             if (answered == encrypted) {
                 return Optional.empty();

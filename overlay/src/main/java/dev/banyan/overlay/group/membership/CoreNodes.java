@@ -56,7 +56,7 @@ public final class CoreNodes implements CoreCluster {
         }
     }
 
-    // ---- for the actor
+    // ---- called by the Membership actor
 
     synchronized void started() {
         directory.started();

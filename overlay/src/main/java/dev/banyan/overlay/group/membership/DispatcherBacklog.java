@@ -4,15 +4,15 @@ import java.time.Duration;
 import java.util.concurrent.Executor;
 
 /**
- * Detects a backlog of the dispatcher that handles the cluster's connections and heartbeats. On an overloaded machine it can be far behind
- * while timers are punctual, because the kernel favours threads that mostly sleep. One thread at a time.
+ * Detects a backlog of the dispatcher that handles the cluster's connections and heartbeats. On an overloaded machine that dispatcher can be far
+ * behind while timers are punctual, because the kernel favours threads that mostly sleep. One thread at a time.
  */
 final class DispatcherBacklog {
     /** A task that waits this long is evidence of a backlog. */
     private static final long WAIT_NANOS_MAX = Duration.ofSeconds(2).toNanos();
 
     /**
-     * A backlog is still reported for this long after it was last seen. Peers on the same machine may still be behind.
+     * A backlog is still reported for this long after it was last seen, because peers on the same machine may still be behind.
      */
     private static final long HOLD_NANOS = Duration.ofSeconds(20).toNanos();
 

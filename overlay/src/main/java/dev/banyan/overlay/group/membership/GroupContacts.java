@@ -49,7 +49,7 @@ public final class GroupContacts extends AbstractBehavior<GroupContacts.Command>
     /**
      * The answer to {@link MembersAsked}.
      *
-     * @param members the oldest ones, at least the one that answers
+     * @param members the oldest members that the responder knows; never empty
      */
     public record MembersTold(List<NodeId> members) implements Command {
         public MembersTold {
@@ -79,7 +79,7 @@ public final class GroupContacts extends AbstractBehavior<GroupContacts.Command>
     /** Cluster events arrive in bursts, so those within this time cause one update of the order. */
     private static final Duration AGES_DEBOUNCE = Duration.ofMillis(200);
 
-    /** The most members in a response; enough to find the tree. */
+    /** The maximum number of members in a response; enough to find the tree. */
     private static final int RESPONSE_MEMBERS_MAX = 32;
 
     private static final Duration ASK_EVERY = Duration.ofMillis(300);
@@ -93,8 +93,8 @@ public final class GroupContacts extends AbstractBehavior<GroupContacts.Command>
     private boolean settled;
     private boolean agesChanged;
     /**
-     * Whether a cluster event has been processed. Until then, a node that has settled outside its cluster still asks
-     * the members.
+     * Whether the cluster has admitted this node, as shown by a processed cluster event. Until then, the node asks each new
+     * cluster member for the group's members, even if its settle time has passed.
      */
     private boolean wasAdmitted;
 
@@ -203,7 +203,7 @@ public final class GroupContacts extends AbstractBehavior<GroupContacts.Command>
         return this;
     }
 
-    /** A node outside the group has no such actor, and does not answer. */
+    /** Asks the {@code GroupContacts} actor at an address. A node outside the group has no such actor, and does not answer. */
     private void ask(String address) {
         String path = GroupAddress.contactsPath(getContext().getSystem().name(), wiring.group(), address);
         ActorRefResolver.get(getContext().getSystem())

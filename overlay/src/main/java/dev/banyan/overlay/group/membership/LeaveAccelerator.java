@@ -13,7 +13,7 @@ import scala.jdk.javaapi.CollectionConverters;
 /**
  * Makes a graceful leave take a few round trips instead of several seconds. Pekko lets a member go when all others have seen that it is
  * leaving, but gossips and runs the leader's actions only once a second. This class triggers those same steps as soon as they can succeed.
- * It decides nothing and adds no message, so it also works with nodes that lack it; a leader among those still acts once a second.
+ * It decides nothing and adds no message type, so it is compatible with nodes that lack it, though such a leader still acts only once a second.
  *
  * <p>Confined to the {@link Membership} actor.
  */
@@ -39,7 +39,7 @@ final class LeaveAccelerator {
         if (event instanceof ClusterEvent.SeenChanged changed) {
             Set<Address> now = CollectionConverters.asJava(changed.seenBy());
             if (!now.containsAll(seenBy)) {
-                // The set only shrinks with a new version.
+                // The seen set shrinks only when the gossip has a new version.
                 informed.clear();
             }
             seenBy = now;
@@ -51,13 +51,13 @@ final class LeaveAccelerator {
         }
         if (members.all().size() <= MEMBERS_MAX) {
             spreadOwnLeave();
-            lead();
+            triggerLeaderActions();
         }
     }
 
-    /** Another node has shut down. It confirmed its exit before, but Pekko publishes no event for that. */
+    /** Another node has shut down. The leader may now remove it, since it has confirmed its exit; Pekko publishes no event for that confirmation. */
     void peerStopped() {
-        lead();
+        triggerLeaderActions();
     }
 
     private void spreadOwnLeave() {
@@ -77,7 +77,7 @@ final class LeaveAccelerator {
         }
     }
 
-    private void lead() {
+    private void triggerLeaderActions() {
         if (converged
                 && members.leader().filter(cluster.selfAddress()::equals).isPresent()
                 && members.all().stream().anyMatch(ClusterMembers::isLeaving)) {

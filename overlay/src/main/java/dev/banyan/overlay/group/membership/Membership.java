@@ -77,7 +77,7 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
     /** {@link CoreNodes} has a new epoch, which is sent to other members without waiting for the next tick. */
     public record Synchronise() implements Command {}
 
-    /** The node's ActorSystem is about to be replaced: the actor stops, the core stays for the next one. */
+    /** The node's ActorSystem is about to be replaced: the actor stops, and the core is kept for the next actor. */
     public record HandOver(ActorRef<Done> replyTo) implements Command {}
 
     /**
@@ -85,8 +85,8 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
      * between any two nodes, so their names and fields never change.
      *
      * @param address the sender's control address
-     * @param nobody always empty; a required field that only the first 0.1.0 build interprets
-     * @param greeting absent from that build
+     * @param nobody the legacy field {@code cluster}, always of size 0; it is required, but only the first 0.1.0 build interprets it
+     * @param greeting absent if the sender runs that build
      */
     public record Hailed(
             ActorRef<Command> replyTo,
@@ -102,6 +102,7 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
     /**
      * The response to a discovery probe.
      *
+     * @param nobody as in {@link Hailed}
      * @param clockMillis the responder's clock, since the Unix epoch; absent from earlier versions
      */
     public record HailAnswered(
@@ -164,7 +165,7 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
 
     private record PortChecked(String address, PortState state) implements Command {}
 
-    private record Tested(String address, boolean older) implements Command {}
+    private record VersionChecked(String address, boolean outdated) implements Command {}
 
     private record Removed() implements Command {}
 
@@ -181,8 +182,8 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
      * @param core outlives the actor; used by one actor at a time
      * @param host executes the effects that concern the whole node, on the actor's thread; must not block
      * @param starved whether the node is short of CPU time
-     * @param tls as for {@link SeedCheck#look}
-     * @param isOlder tests the core node with a control address and a link address; see
+     * @param tls tests a peer's certificate with a handshake, as in {@link SeedCheck#look}; empty without TLS
+     * @param predatesBaseline whether the core node at a control address and a link address runs a release before 0.3.0; see
      *     {@link Baseline#isOlderCoreNode}
      */
     public record Wiring(
@@ -192,7 +193,7 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
             LongSupplier nanoClock,
             BooleanSupplier starved,
             Optional<Function<Socket, Optional<String>>> tls,
-            BiFunction<String, String, CompletionStage<Boolean>> isOlder) {}
+            BiFunction<String, String, CompletionStage<Boolean>> predatesBaseline) {}
 
     /** Name of the actor below the guardian, by which others probe it. */
     public static final String ACTOR_NAME = "membership";
@@ -288,9 +289,11 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
                 .onMessage(TreeChanged.class, this::onTreeChanged)
                 .onMessage(GetView.class, this::onGetView)
                 .onMessage(Leaving.class, this::onLeaving)
-                .onMessage(Hailed.class, m -> screened(m.address(), m.greeting(), older -> onProbe(m, older)))
+                .onMessage(
+                        Hailed.class,
+                        m -> afterVersionCheck(m.address(), m.greeting(), outdated -> onProbe(m, outdated)))
                 .onMessage(HailAnswered.class, this::onProbeResponse)
-                .onMessage(Tested.class, m -> tested(m.address(), m.older()))
+                .onMessage(VersionChecked.class, m -> onVersionChecked(m.address(), m.outdated()))
                 .onMessage(GroupsAsked.class, this::onGroupsAsked)
                 .onMessage(GroupsTold.class, this::onGroupsTold)
                 .onMessage(Diagnosed.class, m -> run(wiring.core().diagnosed(m.address(), m.obstacle())))
@@ -350,26 +353,27 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
         return this;
     }
 
-    /** Runs {@code handler} as soon as it is known whether the sender of a probe or response is an older node. */
-    private Behavior<Command> screened(String address, Optional<Greeting> greeting, Consumer<Boolean> handler) {
+    /** Runs {@code handler} as soon as it is known whether the sender of a probe or response runs a release before 0.3.0. */
+    private Behavior<Command> afterVersionCheck(
+            String address, Optional<Greeting> greeting, Consumer<Boolean> handler) {
         int version = versionsOf(greeting).newest();
         Optional<CoreGreeting> core = greeting.flatMap(Greeting::core);
         if (core.isPresent() && !Baseline.needsTest(version)) {
-            tested(address, false);
+            onVersionChecked(address, false);
         }
         if (core.isEmpty() || screen.hasPassed(now(), address)) {
             handler.accept(false);
         } else if (screen.hold(address, handler)) {
             getContext()
                     .pipeToSelf(
-                            wiring.isOlder().apply(address, core.get().linkAddress()),
-                            (older, failure) -> new Tested(address, failure == null && older));
+                            wiring.predatesBaseline().apply(address, core.get().linkAddress()),
+                            (outdated, failure) -> new VersionChecked(address, failure == null && outdated));
         }
         return this;
     }
 
-    private Behavior<Command> tested(String address, boolean older) {
-        screen.tested(now(), address, older).forEach(handler -> handler.accept(older));
+    private Behavior<Command> onVersionChecked(String address, boolean outdated) {
+        screen.tested(now(), address, outdated).forEach(handler -> handler.accept(outdated));
         return this;
     }
 
@@ -377,23 +381,23 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
         return greeting.map(Greeting::versions).orElse(WireVersions.UNTOLD);
     }
 
-    private void onProbe(Hailed probed, boolean older) {
-        Greeting own = older
+    private void onProbe(Hailed probed, boolean outdated) {
+        Greeting own = outdated
                 ? greeting(Baseline.FOR_OLDER_NODES, noCluster())
                 : greeting(WireVersions.OWN, wiring.core().size());
         probed.replyTo()
                 .tell(new HailAnswered(
                         address(), noCluster(), Optional.of(own), Optional.of(System.currentTimeMillis())));
-        onGreeting(probed.address(), probed.greeting(), older, false);
+        onGreeting(probed.address(), probed.greeting(), outdated, false);
     }
 
     private Behavior<Command> onProbeResponse(HailAnswered answer) {
         String address = answer.address();
         boolean hadPassed = screen.hasPassed(now(), address);
-        return screened(address, answer.greeting(), older -> {
-            onGreeting(address, answer.greeting(), older, true);
+        return afterVersionCheck(address, answer.greeting(), outdated -> {
+            onGreeting(address, answer.greeting(), outdated, true);
             if (!hadPassed && screen.hasPassed(now(), address) && isStranger(address)) {
-                // The first probe did not state this node's cluster.
+                // Probe again, because the probe before the version check did not state this node's cluster.
                 effects.probe(new MembershipEffect.Probe(List.of(address)));
             }
         });
@@ -406,10 +410,10 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
                 && core.peers().stream().noneMatch(peer -> peer.address().equals(address));
     }
 
-    private void onGreeting(String address, Optional<Greeting> greeting, boolean older, boolean isResponse) {
+    private void onGreeting(String address, Optional<Greeting> greeting, boolean outdated, boolean isResponse) {
         stoppedPeers.responded(address);
         String peer = "the node at " + address;
-        Optional<String> obstacle = older
+        Optional<String> obstacle = outdated
                 ? Optional.of(Baseline.refusal(peer))
                 : WireVersions.OWN.obstacle("this node at " + address(), versionsOf(greeting), peer);
         MembershipCore core = wiring.core();
@@ -590,7 +594,8 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
             ClusterSize size = wiring.core().size();
             for (String address : effect.addresses()) {
                 if (!screen.hasFailed(now(), address)) {
-                    // An older node would leave its own cluster for a larger one.
+                    // State the cluster's size only after the version check, because an outdated node would leave its
+                    // cluster for a larger one.
                     Greeting own = greeting(WireVersions.OWN, screen.hasPassed(now(), address) ? size : noCluster());
                     send(
                             List.of(address),

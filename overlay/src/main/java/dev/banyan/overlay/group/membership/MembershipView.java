@@ -7,10 +7,10 @@ import java.util.Optional;
 /**
  * A snapshot of a node's cluster membership.
  *
- * @param waitsFor a description of the search; empty for a member
+ * @param waitsFor what the node is waiting for before it can join the cluster; empty for a member
  * @param obstacle why no known address can admit the node, if that is certain
  * @param peers the other members
- * @param othersGroups the groups of the few members that were asked
+ * @param othersGroups the groups that a few other members reported when this node asked them
  */
 public record MembershipView(
         boolean member,

@@ -22,7 +22,7 @@ public final class ReplaceableActorRef<T> {
     private long dropped;
     private boolean closed;
 
-    /** Creates a reference without an actor. Messages beyond {@code waitingMax} are dropped, and logged under the name. */
+    /** Creates a reference without an actor. Messages beyond {@code waitingMax} are dropped, and the loss is logged with {@code name}. */
     public ReplaceableActorRef(String name, int waitingMax) {
         this.name = name;
         this.waitingMax = waitingMax;

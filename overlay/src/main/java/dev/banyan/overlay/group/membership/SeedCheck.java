@@ -76,7 +76,7 @@ public final class SeedCheck {
     /**
      * Checks the first 16 addresses concurrently. Blocks for a few seconds.
      *
-     * @param system has the cluster's name, but has not joined it
+     * @param system an ActorSystem that has the cluster's name, but has not joined the cluster
      * @param self the control address of that system
      * @param tls performs a handshake over a socket, closes it, and returns why a certificate is rejected; empty without
      *     TLS

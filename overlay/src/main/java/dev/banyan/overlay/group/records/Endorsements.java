@@ -27,10 +27,10 @@ import java.util.stream.Stream;
 
 /**
  * Carries records over to a new CA. The CA signs revocations again. It cannot sign a node's records, so it lists them in an endorsement,
- * which makes exactly those records valid without the CA of their signer.
+ * which makes exactly those records valid even where their signer's CA is not trusted.
  *
  * <p>Endorsements also carry records past the expiry of their certificate, since a signature does not prove when it was made. The CA endorses
- * the records whose certificates have expired, and then announces that time as its cutoff. Those certificates can sign nothing else.
+ * the records whose certificates have expired, and then announces the current time as its cutoff. Any other record of those certificates is rejected.
  */
 public final class Endorsements {
     private static final String PREFIX = "endorsed/";
@@ -39,7 +39,7 @@ public final class Endorsements {
     private static final String CUTOFF_KEY = "expiry-cutoff";
     private static final String CUTOFF_FORMAT = "banyan expiry cutoff 1";
 
-    /** Entries per author: its quota of records, and as many from the previous endorsement. */
+    /** The limit on entries per author: its quota of records, plus the same number carried over from the previous endorsement. */
     private static final int ENTRIES_MAX = 128;
 
     private Endorsements() {}
@@ -74,7 +74,7 @@ public final class Endorsements {
     }
 
     /**
-     * Endorses the known records whose certificates have expired by {@code now}, and signs that cutoff. Publish the result in its order. Blocks.
+     * Endorses the known records whose certificates have expired by {@code now}, and signs that cutoff. Publish the returned records in order. Blocks.
      *
      * @param known verified records; new nodes will reject any other record of an expired certificate
      */
@@ -85,7 +85,7 @@ public final class Endorsements {
         return signed;
     }
 
-    /** The sequence of a cutoff is its time, so that the latest one wins. */
+    /** A cutoff record uses its time as its sequence number, so that the latest cutoff wins. */
     private static Instant cutoffIn(DurableRecord record) {
         return Instant.ofEpochMilli(record.stamp().sequence());
     }
@@ -141,7 +141,7 @@ public final class Endorsements {
         return List.copyOf(missing.values());
     }
 
-    /** The entries for the records of nodes that other CAs have certified or whose certificates expire before the cutoff, by the key of their endorsement. */
+    /** The required entries, by endorsement key. A node's record needs one if its certificate is from another CA or expires before the cutoff. */
     private static Map<String, List<String>> entriesByKey(
             Collection<DurableRecord> known, X509Certificate authority, Instant cutoff) {
         Map<List<X509Certificate>, Boolean> anchored = new HashMap<>();
@@ -158,7 +158,7 @@ public final class Endorsements {
         return entries;
     }
 
-    /** The node whose records a record endorses; empty for any other record. */
+    /** The node whose records an endorsement covers; empty if the record is not an endorsement. */
     static Optional<String> subjectOf(DurableRecord record) {
         return Optional.of(record.id())
                 .filter(id -> id.isOfAuthority() && id.key().startsWith(PREFIX))
@@ -191,7 +191,7 @@ public final class Endorsements {
         }
     }
 
-    /** Includes the certificate, because it decides whether a revocation voids the record. */
+    /** The hash by which an endorsement lists a record. It covers the signer's certificate, which decides whether a revocation voids the record. */
     private static String entry(DurableRecord record, Proof proof) {
         return Sha256.hex(new FieldWriter()
                 .text(record.stamp().digest())

@@ -51,7 +51,7 @@ public final class RecordCodec {
                 });
     }
 
-    /** Returns the content of a record's file: the format, the digest and the record in Base64, each on a line. The digest does not cover the proof, so the record has a checksum. */
+    /** Returns the content of a record's file: the format, the digest and the record in Base64, each on a line. The digest does not cover the proof, so a checksum is appended to the record. */
     public static String toText(DurableRecord record) {
         return FILE_FORMAT + "\n" + record.stamp().digest() + "\n"
                 + Base64.getEncoder()
@@ -77,7 +77,8 @@ public final class RecordCodec {
         try {
             FieldReader in = new FieldReader(Checksum.verify(bytes));
             DurableRecord record = record(in);
-            // A lost Base64 digit garbles both the proof and the checksum.
+            // Leftover bytes mean that the checksum was not recognised. A lost Base64 digit causes that, and garbles
+            // the proof too.
             if (in.hasMore()) {
                 throw new IllegalArgumentException("its checksum is unreadable");
             }

@@ -56,7 +56,7 @@ public record RecordFiles(Path directory) {
         return records;
     }
 
-    /** Returns the files that {@link #load} skips. Those of the {@code loaded} records are not read again. */
+    /** Returns the files that {@link #load} skips. The files of the {@code loaded} records are not read again. */
     Set<Path> damaged(List<DurableRecord> loaded) {
         Set<Path> intact = loaded.stream().map(record -> file(record.id())).collect(Collectors.toSet());
         return Stream.ofNullable(directory.toFile().list())

@@ -58,9 +58,9 @@ public final class RecordService implements SideChannel {
         void stored(DurableRecord record);
 
         /**
-         * A revocation that was not known under any CA has been stored and applied.
+         * A new revocation has been stored and applied. Not called for a known revocation that another CA has signed again.
          *
-         * @param cutsTree whether it revokes a child of this node, whose subtree can therefore not learn of it through the tree
+         * @param cutsTree whether it revokes a child of this node, whose subtree then cannot receive the revocation through the tree
          */
         void revoked(DurableRecord record, Revocation revocation, boolean cutsTree);
 
@@ -73,7 +73,7 @@ public final class RecordService implements SideChannel {
 
     private static final Logger LOG = LoggerFactory.getLogger(RecordService.class);
 
-    /** Unprocessed messages of one link. An honest peer has one offer's deliveries and a few more under way. */
+    /** The limit on unprocessed messages of one link. An honest peer has at most one offer's deliveries and a few other messages in flight. */
     private static final int BACKLOG_MAX = 4 * RecordMessage.OFFER_MAX;
 
     private static final Duration IDLE = Duration.ofSeconds(2);
@@ -221,7 +221,7 @@ public final class RecordService implements SideChannel {
     }
 
     /**
-     * Writes a record of this node that beats those of all authorised authors.
+     * Writes a record of this node, with a higher sequence than any authorised author has for the key.
      *
      * @param body empty for a tombstone
      * @return fails if the record is too large, or this node has exhausted its quota, has been revoked or has an expired certificate
@@ -308,7 +308,7 @@ public final class RecordService implements SideChannel {
         }
     }
 
-    /** The queue is bounded by the number of links and their backlogs. */
+    /** Runs an input on the service's thread, whose queue is bounded by the number of links and their backlogs. */
     private void run(Runnable input) {
         thread.execute(() -> {
             input.run();
@@ -386,7 +386,7 @@ public final class RecordService implements SideChannel {
                     .filter(one ->
                             !tls.orElseThrow().trust().revocationsOf(one.name()).contains(one));
             boolean cutsTree = revocation.filter(one -> hasChild(one.name())).isPresent();
-            // Before the write, so that a slow disk does not delay it.
+            // Apply the revocation before the write, so that a slow disk does not delay it.
             revocation.ifPresent(this::apply);
             Endorsements.subjectOf(record).ifPresent(toReview::add);
             writer.ifPresent(disk -> disk.change(record.id(), Optional.of(record)));

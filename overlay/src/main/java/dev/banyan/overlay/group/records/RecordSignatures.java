@@ -21,7 +21,7 @@ public final class RecordSignatures {
     private static final String REVOKED = "revoked/";
     private static final int AUTHORITY_ID_CHARS = 32;
 
-    /** No honest author reaches this sequence. A revocation keeps no record above it, which would block its key forever. */
+    /** No honest author reaches this sequence. A revocation voids any record with a higher one, since no later write might supersede it. */
     private static final long PLAUSIBLE_SEQUENCE_MAX = 1L << 48;
 
     private RecordSignatures() {}
@@ -45,7 +45,7 @@ public final class RecordSignatures {
         return RecordId.AUTHORITY + Certificates.keyId(authority.getPublicKey()).substring(0, AUTHORITY_ID_CHARS);
     }
 
-    /** Signs a revocation. Each has a key of its own, so none can replace another. */
+    /** Signs a revocation. Each revocation has its own record key, so none can replace another. */
     public static DurableRecord of(Revocation revocation, Signer authority) {
         byte[] body = revocation.encode();
         return byAuthority(authority, REVOKED + Sha256.hex(body), 1, body);

@@ -26,9 +26,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Short-lived mail links that exist only so that {@link RecordService} reconciles records over them. Thread-safe. */
+/** Manages visits: short-lived mail links that exist only so that {@link RecordService} reconciles records over them. Thread-safe. */
 public final class RecordVisits {
-    /** The group in their handshake; no real group can have this name. */
+    /** The group name in the handshake of a visit; no real group can have this name. */
     private static final String GROUP = "*records";
 
     private static final int DIALS_MAX = 32;
@@ -38,13 +38,13 @@ public final class RecordVisits {
     /** Keeps a node that is about to be revoked from occupying all slots. */
     private static final int ACCEPTED_PER_PEER_MAX = 4;
 
-    /** A visit with many records continues in the next one. */
+    /** A visit is closed after this time. Any remaining records are exchanged in the next visit. */
     private static final Duration DURATION_MAX = Duration.ofSeconds(20);
 
     /**
      * The result of a visit.
      *
-     * @param peer the node that accepted it
+     * @param peer the node that accepted the visit, if any
      * @param busy whether something listens at the address, but did not complete the handshake for lack of resources
      */
     public record Outcome(Optional<String> peer, boolean busy) {

@@ -83,7 +83,7 @@ final class RecordWriter {
         }
     }
 
-    /** Deletes the spare file if the write fails, so that a full disk cannot make a node forget a rollback at its restart. */
+    /** If the write fails, deletes the spare file and retries, so that a full disk cannot make a restarted node forget a record such as a rollback. */
     private void write(DurableRecord record) throws IOException {
         Path spare = files.directory().resolveSibling(SPARE);
         try {

@@ -13,13 +13,13 @@ import java.util.stream.Stream;
 /**
  * Chooses the paths on which a revocation bypasses the revoked node in one group. Each path exists twice, because any one node may be the revoked
  * one. Two members, the sentinels, stay connected to the seeds and take revocations to all members that accept links. A member that only
- * dials out stays connected to two of those. A site behind NAT has two sentinels of its own, which stay connected to one public member each and
+ * dials out stays connected to two members that accept links. A site behind NAT has two sentinels of its own, which stay connected to one public member each and
  * take revocations to the rest of the site.
  *
  * @param self this node's name
  * @param members the known members, including this node
  * @param linkAddresses looks up a member's link address; empty for a member behind NAT
- * @param natSite the names of the members in this node's site, including this node, if it is behind NAT; otherwise empty
+ * @param natSite the names of the members in this node's site, including this node, if the site is behind NAT; otherwise empty
  * @param isMetered whether a member pays for its traffic, and so keeps no standby link
  */
 public record RevocationPaths(

@@ -9,7 +9,7 @@ package dev.banyan.overlay.group.status;
  * @param limit for {@link Cause#LIMIT}, the setting or option; otherwise empty
  */
 public record Bottleneck(String member, Cause cause, String node, String peer, String limit) {
-    /** The names appear in the admin API. */
+    /** The kinds of bottleneck. The constants' names appear in the admin API. */
     public enum Cause {
         UPLINK,
         DOWNLINK,

@@ -27,9 +27,9 @@ public record DurableReport(
     public record StoredTopic(String topic, String node, long messages, long bytes) {}
 
     /**
-     * A durable name.
+     * A durable subscriber, identified by its durable name.
      *
-     * @param topic a name or a pattern
+     * @param topic a topic name or a pattern
      * @param lag the number of messages that it has not processed, including expired ones
      * @param lagComplete false if the lag may be higher, because a store could not be listed in time
      */

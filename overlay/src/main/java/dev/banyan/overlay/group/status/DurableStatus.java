@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
  * The durable topics of one node.
  *
  * @param store null if the node stores no topics
- * @param lags by durable name, as of the last measurement, which a request for metrics starts
+ * @param lags the number of unprocessed messages by durable name, as last measured; a request for metrics starts a new measurement
  */
 public record DurableStatus(@Nullable Store store, Map<String, Long> lags) {
     /** The status of a node that does not use durable topics. */

@@ -9,7 +9,7 @@ import java.util.function.Function;
 
 /** The per-group metrics of a node: tree, transfers and topics. */
 final class GroupMetrics {
-    private static final double MILLIS = 1e3;
+    private static final double MILLIS_PER_SECOND = 1e3;
 
     private final MetricList all;
 
@@ -62,11 +62,11 @@ final class GroupMetrics {
         all.gauge(
                 "banyan_tree_parent_rtt_seconds",
                 "Round-trip time to the parent; 0 on the root.",
-                place.parentRttMillis() / MILLIS);
+                place.parentRttMillis() / MILLIS_PER_SECOND);
         all.gauge(
                 "banyan_tree_delay_to_root_seconds",
                 "Estimated one-way delay from the root along the tree.",
-                place.delayToRootMillis() / MILLIS);
+                place.delayToRootMillis() / MILLIS_PER_SECOND);
     }
 
     private void addSlow(List<NodeStatus.Slow> receivers) {

@@ -18,7 +18,7 @@ final class MetricList {
         return List.copyOf(all.values());
     }
 
-    /** Adds this label to all values that follow. */
+    /** Sets the label that all values added from now on will carry, replacing the previous one. */
     void label(String name, String value) {
         commonLabels = new TreeMap<>(Map.of(name, value));
     }
@@ -59,12 +59,12 @@ final class MetricList {
 
     private void add(Kind kind, String name, String help, Map<Map<String, String>, ? extends Number> values) {
         Metric known = all.get(name);
-        List<Metric.Value> sum = new ArrayList<>(known == null ? List.of() : known.values());
+        List<Metric.Value> merged = new ArrayList<>(known == null ? List.of() : known.values());
         values.forEach((labels, value) -> {
             SortedMap<String, String> together = new TreeMap<>(commonLabels);
             together.putAll(labels);
-            sum.add(new Metric.Value(together, value.doubleValue()));
+            merged.add(new Metric.Value(together, value.doubleValue()));
         });
-        all.put(name, new Metric(name, kind, help, sum));
+        all.put(name, new Metric(name, kind, help, merged));
     }
 }

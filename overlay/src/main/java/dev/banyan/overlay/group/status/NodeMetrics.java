@@ -9,7 +9,7 @@ import java.util.stream.Collectors;
 
 /**
  * Derives a node's metrics from its status. Names and units follow the Prometheus conventions; names and labels are
- * released and never change.
+ * a public interface and never change.
  */
 public final class NodeMetrics {
     private final MetricList all = new MetricList();

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * The status of a node in one group.
  *
  * @param pid process ID
- * @param incarnation distinguishes the starts of a node; increases with each
+ * @param incarnation distinguishes the starts of a node; increases with each start
  * @param controlAddress the advertised control address, as other nodes name it in their seeds; on an edge node, its link address
  * @param dataAddress the advertised address for links
  * @param slow slow neighbours and subscribers, in the order of their first occurrence
@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param certificate null without TLS
  * @param role {@code core} or {@code edge}
  * @param groupMembers the number of known members of the group by role, including this node
- * @param deployments those that the node follows, by name
+ * @param deployments the deployments that the node follows, sorted by name
  * @param unreachablePeers the members that the node could not dial for a transfer in the last hour, sorted
  * @param signatures null without TLS
  */
@@ -63,7 +63,7 @@ public record NodeStatus(
      * @param rejected the number of rejected messages since the node started, by kind
      * @param unsignedMembers the members whose state reaches this node without a signature, or not at all; sorted
      * @param durableTopics the patterns of the group's online stores, sorted
-     * @param absentNodes the names in this node's topic permissions that no member has, without patterns; sorted
+     * @param absentNodes the node names (not patterns) in this node's topic permissions that match no member; sorted
      * @param restrictedElsewhere the patterns that another member has in {@code banyan.topic.from}, but this node lacks; sorted
      */
     public record Signatures(
@@ -160,7 +160,7 @@ public record NodeStatus(
      *
      * @param use {@code received}, {@code state}, {@code fetched} or {@code spool}
      * @param freeBytes space available to the node's user
-     * @param reserveBytes the part of it that the node leaves free
+     * @param reserveBytes the part of that space that the node leaves free
      */
     public record Disk(String use, String directory, long freeBytes, long sizeBytes, long reserveBytes) {}
 
@@ -170,7 +170,7 @@ public record NodeStatus(
      * @param validUntil ISO 8601 in UTC
      * @param daysLeft whole days until then; negative after expiry
      * @param renew whether renewal is due
-     * @param problem why the files on disk are not in use; null if they are
+     * @param problem why the certificate files on disk have not been loaded; null if they have
      * @param serial the serial number of the node's certificate, in hexadecimal digits
      * @param renewal null unless an issuer renews the certificate
      * @param revokedNames the number of node names for which this node knows a revocation
@@ -192,7 +192,7 @@ public record NodeStatus(
      *
      * @param issuer the issuer's addresses
      * @param due when the node starts to renew, in ISO 8601
-     * @param overdueSeconds time since then; 0 before
+     * @param overdueSeconds time since {@code due}; 0 if renewal is not due yet
      * @param problem why the last attempt failed; null unless the renewal is overdue
      */
     public record Renewal(

@@ -13,7 +13,7 @@ import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.apache.pekko.japi.function.Function;
 
 /**
- * Asks the {@link SurveyResponder} of another core node over the control channel, which may open a connection. Each stage fails if the member does
+ * Asks the {@link SurveyResponder} of another core node over the control channel, which may open a connection. Each returned stage fails if the member does
  * not respond within {@code timeout}. Only for core nodes; any thread.
  */
 public record ControlSurvey(ControlSystem system, String group, Duration timeout) {

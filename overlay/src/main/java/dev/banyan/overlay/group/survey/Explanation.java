@@ -8,11 +8,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Converts the last change of a node's position to a message and back. Causes are strings, because other versions may have
- * more.
+ * Converts the last change of a node's position to a message and back. Causes are strings, because other versions may
+ * define more causes.
  */
 final class Explanation {
-    /** The detail of a lost parent is truncated to this length. */
+    /** The detail of an {@code Orphaned} event is truncated to this length. */
     private static final int DETAIL_MAX = 500;
 
     private Explanation() {}

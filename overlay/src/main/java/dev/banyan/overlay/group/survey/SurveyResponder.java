@@ -8,8 +8,8 @@ import org.apache.pekko.actor.typed.Terminated;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
 /**
- * Responds to surveys over the control channel: from core nodes whose query did not reach this node along the
- * tree. Runs only on core nodes, and stops with the tree builder.
+ * Responds to the surveys that core nodes send over the control channel when their query along the tree did not reach
+ * this node. Runs only on core nodes, and stops with the tree builder.
  */
 public final class SurveyResponder {
     private SurveyResponder() {}

@@ -19,7 +19,7 @@ import scala.jdk.javaapi.CollectionConverters;
  * {@link GatedListener}, and adds {@link KeepAlive} to outgoing connections.
  *
  * <p>Artery accepts any number of connections, allocates some 200 kB for each and never times one out, and it offers no
- * hook to change that. A proxy in front of it would leave its own port open to local users. Its request to the TCP
+ * hook to change that. A proxy in front would leave Artery's port open to local users. Artery's request to the TCP
  * manager is the one place where public Pekko interfaces allow interception. Named in banyan-pekko.conf, hence public.
  */
 public final class GateMailbox implements MailboxType, ProducesMessageQueue<UnboundedMailbox.MessageQueue> {
@@ -58,7 +58,7 @@ public final class GateMailbox implements MailboxType, ProducesMessageQueue<Unbo
                     connect.pullMode());
         }
 
-        /** The listener's own request passes, because its gate is attached by then. */
+        /** Returns whether a new {@link GatedListener} takes over the request. That listener's own request passes, because the gate is attached by then. */
         private synchronized boolean divert(Tcp.Bind bind, ActorRef manager) {
             Optional<PortGate> unattached = gateOf(bind).filter(gate -> !gate.isAttached());
             unattached.ifPresent(gate -> gate.attach(

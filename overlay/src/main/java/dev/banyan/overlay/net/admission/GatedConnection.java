@@ -31,7 +31,7 @@ final class GatedConnection extends AbstractActorWithTimers {
     private final PortGate gate;
     private int idleTicks;
 
-    /** The acknowledgement of the write that the socket has not accepted yet. A stream has one at a time. */
+    /** The acknowledgement of the write that the socket has not accepted yet. A stream has at most one such write. */
     private Tcp.@Nullable Event awaitedAck;
 
     /** Bytes received before the stream requested data. */

@@ -38,7 +38,7 @@ final class GatedListener extends AbstractActorWithTimers {
     private static final String DISPATCHER = "pekko.actor.internal-dispatcher";
     private static final int BACKLOG = 1024;
 
-    /** The sender has received bytes. */
+    /** The connection that sends this message has received bytes. */
     record DataArrived() {}
 
     /** A connection has received enough to be handed to the server. */
@@ -91,7 +91,7 @@ final class GatedListener extends AbstractActorWithTimers {
                 new SplittableRandom());
     }
 
-    /** The request must be in pull mode and come from its handler, as those of Pekko Streams do. */
+    /** The request must be in pull mode and come from its handler, like the bind requests of Pekko Streams. */
     static Props props(PortGate gate, Tcp.Bind bind, ActorRef manager) {
         return Props.create(GatedListener.class, () -> new GatedListener(gate, bind, manager))
                 .withDispatcher(DISPATCHER);
@@ -127,8 +127,8 @@ final class GatedListener extends AbstractActorWithTimers {
                 .match(DataArrived.class, data -> slots.heardFrom(getSender()))
                 .match(Ready.class, this::ready)
                 .match(Requested.class, request -> forPeer(request.peer(), this::startTimeout))
-                .match(Authenticated.class, known -> forPeer(known.peer(), this::release))
-                .match(AuthenticatedWithin.class, this::releaseWithinQuota)
+                .match(Authenticated.class, known -> forPeer(known.peer(), this::removePending))
+                .match(AuthenticatedWithin.class, this::exemptWithinQuota)
                 .match(EngineCreated.class, created -> engineCreated(created.engine()))
                 .match(SessionVerified.class, verified -> sessionVerified(verified.session()))
                 .match(TimedOut.class, late -> timedOut(late.connection()))
@@ -181,7 +181,7 @@ final class GatedListener extends AbstractActorWithTimers {
             demand--;
             server.tell(next.addresses(), next.connection());
             if (gate.handshake() == PortGate.Handshake.ARTERY_FRAME) {
-                release(next.connection());
+                removePending(next.connection());
             } else if (gate.handshake() == PortGate.Handshake.TLS) {
                 lastHandedOver = next.connection();
                 getTimers().startSingleTimer(Timer.ENGINE_AWAITED, Timer.ENGINE_AWAITED, gate.timeout());
@@ -199,14 +199,14 @@ final class GatedListener extends AbstractActorWithTimers {
     }
 
     private void sessionVerified(SSLSession session) {
-        keysOf(engines, engine -> engine.getSession().equals(session)).forEach(this::release);
+        keysOf(engines, engine -> engine.getSession().equals(session)).forEach(this::removePending);
     }
 
-    private void releaseWithinQuota(AuthenticatedWithin known) {
+    private void exemptWithinQuota(AuthenticatedWithin known) {
         if (withinQuota.size() < known.quota()) {
             forPeer(known.peer(), connection -> {
                 withinQuota.add(connection);
-                release(connection);
+                removePending(connection);
             });
         }
     }
@@ -222,7 +222,7 @@ final class GatedListener extends AbstractActorWithTimers {
                 .toList();
     }
 
-    /** Health checks and browsers leave connections idle as a matter of course, and an overloaded peer connects again. */
+    /** Logs only at debug level, because health checks and browsers routinely leave connections idle, and an overloaded peer reconnects. */
     private void timedOut(ActorRef connection) {
         if (gate.areTimeoutsSuspended() && pending.containsKey(connection)) {
             startTimeout(connection);
@@ -262,12 +262,12 @@ final class GatedListener extends AbstractActorWithTimers {
     }
 
     private void forget(ActorRef connection) {
-        release(connection);
+        removePending(connection);
         withinQuota.remove(connection);
         waiting.removeIf(next -> next.connection().equals(connection));
     }
 
-    private void release(ActorRef connection) {
+    private void removePending(ActorRef connection) {
         pending.remove(connection);
         engines.remove(connection);
         slots.remove(connection);

@@ -15,7 +15,7 @@ import scala.jdk.javaapi.CollectionConverters;
  * Enables TCP keepalive, so that a connection ends when its peer has dropped it and the reset was lost, as in a partition or a power loss.
  *
  * <p>Pekko has no timeout for a TLS handshake. A client that waits for the server's response sends nothing, so Artery would use such a
- * connection until it closes it as idle, after more than 5 minutes. An authenticated incoming connection would stay open forever.
+ * connection until its idle timeout of more than 5 minutes. An authenticated incoming connection would stay open forever.
  */
 final class KeepAlive extends Inet.AbstractSocketOption {
     private static final Logger LOG = LoggerFactory.getLogger(KeepAlive.class);
@@ -29,7 +29,7 @@ final class KeepAlive extends Inet.AbstractSocketOption {
 
     private KeepAlive() {}
 
-    /** Returns the options of a request to Pekko's TCP manager, followed by this one. */
+    /** Returns the options of a request to Pekko's TCP manager, with a {@code KeepAlive} appended. */
     static scala.collection.immutable.Iterable<Inet.SocketOption> addedTo(
             scala.collection.immutable.Iterable<Inet.SocketOption> options) {
         List<Inet.SocketOption> all = new ArrayList<>(CollectionConverters.asJavaCollection(options));

@@ -15,9 +15,9 @@ import java.util.random.RandomGenerator;
  * when hundreds of real peers connect at once. So a connection that has sent data keeps its slot for a grace period, unless its group
  * holds most slots.
  *
- * <p>Such a group may include a real peer that shares its address with a flood. In order of arrival, every handshake of that peer would be
- * closed once it takes longer than the flood needs to fill the slots. So each connection ages at a random rate. With {@code s} slots, a
- * handshake survives about {@code s / 2} later arrivals, and {@code n} of them with a probability of about {@code (s / 2n)^2}.
+ * <p>Such a group may include a real peer that shares its address with a flood. With eviction in order of arrival, every handshake of that peer
+ * would fail if it took longer than the flood needs to fill the slots. So each connection ages at a random rate. With {@code s} slots, a
+ * handshake typically survives {@code s / 2} later arrivals, and survives {@code n} arrivals with a probability of about {@code (s / 2n)^2}.
  *
  * <p>Not thread-safe.
  *
@@ -32,7 +32,7 @@ public final class PendingConnections<C> {
 
     private record Kind(String host, boolean silent) {}
 
-    /** @param number counts the arrivals at the port */
+    /** @param number the connection's position in the order of arrival */
     private record Slot(Kind kind, long acceptedNanos, long number, double ageingRate) {
         Slot withData() {
             return new Slot(new Kind(kind.host(), false), acceptedNanos, number, ageingRate);

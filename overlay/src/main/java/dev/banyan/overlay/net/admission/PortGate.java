@@ -68,7 +68,7 @@ public final class PortGate extends Inet.AbstractSocketOption {
         tell(new GatedListener.AuthenticatedWithin(peer, quota));
     }
 
-    /** Lets the connection from this peer be silent until a stage completes. One that is not authenticated still times out. */
+    /** Lets the connection from this peer be silent until a stage completes. An unauthenticated connection still times out. */
     public void hold(InetSocketAddress peer, CompletionStage<?> response) {
         held.put(peer, response);
         response.whenComplete((done, failure) -> held.remove(peer, response));

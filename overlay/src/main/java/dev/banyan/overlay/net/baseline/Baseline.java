@@ -13,12 +13,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.regex.Pattern;
 
-/** The tests that tell an older node from one of 0.3.0, and the refusal. Thread-safe. */
+/** Distinguishes older nodes from nodes of 0.3.0, and refuses the older ones. Thread-safe. */
 public final class Baseline {
     /** The protocol version that 0.3.0 shares with older nodes. */
     private static final int SHARED_VERSION = 5;
 
-    /** The versions to state to an older core node. It reads no reason from a probe's response, but reports that it is too old for these. */
+    /** The versions to state to an older core node. Such a node cannot be sent a reason, but these versions make it report that it is too old. */
     public static final WireVersions FOR_OLDER_NODES = new WireVersions(SHARED_VERSION + 1, WireVersions.OWN.newest());
 
     private static final Pattern OLDER_RELEASE = Pattern.compile("0\\.[0-2]\\.0(-.*)?");

@@ -22,9 +22,9 @@ import org.jspecify.annotations.Nullable;
 public final class MailScreen {
     /** The evidence that a frame gives about its sender's release. */
     public enum Sign {
-        /** It is not a response. */
+        /** The frame is not a response. */
         NONE,
-        /** It is a response that all releases give alike. */
+        /** The response is the same in all releases. */
         UNCLEAR,
         /** Only an older node responds like this. */
         OLDER,
@@ -41,10 +41,10 @@ public final class MailScreen {
         Sign read(Frame frame);
     }
 
-    /** After this time the link is used, and closed if a late response requires it. */
+    /** After this time the link is passed to its listener anyway. It is still closed if a late response reveals an older node. */
     private static final Duration HOLD_MAX = Duration.ofSeconds(3);
 
-    /** The link is also used once this many frames are held. */
+    /** The link is also passed on once this many frames are held. */
     static final int FRAMES_MAX = 64;
 
     private final EventLoop loop;

@@ -8,16 +8,16 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Holds the discovery probes and responses of a core node until it has been tested, and remembers the result by control address. Not
+ * Holds the discovery probes and responses of a core node until that node's release has been tested, and remembers the result by control address. Not
  * thread-safe. Time is monotonic.
  *
  * @param <M> a probe or a response
  */
 public final class ProbeScreen<M> {
-    /** Short, because a node of another release may take over the address. */
+    /** How long a result is valid. Short, because a node of another release may take over the address. */
     static final Duration VALID_FOR = Duration.ofSeconds(15);
 
-    /** Messages of further nodes are dropped, and repeated by their senders. */
+    /** The limit on nodes under test at once. Messages of further nodes are dropped, and repeated by their senders. */
     static final int TESTS_MAX = 128;
 
     static final int HELD_MAX = 4;
@@ -31,7 +31,7 @@ public final class ProbeScreen<M> {
     /** Earliest first. */
     private final Map<String, Result> results = new BoundedMap<>(RESULTS_MAX);
 
-    /** Whether the node has recently passed. Only then may it learn of this node's cluster, which it would try to join. */
+    /** Whether the node has recently passed. Only then may it learn of this node's cluster, because an older node would try to join. */
     public boolean hasPassed(long nowNanos, String address) {
         return hasResult(nowNanos, address, false);
     }

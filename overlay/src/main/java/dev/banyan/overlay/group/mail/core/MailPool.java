@@ -39,7 +39,7 @@ public final class MailPool<M> {
     /** A link on which nothing has arrived for this long is closed. */
     public static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(30);
 
-    /** Dials that may be under way, not counting slow ones. Twice the probes that a search for a parent sends at once. */
+    /** The limit on concurrent dials, not counting slow ones; twice the number of probes that a search for a parent sends at once. */
     static final int DIALS_MAX = 16;
 
     /** A dial that takes this long is probably to a machine that is down, and must not delay others. It still occupies its slot. */
@@ -62,7 +62,7 @@ public final class MailPool<M> {
     /** A link that was used within this time is not evicted, because a response may be on its way. */
     private static final long IN_USE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
-    /** The same for a link in regular use, if the slot is for an inbound link. */
+    /** Replaces {@link #IN_USE_NANOS} when a link in regular use would be evicted to make room for an inbound link. */
     private static final long IN_REGULAR_USE_NANOS = TimeUnit.SECONDS.toNanos(15);
 
     /** A link in any state, including one that waits for its dial to start. */
@@ -100,7 +100,7 @@ public final class MailPool<M> {
 
     private final ArrayDeque<Slot> waiting = new ArrayDeque<>();
 
-    /** The one link on which each peer is sent to, which keeps the order of its messages. */
+    /** The link used for sending to each peer. Using only one keeps the messages in order. */
     private final Map<Route, Slot> routes = new LinkedHashMap<>();
 
     private int lastNumber;
@@ -183,7 +183,7 @@ public final class MailPool<M> {
                 .count();
     }
 
-    /** Evicts unused links until the pool has fewer than {@code size}, and returns whether it has. */
+    /** Evicts unused links until the pool has fewer than {@code size} links. Returns false if too few can be evicted. */
     private boolean makeRoom(long nowNanos, int size, long regularInUseNanos) {
         while (slots.size() >= size) {
             Slot victim = null;
@@ -248,7 +248,7 @@ public final class MailPool<M> {
         startDials(nowNanos);
     }
 
-    /** Makes an open link the route to its peer, unless another open one is. Messages that wait for a dial to the peer use it. */
+    /** Makes an open link the route to its peer, unless the peer has an open route. Messages that wait for a dial to the peer move to this link. */
     private void adopt(Slot slot, Route route) {
         Slot current = routes.get(route);
         if (current == null || !current.open) {
@@ -272,7 +272,8 @@ public final class MailPool<M> {
             slot.received = Math.min(REGULAR_MESSAGES, slot.received + 1);
             slot.usedNanos = nowNanos;
             slot.receivedNanos = nowNanos;
-            // Of two links to a peer, the other may have been closed, or abandoned by the peer that dialled both.
+            // Route over this link if the previous route has closed, or if the peer dialled both links and may have
+            // abandoned the other.
             Route route = Route.to(slot.peer);
             Slot current = routes.get(route);
             if (current != null && current.open && current.address.isEmpty() && slot.address.isEmpty()) {

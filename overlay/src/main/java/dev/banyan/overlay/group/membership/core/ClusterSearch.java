@@ -30,13 +30,13 @@ final class ClusterSearch {
      */
     private static final int TURNS_MAX = 10;
 
-    /** A join that has not completed in this time is replaced by one at the next member that responds. */
+    /** A join that has not completed in this time is abandoned, and the node joins the next member that responds. */
     private static final Duration JOIN_TIMEOUT = Duration.ofSeconds(10);
 
-    /** The most incompatible nodes that are recorded and logged. */
+    /** The maximum number of incompatible nodes that are recorded and logged. */
     private static final int INCOMPATIBLE_MAX = 100;
 
-    /** The most seeds whose ports are checked before a cluster is founded. */
+    /** The maximum number of seeds whose ports are checked before a cluster is founded. */
     private static final int CHECKED_MAX = 16;
 
     private final NodeId self;
@@ -50,11 +50,11 @@ final class ClusterSearch {
 
     /** By address: why the node there cannot admit this one. */
     private final TreeMap<String, String> obstacles = new TreeMap<>();
-    /** By address: which of the two nodes must be upgraded. Each is logged once. */
+    /** By address: a message that says whether that node or this one must be upgraded. Each is logged once. */
     private final TreeMap<String, String> incompatible = new TreeMap<>();
     /** The candidates that have responded that they are in no cluster. */
-    private final Set<String> idle = new TreeSet<>();
-    /** When each earlier seed was first seen searching. */
+    private final Set<String> clusterless = new TreeSet<>();
+    /** When each seed whose turn precedes this node's was first seen searching. */
     private final TreeMap<String, Long> yieldedSince = new TreeMap<>();
 
     /** The addresses at which the cluster may be, the most likely first. */
@@ -79,7 +79,7 @@ final class ClusterSearch {
 
     /**
      * @param firstTurn how long the first seed waits for a response before it founds the cluster
-     * @param roots a live view of the root of each group; that of the first group founds the cluster after a downing
+     * @param roots a live view of the root of each group; the root of the first group founds the cluster after a downing
      */
     ClusterSearch(
             NodeId self,
@@ -106,7 +106,7 @@ final class ClusterSearch {
         answeredNanos = null;
         joinedNanos = null;
         quarantined = null;
-        idle.clear();
+        clusterless.clear();
         yieldedSince.clear();
         obstacles.clear();
         foundingHeld = false;
@@ -175,21 +175,21 @@ final class ClusterSearch {
         probes.answered(nowNanos, address);
         if (inCluster) {
             answeredNanos = nowNanos;
-            idle.remove(address);
+            clusterless.remove(address);
             if (searching) {
                 joinAt(nowNanos, address);
             }
         } else if (candidateSet.contains(address)) {
             if (isResponse) {
-                idle.add(address);
+                clusterless.add(address);
             }
             yieldTo(nowNanos, address);
         }
     }
 
     /**
-     * An earlier seed founds a cluster as soon as it learns that this node has none, so this node's turn restarts. That is bounded and staggered,
-     * because the other node may have a different list of seeds, and wait for this one.
+     * An earlier seed founds a cluster as soon as it learns that this node has none, so this node's turn restarts. The restarts end after a
+     * staggered time, because the other node may have a different list of seeds and be waiting for this node.
      */
     private void yieldTo(long nowNanos, String address) {
         if (!wasMember && joinAddresses.isEarlierSeed(address)) {
@@ -200,7 +200,7 @@ final class ClusterSearch {
         }
     }
 
-    /** A node with a target joins only there at first, because the members that it has left respond too. */
+    /** Until the target times out, a node joins only at its target, because members of the cluster that it has left respond too. */
     private void joinAt(long nowNanos, String address) {
         boolean wanted = target == null || targetTimedOut || address.equals(target);
         boolean due = joinedNanos == null || nowNanos - joinedNanos >= JOIN_TIMEOUT.toNanos();
@@ -262,11 +262,11 @@ final class ClusterSearch {
         } else {
             foundIfDue(nowNanos);
         }
-        // At every tick, so that a cluster that has just been founded is noticed before this node founds another.
+        // Probe at every tick, so that a cluster that has just been founded is noticed before this node founds another.
         if (!founded) {
             probes.probe(nowNanos, candidates);
         }
-        // A member that responds is compatible and will admit this node, so no diagnosis is needed then.
+        // A member that responds is compatible and will admit this node, so no diagnosis is needed in that case.
         if (nowNanos - diagnosedNanos >= settings.warningInterval().toNanos() && !isAnswered(nowNanos)) {
             diagnosedNanos = nowNanos;
             effects.add(new MembershipEffect.Diagnose(
@@ -283,7 +283,7 @@ final class ClusterSearch {
         if (founded || nowNanos - turnsBeganNanos < foundsAfter() || isAnswered(nowNanos)) {
             return;
         }
-        // A former member has kept its address, so responses reach it.
+        // If this node was a member, it has kept its address and responses reach it, so no ports need to be checked.
         FoundingCheck.Verdict verdict = founding.judge(nowNanos, wasMember ? List.of() : silentSeeds());
         if (verdict == FoundingCheck.Verdict.HOLD) {
             foundingHeld = true;
@@ -306,7 +306,7 @@ final class ClusterSearch {
                 .limit(Math.min(
                         CHECKED_MAX,
                         Math.max(DIAGNOSED_AT_ONCE, joinAddresses.seeds().size())))
-                .filter(address -> !idle.contains(address) && !incompatible.containsKey(address))
+                .filter(address -> !clusterless.contains(address) && !incompatible.containsKey(address))
                 .filter(address -> outvoted || !obstacles.containsKey(address))
                 .toList();
     }
@@ -318,7 +318,7 @@ final class ClusterSearch {
         }
     }
 
-    /** Whether a member has responded recently. It may delay the join until this node's previous incarnation is removed. */
+    /** Whether a member has responded recently. That member may delay the join until this node's previous incarnation is removed. */
     private boolean isAnswered(long nowNanos) {
         return answeredNanos != null
                 && nowNanos - answeredNanos <= 2 * settings.probeInterval().toNanos();
@@ -341,7 +341,8 @@ final class ClusterSearch {
         long turnNanos = foundAfterNanos / 3;
         if (!wasMember && joinAddresses.isFirst()) {
             // The first seed need not wait if all others are in no cluster, or are incompatible.
-            return candidates.stream().allMatch(address -> idle.contains(address) || incompatible.containsKey(address))
+            return candidates.stream()
+                            .allMatch(address -> clusterless.contains(address) || incompatible.containsKey(address))
                     ? 0
                     : firstTurn.toNanos();
         }
@@ -353,14 +354,14 @@ final class ClusterSearch {
                     : turn <= TURNS_MAX ? turn * turnNanos : TURNS_MAX * turnNanos + staggered;
         }
         // A node that was cut off has already waited while it could not reach the majority.
-        long alone = cutOff ? turnNanos : foundAfterNanos;
+        long rootWaitNanos = cutOff ? turnNanos : foundAfterNanos;
         if (roots.isEmpty() || roots.values().iterator().next().isEdge()) {
             // An edge node founds no cluster, so there is no root to wait for. A node whose target has vanished waits
             // longer, to try all other candidates.
-            return (targetTimedOut ? 2 * foundAfterNanos : alone) + staggered;
+            return (targetTimedOut ? 2 * foundAfterNanos : rootWaitNanos) + staggered;
         }
         // By name, because the node has another incarnation in a group that it has rejoined.
-        return self.name().equals(roots.values().iterator().next().name()) ? alone : Long.MAX_VALUE;
+        return self.name().equals(roots.values().iterator().next().name()) ? rootWaitNanos : Long.MAX_VALUE;
     }
 
     /** A fraction of the duration that depends on the node's name, so that nodes do not all act at once. */
@@ -375,7 +376,7 @@ final class ClusterSearch {
         effects.add(new MembershipEffect.Warn("node " + self.name() + " " + what));
     }
 
-    /** Describes the search, to follow the name of the node. */
+    /** Describes the search, as the rest of a sentence that starts with the node's name. */
     String waitsFor(long nowNanos) {
         return "has not been in a cluster for " + TimeUnit.NANOSECONDS.toSeconds(nowNanos - sinceNanos) + " s: none of "
                 + abbreviated(candidates) + " has admitted it; still trying"

@@ -18,7 +18,7 @@ public final class CoreDirectory {
     /** Beyond this many core nodes, operators are advised to run the others as edge nodes. */
     public static final int ADVISED_MAX = 20;
 
-    /** The number of hubs, and the most members that are probed at once. */
+    /** The number of hubs, and the maximum number of members that are probed at once. */
     private static final int HUBS = 8;
 
     private final CoreCluster.Core self;
@@ -27,7 +27,7 @@ public final class CoreDirectory {
 
     private long epoch;
     private boolean member;
-    /** By address. */
+    /** Sorted by address. */
     private List<ClusterPeer> peers = List.of();
 
     /** The addresses of the members that this node refuses. */
@@ -36,9 +36,9 @@ public final class CoreDirectory {
     private int turn;
 
     /**
-     * @param epoch as the node has saved it; see {@link CoreGreeting#edgeEpoch}
+     * @param epoch the epoch that the node has saved; see {@link CoreGreeting#edgeEpoch}
      * @param formerPeers the number of other members that the node's previous incarnation knew
-     * @param hasSeeds whether it has seeds other than itself
+     * @param hasSeeds whether the node has seeds other than itself
      */
     public CoreDirectory(CoreCluster.Core self, long epoch, int formerPeers, boolean hasSeeds) {
         this.foundsAlone = formerPeers == 0 && !hasSeeds;
@@ -69,7 +69,7 @@ public final class CoreDirectory {
         return outdated.contains(controlAddress);
     }
 
-    /** This node and the other members whose link addresses are known, by control address. */
+    /** This node and the other members whose link addresses are known, sorted by control address. */
     public List<CoreCluster.Core> cores() {
         List<CoreCluster.Core> cores = new ArrayList<>();
         cores.add(self);
@@ -89,7 +89,7 @@ public final class CoreDirectory {
 
     // ---- the cluster
 
-    /** A new ActorSystem runs, which is in no cluster. */
+    /** A new ActorSystem has started, and is in no cluster yet. */
     public void started() {
         member = false;
         peers = List.of();

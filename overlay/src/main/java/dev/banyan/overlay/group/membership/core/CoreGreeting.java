@@ -3,9 +3,9 @@ package dev.banyan.overlay.group.membership.core;
 /**
  * The part of a discovery probe that concerns edge nodes.
  *
- * @param edgeEpoch odd once the cluster has admitted edge nodes. The highest one wins; 0.3.0 can advance it to an even number.
+ * @param edgeEpoch odd once the cluster has admitted edge nodes. The highest epoch wins. Only nodes of 0.3.0 advance it to an even number.
  * @param linkAddress {@code host:port} of the sender's link port
- * @param seesEdges read only by 0.3.0, which keeps the epoch odd while any core node sets it
+ * @param seesEdges whether the cluster has edge nodes; read only by nodes of 0.3.0, which keep the epoch odd while any core node sends true
  */
 public record CoreGreeting(long edgeEpoch, String linkAddress, boolean seesEdges) {
     /** Far more than any cluster reaches. */

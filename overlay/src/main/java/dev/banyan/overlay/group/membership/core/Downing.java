@@ -17,8 +17,8 @@ import java.util.TreeSet;
  *   <li>A member that has been unreachable and silent for {@code down-after} is downed, whatever happens to others
  *       meanwhile.
  *   <li>Only the larger partition downs members. Those of the smaller one down themselves, so a node with a broken network
- *       loses only its own membership. The lowest address breaks a tie. Two single members both stay, because the cause is
- *       usually a crash, and otherwise they find each other again.
+ *       loses only its own membership. The lowest address breaks a tie. If both partitions have one member, neither downs
+ *       itself: usually the other has crashed, and otherwise the two find each other again.
  *   <li>A member that only some others cannot reach is alive. It stays until the cluster must converge to remove another
  *       member. Then one end of the broken path is downed, not both.
  * </ul>
@@ -107,7 +107,7 @@ final class Downing {
         return seenNanos != null && nowNanos - seenNanos < downAfterNanos / 2;
     }
 
-    /** @param doubtful unreachable for less than {@code down-after}: in the other partition, or on an unreliable network */
+    /** @param doubtful the members unreachable for less than {@code down-after}; they may be in the other partition, or just flaky */
     private Verdict resolvePartition(long nowNanos, ClusterPicture picture, Set<String> gone, Set<String> doubtful) {
         Set<String> ownSide = active(picture);
         int all = ownSide.size();
@@ -123,7 +123,7 @@ final class Downing {
         if (waits && nowNanos - firstLoss(gone) < 2 * downAfterNanos) {
             return Verdict.NOTHING;
         }
-        if (!stays(ownSide, otherSide)) {
+        if (!ownSideSurvives(ownSide, otherSide)) {
             return Verdict.DOWN_SELF;
         }
         return picture.leads() ? new Verdict(gone, false) : Verdict.NOTHING;
@@ -150,7 +150,7 @@ final class Downing {
         return gone.stream().mapToLong(lostSince::get).min().orElse(Long.MAX_VALUE);
     }
 
-    private static boolean stays(Set<String> ownSide, Set<String> otherSide) {
+    private static boolean ownSideSurvives(Set<String> ownSide, Set<String> otherSide) {
         if (ownSide.size() != otherSide.size() || ownSide.size() <= 1) {
             return ownSide.size() >= otherSide.size();
         }

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * Keeps a starting node from founding a cluster while a silent seed may be in one.
  *
  * <p>Artery responds over a connection of its own, to the advertised host name. After a restart with a new IP address, responses go to the
- * old one until DNS caches expire. Silence therefore does not show that a seed is down, but a connection attempt from this side does.
+ * old address until DNS caches expire. Silence therefore does not show that a seed is down, but a connection attempt from this side does.
  */
 final class FoundingCheck {
     enum Verdict {
@@ -25,8 +25,8 @@ final class FoundingCheck {
     }
 
     /**
-     * How long an open port postpones founding, in units of {@code found-after}. The listener may be frozen, or another
-     * program.
+     * How long an open port postpones founding, in units of {@code found-after}. It is bounded, because the listening process may be
+     * frozen, or may be another program.
      */
     private static final int OPEN_TIMEOUT_FACTOR = 10;
 
@@ -41,7 +41,7 @@ final class FoundingCheck {
     private @Nullable Long sinceNanos;
     private long checkedNanos;
 
-    /** @param expectsCluster false for a first seed that remembers no members, which does not wait for names to resolve */
+    /** @param expectsCluster false for a first seed that remembers no members, in which case an unresolved seed name does not postpone founding */
     FoundingCheck(Duration foundAfter, boolean expectsCluster, Effects<MembershipEffect> effects) {
         this.foundAfterNanos = foundAfter.toNanos();
         this.expectsCluster = expectsCluster;

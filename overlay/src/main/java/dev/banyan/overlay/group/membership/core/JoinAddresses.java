@@ -31,8 +31,8 @@ final class JoinAddresses {
     }
 
     /**
-     * Alternates between the lowest addresses, whose nodes found the cluster after a restart of all, and the members seen last, which are
-     * the live ones where addresses change often.
+     * Alternates between the lowest addresses, whose nodes found the cluster after all nodes have restarted, and the members seen last,
+     * which are most likely to be alive if addresses change often.
      *
      * @param members the most recently seen last
      */
@@ -46,7 +46,7 @@ final class JoinAddresses {
         return List.copyOf(order);
     }
 
-    /** Forgets a member that leaves gracefully. A downed one is kept, because it may return. */
+    /** Records a member's address, or forgets it if the member is leaving gracefully. A downed member is kept, because it may return. */
     void remember(ClusterPeer peer) {
         remembered.remove(peer.name());
         if (!peer.leaves()) {
@@ -65,7 +65,7 @@ final class JoinAddresses {
         return List.copyOf(remembered.values());
     }
 
-    /** The addresses for a starting node: its seeds, or its own if it has none, and then the former members. */
+    /** The addresses for a starting node: its seeds, or its own address if it has no seeds, and then the former members. */
     List<String> forStart() {
         Set<String> addresses = new LinkedHashSet<>(seeds.isEmpty() ? List.of(self.address()) : seeds);
         addresses.addAll(former);

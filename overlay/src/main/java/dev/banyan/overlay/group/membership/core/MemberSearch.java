@@ -18,7 +18,7 @@ public final class MemberSearch {
 
     static final int ROUNDS_MAX = 10;
 
-    /** Exceeds the total of all answers to one search. */
+    /** More than the number of members that all answers to one search can name. */
     static final int INTRODUCED_MAX = 1024;
 
     private final NodeId self;
@@ -80,7 +80,7 @@ public final class MemberSearch {
         }
     }
 
-    /** A node is unreachable or removed. If it was the only other member, no listing would ever supersede its answer. */
+    /** Forgets a node that is unreachable or removed. If it was the only other member, no listing would ever arrive to correct the answers. */
     public void lost(String address) {
         introduced.removeIf(member -> member.address().equals(address));
     }

@@ -23,9 +23,9 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>A searching node probes its seeds and the members that it has known ({@link ProbeSchedule}), and joins the
  *       first compatible node that is in a cluster.
- *   <li>If none is at startup, the seeds and former members found one in turn. A silent seed that may be running
+ *   <li>If it finds no cluster at startup, the seeds and former members take turns to found one. A silent seed that may be running
  *       postpones this ({@link FoundingCheck}).
- *   <li>If none is after a downing, the root of the tree founds one, because each partition has exactly one root. A
+ *   <li>If it finds no cluster after a downing, the root of the tree founds one, because each partition has exactly one root. A
  *       node in no group founds one itself, after a staggered delay.
  *   <li>A member probes the known addresses outside its cluster, a few at a time. When two clusters meet, the members
  *       of the smaller one move to the larger one. If the clusters have downed each other, one member moves first
@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
 public final class MembershipCore {
     private static final int PROBED_AT_ONCE = ProbeSchedule.PROBED_AT_ONCE;
 
-    /** The most rounds in which other members are asked for their groups. */
+    /** The maximum number of rounds in which other members are asked for their groups. */
     private static final int GROUP_QUESTIONS_MAX = 5;
 
     /** How many times longer a starved node waits. Bounded, so that it still removes dead members. */
@@ -138,8 +138,8 @@ public final class MembershipCore {
     }
 
     /**
-     * Outdated members were admitted by other nodes, and would return if they were downed. A starting node therefore stops,
-     * and one that is already serving only warns.
+     * Downing an outdated member is useless, because other nodes have admitted it and would do so again. Instead, a starting node
+     * stops, and a node that is already serving logs a warning.
      */
     private void refuseOutdated(List<ClusterPeer> others) {
         List<String> known = outdated(peers);
@@ -176,7 +176,7 @@ public final class MembershipCore {
     }
 
     /**
-     * Accounts for the time since the last call; precedes {@link #someUnreachable} and {@link #tick}, with the same time.
+     * Accounts for the time since the last call. Call it before {@link #someUnreachable} and {@link #tick}, with the same {@code nowNanos}.
      *
      * <p>A starved node processes heartbeats and responses late, so their absence says little about the others. If it left its cluster or founded
      * another one, the new ActorSystems would add to the load that caused the delay, and nodes on one machine would never settle.
@@ -311,7 +311,8 @@ public final class MembershipCore {
             silentSince.remove(address);
         } else if (isSettled()) {
             long since = silentSince.computeIfAbsent(address, a -> nowNanos);
-            // A restarted node would join this cluster meanwhile. The two sides wait for different times, because they
+            // Wait first: a node that has merely restarted will join this cluster. The two sides wait for different
+            // times, because they
             // would miss each other if both moved at once.
             int intervals = self.address().compareTo(address) > 0 ? 2 : 6;
             if (nowNanos - since >= intervals * settings.probeInterval().toNanos()) {
@@ -324,8 +325,8 @@ public final class MembershipCore {
     }
 
     /**
-     * Pekko has quarantined the node at this address, or that node this one. They exchange no message until one of them has a new ActorSystem.
-     * Between members, downing causes that; a node that is still searching replaces its own.
+     * This node has quarantined the node at this address, or vice versa. They exchange no message until one of them has a new ActorSystem.
+     * A member gets a new ActorSystem by being downed; a node that is still searching must decide to rebuild.
      */
     public void quarantined(long nowNanos, String address) {
         if (isSearching() && peers.isEmpty()) {
@@ -340,8 +341,8 @@ public final class MembershipCore {
     }
 
     /**
-     * The size of this node's cluster, counting only reachable members so that no node moves to a dead one. It has no
-     * members while this node is outside a cluster, or about to leave it.
+     * The size of this node's cluster, counting only reachable members so that no node moves to a dead cluster. The size
+     * is 0 while this node is outside a cluster, or about to leave it.
      */
     public ClusterSize size() {
         if (leaving || rebuilding || moveReason != null || (!member && !search.hasFounded())) {
@@ -439,7 +440,8 @@ public final class MembershipCore {
         List<String> seeds =
                 joinAddresses.seeds().stream().filter(strangers::contains).toList();
         if (!seeds.isEmpty() && strangers.size() > 2 * PROBED_AT_ONCE) {
-            // A seed that has lost its state founds a cluster of its own, and must not wait its turn among thousands.
+            // A seed that has lost its state founds a cluster of its own, so probe one seed in every round, however
+            // many addresses there are.
             probed.add(seeds.get(Math.floorMod(seedTurn++, seeds.size())));
         }
         for (int i = probed.size(); i < Math.min(PROBED_AT_ONCE, strangers.size()); i++) {

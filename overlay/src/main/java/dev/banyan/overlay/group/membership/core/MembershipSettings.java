@@ -6,12 +6,12 @@ import java.time.Duration;
 /**
  * The settings in {@code banyan.membership}.
  *
- * @param downAfter how long a member may be unreachable
+ * @param downAfter how long a member may be unreachable before it is downed
  * @param foundAfter how long a downed root searches for a cluster before it founds one
  * @param probeInterval how often a member sends discovery probes to find other partitions ({@code hail-every})
  * @param nameConflictAfter how long a node tolerates an older member with its name before it stops
  * @param warningInterval the first interval between the warnings of a node that cannot join
- * @param rememberedMembers the most members whose addresses are kept for rejoining
+ * @param rememberedMembers the maximum number of members whose addresses are kept for rejoining
  */
 public record MembershipSettings(
         Duration downAfter,
@@ -22,7 +22,7 @@ public record MembershipSettings(
         int rememberedMembers) {
     private static final Duration WARNING_INTERVAL = Duration.ofSeconds(30);
 
-    /** Each takes about 200 bytes. */
+    /** Each remembered member takes about 200 bytes. */
     private static final int REMEMBERED_MEMBERS = 2000;
 
     public static MembershipSettings from(Section section) {
@@ -30,7 +30,7 @@ public record MembershipSettings(
                 section.positiveDuration("down-after"),
                 section.positiveDuration("found-after"),
                 section.positiveDuration("hail-every", Duration.ofSeconds(10)),
-                // Longer than a dead node counts as reachable.
+                // Longer than the failure detector needs to mark a dead node as unreachable.
                 section.positiveDuration("name-conflict-after", Duration.ofSeconds(10)),
                 WARNING_INTERVAL,
                 REMEMBERED_MEMBERS);

@@ -18,16 +18,16 @@ import java.util.SplittableRandom;
  * rate, with a randomised pause that doubles after each pass.
  */
 final class ProbeSchedule {
-    /** Addresses that are always probed, and open ones that are probed in addition. */
+    /** How many addresses are always probed, and also how many addresses with an open port are probed in addition. */
     static final int PROBED_AT_ONCE = 4;
 
-    /** The rate of connection attempts, and the most that are in flight. */
+    /** The rate of connection attempts, and also the maximum number in flight. */
     private static final int CHECKS_PER_SECOND = 8;
 
     private static final long CHECK_NANOS = Duration.ofSeconds(1).toNanos() / CHECKS_PER_SECOND;
     private static final Duration FIRST_PAUSE = Duration.ofMillis(500);
 
-    /** With this many nodes in reach, one of them soon has a cluster, and the scan slows to one address per pause. */
+    /** Once this many ports are open, one of those nodes will soon have a cluster, so the scan slows to one address per pause. */
     private static final int OPEN_MAX = 12;
 
     private final Backoff pauses;

@@ -42,13 +42,13 @@ public final class RecordCore {
         void reconciled(int link);
     }
 
-    /** An author's updates are accepted at this interval, after a burst. Each costs every node a verification and a disk write. */
+    /** After an initial burst, one update per author is accepted in this interval. Each update costs every node a verification and a disk write. */
     private static final long UPDATE_EVERY_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private static final int UPDATE_BURST = 2 * RecordTable.QUOTA;
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-    /** After this many invalid records of nodes, a link is asked only for those of CAs. */
+    /** After a peer has delivered this many invalid records of nodes, only records of CAs are requested from it. */
     private static final int REJECTED_MAX = 256;
 
     /** The reconciliation with one peer. */
@@ -59,7 +59,7 @@ public final class RecordCore {
         final TreeSet<RecordId> deferred = new TreeSet<>();
         final TreeSet<RecordId> wanted = new TreeSet<>();
 
-        /** The digests of invalid records, and their authors if those are CAs. */
+        /** The digests of invalid records of nodes, and the author IDs of CAs with an invalid record. */
         final TreeSet<String> rejected = new TreeSet<>();
 
         /** Null while no offer is unanswered. */
@@ -82,7 +82,7 @@ public final class RecordCore {
     private final Actions actions;
     private final TreeMap<Integer, Peer> peers = new TreeMap<>();
 
-    /** A rate limiter per author (GCRA): the time until which its past updates use up its rate. */
+    /** A rate limiter per author (GCRA): the theoretical arrival time of the author's next update. */
     private final TreeMap<String, Long> busyUntilNanos = new TreeMap<>();
 
     private long retryNanos = TreeProtocol.NEVER;
@@ -134,7 +134,7 @@ public final class RecordCore {
         }
     }
 
-    /** An author has been revoked or endorsed: deletes its void records, and offers the others again to peers that have deleted a later version or rejected them. */
+    /** An author has been revoked or endorsed: deletes its void records, and offers the others again, since peers may have rejected them or deleted a later version. */
     public void review(String author, Predicate<DurableRecord> isVoid) {
         for (DurableRecord record : table.of(author)) {
             if (isVoid.test(record)) {
@@ -184,7 +184,7 @@ public final class RecordCore {
 
     private void summarize(int link, Peer peer) {
         if (peer.sentDigest == null) {
-            // The table's digest would confirm all its records.
+            // A matching digest would confirm all records to the peer, so alter the digest while some are unsaved.
             peer.sentAlteredDigest = !actions.unsaved().isEmpty();
             peer.sentDigest = peer.sentAlteredDigest
                     ? Sha256.hex(("unsaved " + table.digest()).getBytes(StandardCharsets.US_ASCII))
@@ -258,7 +258,7 @@ public final class RecordCore {
                 case WANTED ->
                     table.get(stamp.id()).ifPresent(record -> {
                         actions.send(link, new RecordMessage.Delivery(record));
-                        // The answer to a second offer confirms it.
+                        // Offer the record again: the peer's next answer confirms that it has stored the record.
                         peer.dirty.add(record.id());
                     });
                 case LATER -> {

@@ -7,7 +7,7 @@ public sealed interface RecordMessage {
     /** Maximum number of stamps in an offer. Their records fit into the send buffer of a link. */
     int OFFER_MAX = 32;
 
-    /** The digest of all the sender's records; sent once per link. If the two digests differ, each end offers all its records. A sender with unsaved records alters it. */
+    /** The digest of all the sender's records; sent once per link. If the two digests differ, each end offers all its records. A sender with unsaved records alters its digest to force that. */
     record Summary(String digest) implements RecordMessage {}
 
     /**
@@ -35,11 +35,11 @@ public sealed interface RecordMessage {
     enum Verdict {
         /** The sender has stored and applied this version. */
         HELD,
-        /** The sender requests it. */
+        /** The sender requests the record. */
         WANTED,
         /** The sender has a newer version, or does not accept this one. */
         DECLINED,
-        /** Its author has exceeded the update rate, or the sender has failed to store it; it must be offered again. */
+        /** The record must be offered again, because its author has exceeded the update rate or the sender has failed to store it. */
         LATER
     }
 }

@@ -19,10 +19,10 @@ public final class RecordTable {
     /** The prefix of the keys of pushed images. */
     public static final String IMAGES = "images/";
 
-    /** Maximum number of such records of one node. */
+    /** Maximum number of image records of one node. */
     public static final int IMAGE_QUOTA = 64;
 
-    /** A CA writes one record per revocation. */
+    /** Maximum number of records of one CA, which writes one record per revocation. */
     public static final int AUTHORITY_QUOTA = 100_000;
 
     /** Maximum number of authors. CAs are admitted beyond it. */
@@ -103,7 +103,7 @@ public final class RecordTable {
         return keys.get(keys.size() - 1);
     }
 
-    /** Whether {@link #put} would store it. Of an author that exceeds its quota, all nodes keep the same records: those with the lowest keys. A revocation is never evicted. */
+    /** Whether {@link #put} would store this version. If an author exceeds its quota, all nodes keep its records with the lowest keys. A revocation is never evicted. */
     boolean admits(RecordStamp stamp) {
         RecordId id = stamp.id();
         TreeMap<String, DurableRecord> records = byAuthor.get(id.author());
@@ -116,7 +116,7 @@ public final class RecordTable {
                 : countOf(id) < quota(id) || (!id.isOfAuthority() && id.key().compareTo(lastKeyInQuota(id)) < 0);
     }
 
-    /** Stores a record that the table {@link #admits}, and returns the one that it evicts. */
+    /** Stores a record that the table {@link #admits}, and returns the ID of the record that this evicts, if any. */
     Optional<RecordId> put(DurableRecord record) {
         digest = null;
         TreeMap<String, DurableRecord> records =

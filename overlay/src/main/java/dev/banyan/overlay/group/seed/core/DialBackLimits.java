@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
  * depends on the outcome of an earlier dial, which would tell the node something about that host.
  */
 final class DialBackLimits {
-    /** Below the shortest interval at which {@link NatTest} repeats a request. */
+    /** The minimum interval between dial-backs to one node; shorter than any at which {@link NatTest} repeats a request. */
     private static final long INTERVAL_NANOS = Duration.ofSeconds(1).toNanos();
 
     /** How long a node must wait before it may name another address. */
@@ -29,7 +29,7 @@ final class DialBackLimits {
     private final Map<String, Request> served = new LinkedHashMap<>();
 
     /**
-     * Returns whether to dial the node, and records it if so.
+     * Returns whether to dial the node, and if so records the request.
      *
      * @param remoteHost the IP address from which the request came
      */

@@ -11,16 +11,16 @@ import org.jspecify.annotations.Nullable;
 /**
  * Detects whether an edge node is behind NAT. A seed reports the address from which it saw the node connect. If that is
  * not the address of the node's own socket, the node asks the seed to connect back, and counts as behind NAT unless
- * that connection arrives. Such a node repeats the test, since its address may change and a port may be opened.
+ * that connection arrives. A node behind NAT repeats the test, since its address may change and a port may be opened.
  */
 final class NatTest {
-    /** Covers a TLS handshake over the longest paths on earth. A later connection still corrects the result. */
+    /** Covers a TLS handshake over the longest paths on earth. A connection that arrives later still corrects the result. */
     static final long WAIT_NANOS = Duration.ofMillis(1500).toNanos();
 
-    /** The back-off while no seed has responded, as when a branch starts without its uplink. */
+    /** The back-off while no seed has responded, as when a branch office starts without its uplink. */
     private static final Backoff RETRY = Backoff.of(Duration.ofSeconds(4), Duration.ofSeconds(30));
 
-    /** The early repeats correct a test that failed because of load, or because the node's DNS name was new. */
+    /** The back-off between repeats of the test. The early repeats correct a test that failed because of load, or because the node's DNS name was new. */
     private static final Backoff REPEAT = Backoff.of(Duration.ofSeconds(30), Duration.ofHours(1));
 
     private enum State {
@@ -49,7 +49,7 @@ final class NatTest {
 
     /**
      * @param applies false for a core node, and for one that only dials out
-     * @param metered whether to omit the early repeats
+     * @param metered whether the node pays for its traffic, and so repeats the test only at the longest interval
      */
     NatTest(boolean applies, boolean metered, RandomGenerator random) {
         this.state = applies ? State.UNTESTED : State.REACHABLE;
@@ -67,7 +67,7 @@ final class NatTest {
         return state == State.UNTESTED && pending != null && publicAddress.isEmpty();
     }
 
-    /** The node has a new parent. It needs a test if it has had none, or if its link may have broken because its address has changed. */
+    /** The node has a new parent. Schedules a test if there has been none, or if a change of the public address may have broken the old link. */
     void attached(long nowNanos, boolean afterFailure) {
         boolean isDue = state == State.UNTESTED ? askedSeed.isEmpty() : state == State.BEHIND_NAT && afterFailure;
         if (isDue && pending == null) {
@@ -125,7 +125,7 @@ final class NatTest {
         checkNanos = TreeProtocol.NEVER;
     }
 
-    /** Ends an overdue wait. Returns whether to send a seed a check. */
+    /** Times out a pending dial-back. Returns whether to send a {@link SeedMessage.Check} to a seed. */
     boolean tick(long nowNanos) {
         Pending awaited = pending;
         if (awaited != null) {
@@ -144,7 +144,7 @@ final class NatTest {
         if (state == State.BEHIND_NAT && !unanswered) {
             intervalNanos = REPEAT.nextNanos(intervalNanos);
         }
-        // After a change of address, a check can leave on a connection that is dead.
+        // Retry until a response arrives: after a change of address, the check may be sent on a dead connection.
         retryNanos = unanswered ? RETRY.nextNanos(retryNanos) : RETRY.firstNanos();
         unanswered = true;
         checkNanos = nowNanos + Backoff.jittered(retryNanos, random);

@@ -19,7 +19,7 @@ final class NoticeBoard {
     private static final int NEWCOMERS_MAX = 8;
     private static final int MEMBERS_PER_ROOT = 16;
 
-    /** Outlasts one lost announcement. */
+    /** How long a notice is kept; long enough to outlast one lost announcement. */
     private static final long LIFETIME_NANOS = SeedSearch.ANNOUNCE_EVERY_NANOS * 5 / 2;
 
     /** Admits 100 newcomers a second, which paces the joins that a root sees after a power failure. */
@@ -29,7 +29,7 @@ final class NoticeBoard {
 
     private record Notice(NodeId node, List<NodeId> members, long untilNanos) {}
 
-    /** Both by node name, oldest notice first. */
+    /** Both maps are keyed by node name, oldest notice first. */
     private record Notices(LinkedHashMap<String, Notice> roots, LinkedHashMap<String, Notice> newcomers) {}
 
     /** Least recently used first. */
@@ -38,7 +38,7 @@ final class NoticeBoard {
     private long admittedUntilNanos = Long.MIN_VALUE;
     private long deferredUntilNanos = Long.MIN_VALUE;
 
-    /** Admits a newcomer, or returns how many nanoseconds it must wait. Those that wait are spread out at the rate of admission. */
+    /** Admits a newcomer, or returns how many nanoseconds it must wait. The waits are staggered to match the rate of admission. */
     OptionalLong defer(long nowNanos) {
         if (admittedUntilNanos < nowNanos + NEWCOMER_BURST * NEWCOMER_EVERY_NANOS) {
             admittedUntilNanos = Math.max(admittedUntilNanos, nowNanos) + NEWCOMER_EVERY_NANOS;

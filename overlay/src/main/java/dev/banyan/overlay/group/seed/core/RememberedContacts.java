@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/** The link addresses through which a node finds its groups again if it restarts while all seeds are down, and when to save them. */
+/** Keeps the link addresses through which a node finds its groups if it restarts while all seeds are down, and decides when to save them. */
 final class RememberedContacts {
     private static final int ADDRESSES_MAX = 32;
     private static final long GATHER_NANOS = TimeUnit.SECONDS.toNanos(1);

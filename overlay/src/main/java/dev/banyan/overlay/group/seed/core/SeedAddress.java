@@ -6,7 +6,7 @@ import java.util.Optional;
  * A link address at which to ask for members.
  *
  * @param name the node that must respond there; empty only for a configured seed. An address that was learnt may have been reassigned to a node
- *     of another deployment, and asking that node would merge the two.
+ *     of another deployment, and asking that node would merge the two deployments.
  */
 public record SeedAddress(String address, Optional<String> name) {
     /** An address from {@code banyan.edge-seeds}. */

@@ -34,7 +34,7 @@ public final class SeedCore {
         /** Passes members to a group of this node; see {@code GroupCore.introduced}. */
         void introduced(String group, List<NodeId> members);
 
-        /** Opens a new connection to the link port of a node that has asked for it, and reports nothing. The node calls {@link SeedCore#dialledBack}. */
+        /** Opens a new connection to the link port of a node that has asked for it, and reports nothing. That node's host then calls {@link SeedCore#dialledBack}. */
         void dialBack(NodeId node);
 
         /** Tells all groups of this node that {@link SeedCore#publicAddress} has changed. */
@@ -53,7 +53,7 @@ public final class SeedCore {
     /**
      * The node's configuration and saved state.
      *
-     * @param linkAddress its own, which it never asks
+     * @param linkAddress the node's own link address, which is skipped if it is among the seeds
      * @param seeds the configured link addresses; empty for a core node
      * @param remembered see {@link Actions#remember}
      * @param cluster empty for an edge node
@@ -89,12 +89,12 @@ public final class SeedCore {
 
     private final TreeMap<String, SeedSearch> searches = new TreeMap<>();
 
-    /** On an edge node: the core nodes that a seed has named last. */
+    /** On an edge node: the core nodes that a seed has named most recently. */
     private List<CoreCluster.Core> namedCores = List.of();
 
     private long sequence;
 
-    /** The latest check that the {@link NatTest} has asked for. */
+    /** The sequence number of the latest check that the {@link NatTest} has asked for. */
     private long natSequence = -1;
 
     private String reportedPublicAddress;
@@ -209,7 +209,8 @@ public final class SeedCore {
                 .ifPresent(address -> {
                     obstacles.answered(address);
                     learn(response.cores());
-                    // A remembered member that sees no translation may just be on this node's own network.
+                    // A remembered member that sees no address translation may just be on this node's own network, so
+                    // its response is no evidence.
                     if (!from.isEdge()
                             || seeds.contains(address)
                             || !response.observedHost().equals(Optional.of(endpoints.localHost()))) {

@@ -11,14 +11,14 @@ public sealed interface SeedMessage {
     /** Maximum length of each list in a message. */
     int LIST_MAX = 64;
 
-    /** The names and addresses that a seed stores and repeats: printable ASCII, and short enough that its responses fit a frame. */
+    /** The syntax of the names and addresses that a seed stores and repeats: printable ASCII, and short enough that its responses fit a frame. */
     Pattern TEXT = Pattern.compile("[!-~]{1,200}");
 
     /**
      * Asks for members of a group. A root also announces its tree this way.
      *
      * @param sequence repeated in the response
-     * @param incarnation of the sender in that group
+     * @param incarnation the sender's incarnation in that group
      * @param root whether the sender is the root of a tree
      * @param members some members of that tree; empty unless {@code root}
      */
@@ -45,8 +45,8 @@ public sealed interface SeedMessage {
      *
      * @param members hints, in no order; empty if the seed knows none
      * @param cores the core nodes that the seed knows
-     * @param observedHost the IP address from which the request came; absent from nodes before 0.3.0, which are recognised by that
-     * @param publicAddress the sender's own, if it is behind NAT
+     * @param observedHost the IP address from which the request came; its absence identifies a sender before 0.3.0
+     * @param publicAddress the sender's public address, if the sender is behind NAT
      */
     record Introduction(
             long sequence,
@@ -66,7 +66,7 @@ public sealed interface SeedMessage {
     /**
      * Defers a request.
      *
-     * @param millis when to ask again
+     * @param millis how long to wait before asking again
      * @param reason why the seed admits no edge nodes now; empty if it is only busy
      */
     record RetryLater(long sequence, long millis, String reason) implements SeedMessage {

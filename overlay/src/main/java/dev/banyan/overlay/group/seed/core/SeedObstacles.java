@@ -18,7 +18,7 @@ final class SeedObstacles {
     /** How long all seeds may be down or unready before a warning is logged. A restart takes less. */
     private static final long WARNING_NANOS = TimeUnit.SECONDS.toNanos(30);
 
-    /** Applies while a seed may only be slow. When 1,000 nodes start on two cores, the last ones wait for over a minute. */
+    /** Replaces {@link #WARNING_NANOS} while a seed may merely be slow. When 1,000 nodes start on two cores, the last ones wait for over a minute. */
     private static final long SLOW_WARNING_NANOS = TimeUnit.MINUTES.toNanos(2);
 
     private static final int SEEDS_SHOWN = 7;
@@ -42,7 +42,7 @@ final class SeedObstacles {
     private long logNanos = TreeProtocol.NEVER;
     private long intervalNanos;
 
-    /** The time at which a member of a group next warns that all its seeds fail. */
+    /** When this node, while it is a member of a group, next warns that all its seeds fail. */
     private long cutOffNanos = TreeProtocol.NEVER;
 
     private long cutOffIntervalNanos;
@@ -135,7 +135,7 @@ final class SeedObstacles {
         return isWaiting() && certain ? Optional.of(causes()) : Optional.empty();
     }
 
-    /** Describes the wait, to follow the node's name; empty if the node is not waiting. */
+    /** Describes the wait, as the rest of a sentence that starts with the node's name; empty if the node is not waiting. */
     String description(long nowNanos) {
         if (!isWaiting()) {
             return "";

@@ -25,7 +25,7 @@ final class SeedSearch {
 
     private static final Backoff BACKOFF = new Backoff(TimeUnit.MILLISECONDS.toNanos(500), WAIT_MAX_NANOS);
 
-    /** How long a member searches among its contacts before it asks for others. */
+    /** How long a member searches among its contacts before it asks the seeds for more members. */
     private static final long CONTACTS_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(8);
 
     /** How long a node whose seed knows no members waits for the other seeds before it founds the tree. */
@@ -33,13 +33,13 @@ final class SeedSearch {
 
     private static final int ASKED_AT_ONCE = 3;
 
-    /** Covers the recommended number of core nodes; a root announces itself to further ones in turn. */
+    /** How many seeds a root announces itself to per round: the recommended maximum of core nodes. Beyond that, the seeds take turns. */
     private static final int ANNOUNCED_AT_ONCE = 7;
 
-    /** Requests whose responses are still accepted. */
+    /** How many unanswered requests are remembered. Responses to older ones are ignored. */
     private static final int UNANSWERED_MAX = 16;
 
-    /** Responses after which an attached member stops asking: its tree would have merged by then if it had to. */
+    /** An attached member stops asking after this many responses, because by then its tree would have merged with any other. */
     private static final int RESPONSES_WHILE_ATTACHED = 3;
 
     private enum Position {
@@ -125,7 +125,10 @@ final class SeedSearch {
         }
     }
 
-    /** The root may be unable to reach the seeds although this node can. A small tree's members together ask about as often as the root. */
+    /**
+     * When an attached member next asks a seed, which its root may be unable to reach. The interval grows with the number of contacts,
+     * so that all members of a small tree together ask about as often as the root.
+     */
     private long nextWhileAttached(long nowNanos) {
         return responsesWanted > 0
                 ? nowNanos + Backoff.jittered(ANNOUNCE_EVERY_NANOS * Math.max(2, contacts.size()), random)
@@ -234,7 +237,7 @@ final class SeedSearch {
         if (named.size() == before) {
             return Optional.empty();
         }
-        introduce(nowNanos);
+        markIntroduced(nowNanos);
         return Optional.of(List.copyOf(named));
     }
 
@@ -249,11 +252,11 @@ final class SeedSearch {
         if (nowNanos < foundNanos) {
             return false;
         }
-        introduce(nowNanos);
+        markIntroduced(nowNanos);
         return true;
     }
 
-    private void introduce(long nowNanos) {
+    private void markIntroduced(long nowNanos) {
         introduced = true;
         foundNanos = TreeProtocol.NEVER;
         if (position == Position.SEARCHING) {
