@@ -47,7 +47,7 @@ final class CertificateRenewal {
         return renewal.flatMap(own -> own.status(tls.orElseThrow().signer().certificate()));
     }
 
-    /** Blocks while it waits for the issuer. */
+    /** Renews and reloads the certificate if renewal is due. Blocks while waiting for the issuer. */
     void renewIfDue(NodeCredentials own) {
         if (renewal.isPresent()
                 && renewal.get().poll(own.tls().signer(), own.watch().files(), declaration)) {
@@ -59,7 +59,7 @@ final class CertificateRenewal {
         }
     }
 
-    /** Sends further requests to the issuer in this process. */
+    /** Directs all later renewal requests to an issuer that runs in this process. */
     void useLocalIssuer(Function<byte[], EnrolResponse> issuer) {
         renewal.ifPresent(own -> own.useLocal(issuer));
     }

@@ -16,7 +16,7 @@ final class DirectMemory {
     private static final Logger LOG = LoggerFactory.getLogger(DirectMemory.class);
 
     private static final String STREAMS = "banyan.live.memory";
-    /** Live streams get at most half; the rest is for files, data in flight and fragmentation. */
+    /** Live streams get at most half of the direct memory; the rest is for files, data in flight and fragmentation. */
     private static final int STREAMS_DIVISOR = 2;
 
     private static final String CHUNKS = "banyan.bulk.hot-bytes";
@@ -36,13 +36,13 @@ final class DirectMemory {
     }
 
     private static Config atMost(Config config, String key, long bytes, long maxBytes) {
-        int name = key.lastIndexOf('.') + 1;
-        long configured =
-                Section.at(config, key.substring(0, name - 1)).bytesBetween(0, Long.MAX_VALUE / 2, key.substring(name));
+        int nameStart = key.lastIndexOf('.') + 1;
+        long configured = Section.at(config, key.substring(0, nameStart - 1))
+                .bytesBetween(0, Long.MAX_VALUE / 2, key.substring(nameStart));
         if (configured <= bytes) {
             return config;
         }
-        // A default adapts silently; only a value that the operator has chosen deserves advice.
+        // A default value is reduced silently. Log only if the operator has set the value.
         if (!"reference.conf".equals(config.getValue(key).origin().resource())) {
             LOG.info(
                     "{} is reduced to {} MiB from {} MiB, because this JVM has only {} MiB of direct memory;"

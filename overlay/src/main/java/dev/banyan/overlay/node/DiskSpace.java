@@ -26,7 +26,7 @@ final class DiskSpace {
     private final AtomicBoolean isMeasuring = new AtomicBoolean();
     private volatile List<NodeStatus.Disk> last = List.of();
 
-    /** @param directories each with its use; see {@link NodeStatus.Disk} */
+    /** @param directories maps each directory to its purpose; see {@link NodeStatus.Disk} */
     DiskSpace(Supplier<SortedMap<Path, String>> directories, Supplier<StorageSettings> settings) {
         this.settings = settings;
         this.directories = directories;

@@ -18,7 +18,7 @@ import org.apache.pekko.remote.transport.ThrottlerTransportAdapter;
 /** Starts nodes in this JVM and partitions or kills them, for tests. Thread-safe. */
 @SuppressWarnings("deprecation") // Artery's test mode takes the commands of the classic transport
 public final class FaultInjector {
-    /** The current ActorSystem of each core node. Its lock orders the changes. */
+    /** The current ActorSystem of each core node. The map's monitor serializes all changes to the partition. */
     private final Map<String, ActorSystem<?>> cores = new TreeMap<>();
 
     private final Map<String, String> publicAddresses = new ConcurrentHashMap<>();
@@ -56,14 +56,14 @@ public final class FaultInjector {
     }
 
     /**
-     * Puts an edge node that has yet to start behind a NAT router. Only nodes with the same public address can dial it; other dials fail at
-     * once.
+     * Places an edge node behind an emulated NAT router. Call before the node starts. Only nodes with the same public address can
+     * dial the node; other dials fail at once.
      */
     public void placeBehindNat(String nodeName, String publicAddress) {
         publicAddresses.put(nodeName, publicAddress);
     }
 
-    /** Intercepts what a node that has yet to start sends on its tree links. */
+    /** Intercepts the frames that a node sends on its tree links. Call before the node starts. */
     public void tap(String nodeName, FrameTap tap) {
         taps.put(nodeName, tap);
     }

@@ -13,7 +13,7 @@ import java.time.InstantSource;
 import java.util.Optional;
 
 /**
- * The TLS material of a node with certificates, which is read before any port opens.
+ * The TLS material of a node that has certificates. The material is read before any port opens.
  *
  * @param renewal empty without a state directory
  * @param enrolment empty unless the node is the issuer

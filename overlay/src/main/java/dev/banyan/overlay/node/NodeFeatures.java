@@ -30,7 +30,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
-/** Composes the services that a node's groups share. Each starts on first use, or with the node if an earlier run has left files for it. */
+/** Composes the services that a node's groups share. Each service starts on first use, or at start-up if it has files from an earlier run. */
 final class NodeFeatures {
     private static final String HOOKS = "hooks";
     private static final String RECEIPTS = "received";
@@ -95,10 +95,10 @@ final class NodeFeatures {
             NodeSettings settings, TransferFactory factory, DiskPool disk, NodeStorage storage, Optional<NodeTls> tls) {
         ReceivedDirectories directories = new ReceivedDirectories(
                 settings.bulk().receiveOwners(), FileOpener.SYSTEM, storage.pruning(), storage.budget());
-        // Without a state directory there is no hook.
+        // The fallback path is never used, because a hook cannot be configured without a state directory.
         Hooks hooks = new Hooks(
                 settings.hook(),
-                inState(settings, HOOKS).orElse(Path.of(HOOKS)),
+                inStateDirectory(settings, HOOKS).orElse(Path.of(HOOKS)),
                 settings.name(),
                 directories::hookSucceeded);
         return new TransferServices(
@@ -106,7 +106,7 @@ final class NodeFeatures {
                 settings.send(),
                 new AtomicLong(),
                 directories,
-                new ReceivedFiles(inState(settings, RECEIPTS), disk::offer),
+                new ReceivedFiles(inStateDirectory(settings, RECEIPTS), disk::offer),
                 hooks,
                 disk,
                 settings.bulk().patch(),
@@ -114,7 +114,7 @@ final class NodeFeatures {
                         settings.sources(),
                         settings.cluster(),
                         tls,
-                        inState(settings, "signed"),
+                        inStateDirectory(settings, "signed"),
                         InstantSource.system()));
     }
 
@@ -125,14 +125,14 @@ final class NodeFeatures {
             ReceivedDirectories directories = services.transfers().get().directories();
             services.disk().offer(() -> directories.sweepAll(received.orElseThrow()));
         }
-        if (hasFiles(inState(settings, RECEIPTS))) {
-            // Otherwise an event loop would read them.
+        if (hasFiles(inStateDirectory(settings, RECEIPTS))) {
+            // Start now, because a start on first use would read the receipts on an event loop.
             services.transfers().start();
         }
-        if (hasFiles(inState(settings, HOOKS))) {
+        if (hasFiles(inStateDirectory(settings, HOOKS))) {
             services.transfers().get().hooks().resume();
         }
-        if (hasFiles(inState(settings, PatchResources.SENT_DIRECTORY))) {
+        if (hasFiles(inStateDirectory(settings, PatchResources.SENT_DIRECTORY))) {
             services.patches().start();
         }
         if (hasFiles(settings.origin().directory())) {
@@ -140,7 +140,7 @@ final class NodeFeatures {
         }
     }
 
-    private static Optional<Path> inState(NodeSettings settings, String name) {
+    private static Optional<Path> inStateDirectory(NodeSettings settings, String name) {
         return settings.stateDirectory().map(directory -> directory.resolve(name));
     }
 
@@ -151,7 +151,7 @@ final class NodeFeatures {
         try (DirectoryStream<Path> entries = Files.newDirectoryStream(directory.get())) {
             return entries.iterator().hasNext();
         } catch (IOException | DirectoryIteratorException e) {
-            // The feature reports the fault.
+            // Start the feature, which will then report the error.
             return true;
         }
     }

@@ -13,7 +13,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 
 /**
- * Stops a node's event loops, timer and actors, as SIGSTOP would, by occupying all their threads. Its sockets stay open. For tests.
+ * Stops a node's event loops, timer and actors, as SIGSTOP would, by occupying all their threads. The node's sockets stay open. For tests.
  * Thread-safe.
  */
 public final class NodeFreeze {
@@ -21,14 +21,14 @@ public final class NodeFreeze {
             List.of("pekko.actor.default-dispatcher", "pekko.actor.internal-dispatcher");
     private static final int DISPATCHER_THREADS = 2;
 
-    /** A thread that has not stopped after this time is waiting for one that has. */
+    /** A thread that is not frozen after this time is assumed to be blocked by a frozen thread. */
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(2);
 
     private final CompletableFuture<Boolean> thawed = new CompletableFuture<>();
 
     private NodeFreeze() {}
 
-    /** Returns settings with a fixed number of dispatcher threads, which a node needs to be frozen. */
+    /** Returns settings with a fixed number of dispatcher threads, without which a node cannot be frozen. */
     public static OverlaySettings prepare(OverlaySettings settings) {
         OverlaySettings prepared = settings;
         for (String dispatcher : DISPATCHERS) {

@@ -29,12 +29,12 @@ import org.slf4j.LoggerFactory;
 
 /** Stops the components of a node once, in order. Thread-safe. The stop methods block, so event loops must not call them. */
 final class NodeShutdown {
-    /** The time allowed for busy disks. Files that are still open afterwards stay locked for later nodes in the same process. */
+    /** The maximum wait for pending disk work. Files that are still open afterwards stay locked for later nodes in the same process. */
     static final Duration ABANDON_TIME = Duration.ofSeconds(10);
 
     private static final Logger LOG = LoggerFactory.getLogger(OverlayNode.class);
 
-    /** @param groups a live view */
+    /** @param groups a live view of the node's groups */
     record Components(
             ControlPlane control,
             Collection<GroupMember> groups,
@@ -69,7 +69,7 @@ final class NodeShutdown {
     }
 
     /**
-     * Leaves the groups and the cluster. If another thread is stopping the node, waits for it.
+     * Leaves the groups and the cluster. If another thread is stopping the node, waits for that thread.
      *
      * @param why the failure that {@link #ended} reports; null if the application closes the node
      */
@@ -84,7 +84,7 @@ final class NodeShutdown {
             try {
                 leave(why);
             } finally {
-                release();
+                releaseSharedThreads();
             }
         }
         LibraryThreads.awaitEnd();
@@ -94,7 +94,7 @@ final class NodeShutdown {
         node.groups().forEach(group -> group.unreachable().close());
         node.control().beginStop();
         stopDeployments();
-        // First, so that senders are notified.
+        // Close the hooks before leaving the groups, so that the senders of the files can still be notified.
         node.services().transfers().whenStarted(started -> started.hooks().close());
         CompletableFuture<?> listeners = CompletableFuture.allOf(
                 node.groups().stream().map(GroupMember::finishListeners).toArray(CompletableFuture<?>[]::new));
@@ -125,24 +125,24 @@ final class NodeShutdown {
             return;
         }
         try {
-            cut();
+            stopAbruptly();
         } finally {
-            release();
+            releaseSharedThreads();
         }
         LibraryThreads.awaitEnd();
     }
 
     /**
-     * Ends the use of the shared threads. Runs before {@link #finished} completes, so that a second caller of
-     * {@link #close} waits for the threads too, and also after a failure.
+     * Ends this node's use of the shared threads; idempotent. Runs before {@link #finished} completes, so that a second caller
+     * of {@link #close} also waits for the threads to end. It is called again in case the shutdown throws.
      */
-    private void release() {
+    private void releaseSharedThreads() {
         if (usesLibraryThreads.getAndSet(false)) {
             LibraryThreads.nodeStopped();
         }
     }
 
-    private void cut() {
+    private void stopAbruptly() {
         node.groups().forEach(GroupMember::cut);
         node.groups().forEach(group -> group.unreachable().abandon());
         node.control().beginStop();
@@ -185,7 +185,7 @@ final class NodeShutdown {
         node.services().disk().close();
         node.control().terminate(settings.closeTimeout());
         node.state().ifPresent(StateDirectory::close);
-        release();
+        releaseSharedThreads();
     }
 
     private void await(String what, CompletableFuture<?> future, Duration timeout) {

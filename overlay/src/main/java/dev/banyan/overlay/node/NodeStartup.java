@@ -38,7 +38,7 @@ final class NodeStartup {
 
     private NodeStartup() {}
 
-    /** @param network wraps the configured emulation */
+    /** @param network wraps the configured network emulation, so that tests can inject faults */
     static OverlayNode start(
             Config configured,
             Optional<EnrolmentPort> enrolment,

@@ -33,16 +33,18 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Connects a node's directories to its {@link DiskBudget}, maintains the reserve and the limit, and reports the usage. Thread-safe. */
+/** Applies the {@link DiskBudget} (a free-space reserve and a size limit) to a node's directories, and reports usage. Thread-safe. */
 public final class NodeStorage {
     static final Duration MAINTENANCE_INTERVAL = Duration.ofMinutes(1);
 
     private static final Logger LOG = LoggerFactory.getLogger(NodeStorage.class);
 
-    /** The usage in the metrics is measured at most this often, and for at most a hundredth of the time. */
+    /** The minimum pause between two measurements of disk usage for the metrics. */
     private static final long MEASURE_EVERY_NANOS = Duration.ofMinutes(1).toNanos();
 
+    /** The pause also lasts at least this many times as long as the last measurement took. */
     private static final int REST_FACTOR = 100;
+
     private static final Duration FIRST_MEASUREMENT_WAIT = Duration.ofSeconds(1);
     private static final String TOPICS = "topics";
 
@@ -79,7 +81,7 @@ public final class NodeStorage {
                 settings.storage().discarded());
     }
 
-    /** A node that has received nothing does not load the code for versions. */
+    /** Defers creating the {@link ReceivedArea}, so that a node that has received no files does not load its classes. */
     private final class LazyReceivedArea implements StorageArea {
         private final Lazy<StorageArea> area =
                 new Lazy<>(() -> new ReceivedArea(() -> versionDirectories(), pruning()));
@@ -129,7 +131,7 @@ public final class NodeStorage {
         return paths.map(path -> path.toAbsolutePath().normalize()).distinct().toList();
     }
 
-    /** The entries of the state directory that belong to no other area. */
+    /** The entries of the state directory that belong to no other {@link StorageArea}. */
     private List<StoredItem> stateItems() {
         List<Path> others = directories();
         return normalized(settings.stateDirectory().stream()).stream()
@@ -165,12 +167,15 @@ public final class NodeStorage {
         return usage;
     }
 
-    /** As {@link #usage}, but without names if the node is in several groups, which must not learn each other's. */
+    /** As {@link #usage}, but only totals if the node is in several groups, so that no group learns another's file names. */
     StorageUsage usageForMembers() {
         return groups.size() > 1 ? usage().abbreviated(0) : usage();
     }
 
-    /** The last measured usage, by kind; empty if the first measurement takes long. Starts a new one if that is due, and does not block. */
+    /**
+     * Returns the last measured usage by kind, and starts a new measurement if one is due. Does not block. The map is empty if the
+     * first measurement exceeds {@link #FIRST_MEASUREMENT_WAIT}.
+     */
     CompletableFuture<SortedMap<String, Long>> recentUsage() {
         if (System.nanoTime() - nextMeasureNanos >= 0) {
             runUnlessRunning(isMeasuring, this::usage);
@@ -181,7 +186,7 @@ public final class NodeStorage {
                         .completeOnTimeout(bytesByKind, FIRST_MEASUREMENT_WAIT.toMillis(), TimeUnit.MILLISECONDS);
     }
 
-    /** Evicts content if other programs have taken the reserve or the limit has been lowered, and logs a full disk. Does not block. */
+    /** Evicts content if free space is below the reserve or usage is above the limit, and logs a full disk. Does not block. */
     void maintain() {
         runUnlessRunning(isMaintaining, () -> {
             directories().forEach(this::restoreReserve);

@@ -18,12 +18,12 @@ import scala.concurrent.ExecutionContext;
 
 /**
  * Names the threads of an ActorSystem after its node, {@code banyan-NODE-...}, so that a thread dump tells several nodes of a JVM apart.
- * Pekko names them after the system, whose name is that of the cluster. The classes are named in banyan-pekko.conf, hence public.
+ * By default, Pekko would name the threads after the cluster. The classes are public because banyan-pekko.conf refers to them.
  */
 public final class NodeThreads {
     private NodeThreads() {}
 
-    /** Returns a factory like the given one, whose threads are tracked, and carry the node's name and the suffix. */
+    /** Wraps the factory, so that {@link LibraryThreads} tracks its threads and their names contain the node's name and the suffix. */
     static ThreadFactory named(ThreadFactory factory, Config config, String suffix) {
         if (!(factory instanceof MonitorableThreadFactory delegate)) {
             return factory;

@@ -134,7 +134,7 @@ public final class NodeTrust {
         return wiring.tls();
     }
 
-    /** The reason for which other nodes refuse this one as revoked; empty if they do not. */
+    /** Returns a message if this node's certificate is known to be revoked, or a peer has refused it as revoked. */
     Optional<String> refusal() {
         return tls().flatMap(own -> own.trust().covering(own.signer().certificate()).stream()
                         .findFirst())
@@ -151,8 +151,8 @@ public final class NodeTrust {
     /**
      * Makes this node the issuer.
      *
-     * @param own handles the node's own requests, and may block
-     * @param nodes the enrolled nodes, which revocations must reach in whichever groups they are
+     * @param own handles this node's own certificate requests, and may block
+     * @param nodes the enrolled nodes, all of which a revocation must reach, regardless of their groups
      * @param maintenance runs periodically, and may block
      */
     public void serve(
@@ -171,10 +171,10 @@ public final class NodeTrust {
         exchange.visit(address);
     }
 
-    /** Reloads changed certificates, renews them, and pulls records, as far as each is due. Call periodically; does not block. */
+    /** Reloads changed certificates, renews them, and pulls records, each only if due. Call periodically; does not block. */
     void maintain(Executor blocking, MailService mail) {
         if (wiring.settings().edge().isEdge() && !stopped) {
-            // A task of its own, because a renewal waits for an issuer that may be down.
+            // Run as a separate task, so that this is not delayed by a renewal that waits for an unreachable issuer.
             blocking.execute(() -> mail.keepOpen(exchange.standbyAddresses()));
         }
         wiring.credentials().ifPresent(own -> startMaintenance(own, blocking));
@@ -211,7 +211,7 @@ public final class NodeTrust {
         maintained = done;
     }
 
-    /** Starts no further maintenance. Completes when a running one, which may write to the state directory, has ended. */
+    /** Prevents further maintenance. Completes when the current run, which may write to the state directory, has ended. */
     synchronized CompletableFuture<Void> stopMaintenance() {
         stopped = true;
         certificate.stop();

@@ -87,7 +87,7 @@ public final class OverlayNode implements Overlay {
     private final NodeTrust trust;
     private long lastIncarnation;
     private volatile boolean hasLeftGroups;
-    /** The link port is open before the node is complete. */
+    /** Links are refused until this is set, because the link port opens before the node is fully constructed. */
     private volatile boolean started;
 
     private final NodeClock clock;
@@ -253,7 +253,7 @@ public final class OverlayNode implements Overlay {
         return start(config, Optional.empty());
     }
 
-    /** Like {@link #start(Config)}, for a node that may be the issuer. */
+    /** Like {@link #start(Config)}, but a node that is given an {@code enrolment} also issues certificates. */
     public static OverlayNode start(Config config, Optional<EnrolmentPort> enrolment) {
         return NodeStartup.start(config, enrolment, System.getenv(), UnaryOperator.identity());
     }
@@ -270,7 +270,7 @@ public final class OverlayNode implements Overlay {
                 storage::maintain, 0, NodeStorage.MAINTENANCE_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
     }
 
-    /** Stops the node after a fatal error, which {@link #ended} reports to its owner. */
+    /** Stops the node after a fatal error, which {@link #ended} reports to the application. */
     private void giveUp(String reason) {
         LOG.error("node {} is stopping: {}", name(), reason);
         LibraryThreads.daemon("banyan-" + name() + "-end", () -> shutdown.close(new OverlayException(reason)))
@@ -342,7 +342,7 @@ public final class OverlayNode implements Overlay {
         return services.fetch().get();
     }
 
-    /** The bytes that download clients have received. */
+    /** The bytes that this node has served to its local download clients. */
     ServedBytes servedBytes() {
         return services.fetch().ifStarted().map(started -> started.served()).orElseGet(ServedBytes::new);
     }
@@ -491,12 +491,12 @@ public final class OverlayNode implements Overlay {
         GroupMember known = groups.get(group);
         GroupMember member = known != null && known.lifecycle().isLeftByApplication() ? known : member(group);
         return member.lifecycle().isLeftByApplication()
-                ? released(member).thenCompose(done -> join(group))
+                ? removeWhenStopped(member).thenCompose(done -> join(group))
                 : member.joined();
     }
 
-    /** Forgets a member once it has stopped and closed its files. Until then, closing the node or joining the group again must wait for it. */
-    private CompletionStage<?> released(GroupMember member) {
+    /** Removes a member once it has stopped and closed its files. It stays listed until then, so that a close or rejoin waits for it. */
+    private CompletionStage<?> removeWhenStopped(GroupMember member) {
         return member.lifecycle()
                 .stopped()
                 .thenCompose(done -> member.durableTopics().stop())
@@ -535,8 +535,8 @@ public final class OverlayNode implements Overlay {
 
     /**
      * @param isRejoin whether the application has left a group before, perhaps this one. The node then needs a new
-     *     incarnation, because other members consider the old one gone, and Pekko keeps delivering to the first actor
-     *     that had a path, even after it has stopped
+     *     incarnation, because other members consider the old incarnation gone, and because Pekko keeps resolving a
+     *     reused actor path to the original, stopped actor
      */
     private GroupMember newMember(String group, boolean isRejoin, ControlSystem system) {
         ControlChannel channel = new ControlChannel(
@@ -554,7 +554,7 @@ public final class OverlayNode implements Overlay {
         member.lifecycle().stopped().thenRun(() -> {
             hasLeftGroups = true;
             links.left(incarnations.current, group);
-            var unused = released(member);
+            var unused = removeWhenStopped(member);
         });
         return member;
     }
@@ -591,7 +591,8 @@ public final class OverlayNode implements Overlay {
                     settings.edge().isEdge()
                             || settings.seeds().stream().anyMatch(seed -> !seed.equals(current.address())),
                     clock,
-                    // A core node is near the root, where giving up on a slow neighbour would move a large subtree.
+                    // A core node also counts as starved if a neighbour is: near the root, dropping a neighbour moves a
+                    // large subtree.
                     () -> clock.isStarved() || (cluster.isPresent() && links.hasStarvedNeighbour()),
                     signatures);
         }

@@ -8,8 +8,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Suppresses Pekko's warnings about individual control connections, unless debug logging is on. Pekko warns of each
- * connection that a peer refuses or resets, also when that peer leaves gracefully. Membership and the journal say which
- * nodes are missing.
+ * connection that a peer refuses or resets, even when that peer leaves gracefully. Banyan's own log and
+ * membership view already show which nodes are missing.
  */
 public final class PekkoLogFilter extends Slf4jLoggingFilter {
     /** Called by Pekko by reflection; see {@code pekko.logging-filter}. */

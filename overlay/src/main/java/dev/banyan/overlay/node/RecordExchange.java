@@ -16,15 +16,18 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Reconciles a node's durable records with nodes outside its tree links, mainly the issuer and the core nodes. Thread-safe. */
+/**
+ * Reconciles a node's durable records with nodes that are not its tree neighbours. A <em>visit</em> is a short-lived link for this
+ * purpose ({@link RecordVisits}). Most visits go to <em>anchors</em>: the issuer, the core nodes and the seeds. Thread-safe.
+ */
 final class RecordExchange {
     /**
-     * The fallback for a revocation that none of the {@link RevocationPaths} has delivered. Each pull costs a core node
-     * one handshake.
+     * The maximum interval between pulls (visits to a random anchor). Pulls are the fallback for a revocation that
+     * none of the {@link RevocationPaths} has delivered. Each pull costs a core node one handshake.
      */
     private static final Duration PULL_EVERY = Duration.ofMinutes(5);
 
-    /** A metered node has no standby links, and each pull costs it about 7 kB. */
+    /** A node on a metered connection pulls less often, because each pull transfers about 7 kB. */
     private static final Duration METERED_PULL_EVERY = Duration.ofHours(1);
 
     private static final int CATCH_UP_PEERS_MAX = 4;
@@ -33,12 +36,12 @@ final class RecordExchange {
     private final NodeTrust.Wiring wiring;
     private final RecordVisits visits;
     private volatile List<String> knownCores;
-    private volatile long pullNanos;
+    private volatile long pullDueNanos;
 
     RecordExchange(NodeTrust.Wiring wiring, RecordVisits visits) {
         this.wiring = wiring;
         this.visits = visits;
-        this.pullNanos = nextPullNanos();
+        this.pullDueNanos = nextPullNanos();
         this.knownCores = wiring.state().map(StateDirectory::cores).orElse(List.of());
     }
 
@@ -58,7 +61,7 @@ final class RecordExchange {
         visits.offered(visit);
     }
 
-    /** Learns the revocations that were issued while the node was down. Call before it joins a group. Blocks for at most one handshake timeout. */
+    /** Learns the revocations that were issued while the node was down. Call before joining a group. Blocks for at most one handshake timeout. */
     void catchUp() {
         if (wiring.credentials().isEmpty()) {
             return;
@@ -80,7 +83,7 @@ final class RecordExchange {
                         (one, other) -> one.thenCombine(other, Boolean::logicalOr));
     }
 
-    /** The link addresses of the issuer and of core nodes. */
+    /** The link addresses of the anchors. */
     private List<String> anchors() {
         return Stream.of(
                         wiring.credentials()
@@ -96,7 +99,7 @@ final class RecordExchange {
                 .toList();
     }
 
-    /** The link addresses to which an edge node keeps standby links; see {@link RevocationPaths#standby}. */
+    /** The link addresses to which an edge node keeps links open in order to receive revocations; see {@link RevocationPaths#standby}. */
     Set<String> standbyAddresses() {
         if (wiring.settings().group().metered()) {
             return Set.of();
@@ -108,14 +111,14 @@ final class RecordExchange {
 
     /** Makes the next {@link #maintain} pull records. */
     void pullSoon() {
-        pullNanos = System.nanoTime();
+        pullDueNanos = System.nanoTime();
     }
 
     /** Stores the addresses of the core nodes, and pulls records from a random anchor if that is due. Blocking. */
     void maintain() {
         rememberCores();
-        if (System.nanoTime() - pullNanos >= 0) {
-            pullNanos = nextPullNanos();
+        if (System.nanoTime() - pullDueNanos >= 0) {
+            pullDueNanos = nextPullNanos();
             List<String> anchors = anchors();
             if (!anchors.isEmpty()) {
                 var unused =
@@ -135,7 +138,7 @@ final class RecordExchange {
         }
     }
 
-    /** Confirms stored revocations by visiting other nodes, if they cannot dial this one. */
+    /** If other nodes cannot dial this node, visits them to confirm that it has stored a revocation. */
     void confirmIfUndialable() {
         if (wiring.linkAddress().isEmpty() || wiring.links().isBehindNat()) {
             var unused = visitAnchors().thenAccept(responded -> {

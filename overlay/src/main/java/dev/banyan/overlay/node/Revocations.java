@@ -42,7 +42,7 @@ public final class Revocations {
     private final RecordService records;
     private final RecordVisits visits;
     private final RecordExchange exchange;
-    /** By the digest of the record, oldest first; guarded by itself. */
+    /** The delivery of each revocation, by the digest of its record, oldest first. Guarded by its own monitor. */
     private final Map<String, RevocationSweep> sweeps = new LinkedHashMap<>();
 
     private volatile Supplier<List<Target>> enrolled = List::of;
@@ -61,7 +61,8 @@ public final class Revocations {
     }
 
     /**
-     * Stores and enforces a signed revocation, and takes it to all known nodes that have not confirmed it. Call it repeatedly to follow the progress.
+     * Stores and enforces a signed revocation, and delivers it to all known nodes that have not confirmed it.
+     * Call this method repeatedly to follow the progress.
      *
      * @return fails with an {@link OverlayException} if the record is not a revocation by a trusted CA
      */
@@ -78,7 +79,7 @@ public final class Revocations {
                 .filter(own -> !own.trust().revocationsOf(revocation.name()).contains(revocation))
                 .isPresent();
         CompletableFuture<Boolean> submitted = records.submit(record);
-        // The service runs requests in order, so this one sees the result of the write.
+        // RecordService runs requests in order, so isUnsaved sees the result of submit.
         CompletableFuture<Boolean> unsaved = records.isUnsaved(record.id());
         CompletableFuture<Spread> spread = submitted.thenCombine(wiring.view().get(), (valid, cluster) -> {
             if (!valid) {
@@ -86,7 +87,8 @@ public final class Revocations {
                         + self + "; use the cluster's CA");
             }
             if (isNew && wiring.settings().edge().isEdge()) {
-                // An edge node's targets lack the core nodes outside its groups.
+                // targets() on an edge node omits the core nodes outside its groups, so visit the core nodes
+                // separately.
                 var unused = exchange.visitAnchors();
             }
             return new Spread(revocation, sweep.advance(targets(revocation, cluster.members()), visits::visit));
@@ -94,16 +96,19 @@ public final class Revocations {
         return spread.thenCombine(unsaved, (others, failed) -> failed ? others.withUnconfirmed(self) : others);
     }
 
-    /** Spreads a new revocation if the tree may be unable to. */
+    /**
+     * Delivers a new revocation directly to other nodes if the revoked node could block its replication along the tree. This is the
+     * duty of the revoked node's parent ({@code cutsTree}) and of the group's sentinels; see {@link RevocationPaths}.
+     */
     void received(DurableRecord record, Revocation revocation, boolean cutsTree) {
         List<RevocationPaths> watched = wiring.paths()
-                .filter(group -> isMember(revocation, group) && group.isSentinel())
+                .filter(group -> revokesMember(revocation, group) && group.isSentinel())
                 .toList();
         if (!cutsTree && watched.isEmpty()) {
             return;
         }
-        // A root has no parent that could take the revocation past it. The sentinels of a site behind NAT serve only
-        // that site.
+        // Sentinels are needed because a revoked root has no parent to deliver the revocation. The sentinels of a site
+        // behind NAT deliver only within that site.
         Predicate<Target> isServed = target -> cutsTree
                 || watched.stream()
                         .anyMatch(group ->
@@ -113,13 +118,13 @@ public final class Revocations {
                         targets(revocation, List.of()).stream().filter(isServed).toList(), visits::visit);
     }
 
-    /** Excludes replacements, which can occur for a whole fleet at once. */
-    private static boolean isMember(Revocation revocation, RevocationPaths group) {
+    /** Whether a member of the group is revoked. Ignores replaced machines, because a whole fleet may be replaced at once. */
+    private static boolean revokesMember(Revocation revocation, RevocationPaths group) {
         return !revocation.replaced()
                 && group.members().stream().anyMatch(member -> member.name().equalsIgnoreCase(revocation.name()));
     }
 
-    /** Counts the records that a peer holds as confirmed. */
+    /** Records the peer's confirmation of each revocation whose stamp matches {@code which}. */
     void held(String peer, Predicate<RecordStamp> which) {
         synchronized (sweeps) {
             sweeps.values().forEach(sweep -> sweep.held(peer, which));
@@ -146,7 +151,7 @@ public final class Revocations {
         for (GroupMember group : wiring.groups()) {
             Set<String> natSite = group.natSite();
             for (NodeId member : group.memberIds()) {
-                // The others confirm by visiting the issuer.
+                // A member that cannot be dialled gets no address here; it confirms by visiting the issuer.
                 Optional<String> address = member.isDialable()
                                 && (!group.connectivityOf(member).isBehindNat() || natSite.contains(member.name()))
                         ? group.linkAddressOf(member)

@@ -11,14 +11,14 @@ import org.apache.pekko.dispatch.ExecutorServiceConfigurator;
 import org.apache.pekko.dispatch.ExecutorServiceFactory;
 
 /**
- * One thread pool for the dispatchers of all nodes of a JVM, for {@code banyan.light}: with a pool each, dozens of
- * ActorSystems spend more time on context switches than on work. Named in banyan-light.conf, hence the public
- * constructor.
+ * One thread pool for the dispatchers of all nodes of a JVM, for {@code banyan.light}: with one pool each, dozens of
+ * ActorSystems spend more time on context switches than on work. The constructor is public because
+ * banyan-light.conf refers to this class.
  */
 public final class SharedPool extends ExecutorServiceConfigurator {
     /**
-     * The operating system schedules threads equally, so the pool has more threads than processors: two threads for the
-     * control channels of all nodes would starve beside the link and disk threads of all nodes.
+     * The operating system shares CPU time equally among threads. With only one thread per processor, this pool would get too
+     * little CPU time in competition with the link and disk threads of all nodes.
      */
     private static final int THREADS_PER_PROCESSOR = 8;
 

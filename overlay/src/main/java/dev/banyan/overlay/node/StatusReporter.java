@@ -56,7 +56,7 @@ final class StatusReporter {
         this.disks = new DiskSpace(this::directories, () -> node.settings().storage());
     }
 
-    /** Returns the directories that the node writes to, each with its use. */
+    /** Returns the directories that the node writes to, mapped to their purposes. */
     private SortedMap<Path, String> directories() {
         NodeSettings settings = node.settings();
         SortedMap<Path, String> directories = new TreeMap<>();
@@ -268,7 +268,8 @@ final class StatusReporter {
     private static SortedMap<String, Long> epochSeconds(
             SortedMap<String, Expiry> certificates, Function<Expiry, Instant> time) {
         SortedMap<String, Long> seconds = new TreeMap<>();
-        certificates.forEach((of, expiry) -> seconds.put(of, time.apply(expiry).getEpochSecond()));
+        certificates.forEach(
+                (owner, expiry) -> seconds.put(owner, time.apply(expiry).getEpochSecond()));
         return seconds;
     }
 

@@ -20,9 +20,9 @@ import scala.concurrent.ExecutionContext;
 import scala.concurrent.duration.FiniteDuration;
 
 /**
- * A Pekko scheduler whose thread sleeps until a task is due; Pekko's own wakes at every tick. Tasks still run at
+ * A Pekko scheduler whose thread sleeps until a task is due; Pekko's default scheduler wakes at every tick. Tasks still run at
  * multiples of {@code pekko.scheduler.tick-duration}, so that those with nearby deadlines share a wake-up. Thread-safe.
- * The class is named in banyan-pekko.conf, hence public.
+ * The class is public because banyan-pekko.conf refers to it.
  */
 public final class TicklessScheduler extends AbstractScheduler implements Closeable {
     /** About 73 years. Longer delays are shortened to this, so that deadlines cannot overflow. */
@@ -32,7 +32,7 @@ public final class TicklessScheduler extends AbstractScheduler implements Closea
     private final long tickNanos;
     private final ScheduledExecutorService timer;
 
-    /** The tasks that will run again. Its lock guards all mutable state, including that of the tasks. */
+    /** The tasks that will run again. This set's monitor guards all mutable state, including that of the tasks. */
     private final Set<Task> pending = new HashSet<>();
 
     private boolean closed;
@@ -79,7 +79,7 @@ public final class TicklessScheduler extends AbstractScheduler implements Closea
         return task;
     }
 
-    /** Drops the pending tasks, except for those that Pekko marks to be run now, such as the timeouts of asks. */
+    /** Cancels the pending tasks. Those marked {@code TaskRunOnClose}, such as the timeouts of Pekko's ask pattern, run at once. */
     @Override
     public void close() {
         List<Task> left;

@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 /** Periodically updates the {@link UnreachableMembers} of a node's groups, on the node's timer. */
 final class UnreachablePoll {
     private static final int CORE_PERIOD_SECONDS = 2;
-    /** Well within banyan.state.grace, and rare enough for an idle edge node. */
+    /** Much shorter than {@code banyan.state.grace}, but long enough that an idle edge node rarely wakes. */
     private static final int EDGE_PERIOD_SECONDS = 15;
 
     private UnreachablePoll() {}
@@ -19,7 +19,7 @@ final class UnreachablePoll {
     /**
      * Polls until the timer is shut down.
      *
-     * @param groups a live view
+     * @param groups a live view of the node's groups
      */
     static void start(
             ScheduledExecutorService timer, boolean isEdge, ControlPlane control, Collection<GroupMember> groups) {

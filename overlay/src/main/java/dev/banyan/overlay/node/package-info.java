@@ -1,8 +1,8 @@
 /**
  * The composition root: builds a node from its settings, with its ActorSystem and the resources that its groups share.
  *
- * <p>Flows in: settings. Flows out: a running {@link dev.banyan.overlay.Overlay}. Must not be here: state of one group
- * or one transfer.
+ * <p>The result is a running {@link dev.banyan.overlay.Overlay}. This package holds no state of an individual group or
+ * transfer.
  */
 @NullMarked
 package dev.banyan.overlay.node;

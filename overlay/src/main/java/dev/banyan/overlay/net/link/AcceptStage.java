@@ -34,7 +34,7 @@ final class AcceptStage implements Stage, OfferedLink {
     private final LinkRuntime runtime;
     private final Connection connection;
     private final Alarm timeout;
-    /** This node's ID, which depends on the group, and so is provisional until the hello has named that. */
+    /** This node's ID. The ID depends on the group, so it is provisional until the hello has named the group. */
     private NodeId self;
 
     private boolean finished;
@@ -150,7 +150,7 @@ final class AcceptStage implements Stage, OfferedLink {
 
     @Override
     public void accept(LinkListener listener) {
-        connection.onLoop(() -> accepted(listener), () -> listener.closed(expired()));
+        connection.onLoop(() -> accepted(listener), () -> listener.closed(expiredEnd()));
     }
 
     @Override
@@ -175,7 +175,7 @@ final class AcceptStage implements Stage, OfferedLink {
     @SuppressWarnings("FutureReturnValueIgnored") // a failed write surfaces as the end of the connection
     private void open(LinkListener listener) {
         if (finished) {
-            listener.closed(expired());
+            listener.closed(expiredEnd());
             return;
         }
         finishHandshake();
@@ -193,7 +193,7 @@ final class AcceptStage implements Stage, OfferedLink {
                 listener);
     }
 
-    private LinkEnd expired() {
+    private LinkEnd expiredEnd() {
         return LinkEnd.of(
                 LinkReason.HANDSHAKE_TIMEOUT,
                 "the handshake with " + hello().from() + " ended before the link was accepted",

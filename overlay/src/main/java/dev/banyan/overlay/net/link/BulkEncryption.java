@@ -17,8 +17,9 @@ import javax.net.ssl.SSLException;
 
 /**
  * Encrypts each buffer that a link writes with one call of the TLS engine. {@link SslHandler} makes one call per record
- * of 16 KiB, and copies a large frame to join it to its header. It still decrypts, flushes and closes the session. Both
- * handlers pass on their records as soon as they have made them, so the records stay in order. Confined to the event loop.
+ * of 16 KiB, and copies a large frame to join the frame to its header. The {@code SslHandler} remains responsible for
+ * decrypting, flushing and closing the session. Both handlers write each record as soon as it is encrypted, so the records
+ * stay in order. Confined to the event loop.
  */
 final class BulkEncryption extends ChannelOutboundHandlerAdapter {
     private static final int RECORD_BYTES = 16_384;
@@ -37,7 +38,7 @@ final class BulkEncryption extends ChannelOutboundHandlerAdapter {
         this.beyondTls = beyondTls;
     }
 
-    /** Takes over the writes of a session whose handshake has ended, unless its engine is the JDK's, which makes one record per call. */
+    /** Takes over the writes of an established session. Does nothing for the JDK's engine, which encrypts only one record per call. */
     static void install(ChannelPipeline pipeline, SslHandler tls) {
         ChannelHandlerContext context = pipeline.context(tls);
         if (context != null && tls.engine() instanceof ReferenceCountedOpenSslEngine) {
@@ -56,7 +57,8 @@ final class BulkEncryption extends ChannelOutboundHandlerAdapter {
         } catch (SslClosedEngineException e) {
             promise.setFailure(e);
         } catch (SSLException | RuntimeException | Error e) {
-            // The link must end, also if memory has run out: the peer would mistake later bytes for the missing ones.
+            // End the link, even on an OutOfMemoryError: otherwise the peer would mistake later bytes for the missing
+            // bytes.
             promise.setFailure(e);
             beyondTls.fireExceptionCaught(e);
         } finally {
@@ -79,7 +81,7 @@ final class BulkEncryption extends ChannelOutboundHandlerAdapter {
                     && result.bytesProduced() > 0);
             encrypted.writerIndex(into.position());
             if (result.getStatus() == SSLEngineResult.Status.CLOSED) {
-                // The engine may have made its answer to the peer's close_notify.
+                // The buffer may hold the engine's reply to the peer's close_notify, so it is still sent.
                 var unused = beyondTls.write(encrypted.retain());
                 throw new SslClosedEngineException("the TLS session has ended");
             }
@@ -92,7 +94,7 @@ final class BulkEncryption extends ChannelOutboundHandlerAdapter {
         }
     }
 
-    /** The engine makes at most one record of each buffer. */
+    /** Splits the plaintext into record-sized slices, because the engine produces at most one record per source buffer. */
     private static ByteBuffer[] records(ByteBuf plain) {
         List<ByteBuffer> records = new ArrayList<>(1 + plain.readableBytes() / RECORD_BYTES);
         for (ByteBuffer part : plain.nioBuffers()) {

@@ -35,7 +35,7 @@ final class BulkSocket {
     private long writtenNanos;
     private long sampledNanos;
     private long sentBytes;
-    private long receiptBytes = -DATA_BYTES_MIN;
+    private long bytesAtLastReceipt = -DATA_BYTES_MIN;
 
     /** The time of the last sample that found no data waiting for the network (as opposed to the peer's reader). */
     private long unhinderedNanos;
@@ -90,13 +90,13 @@ final class BulkSocket {
     }
 
     /**
-     * Whether data has waited for the network, not for the peer to read, for twice {@link #SAMPLE_NANOS}. Any thread.
+     * Whether the network, rather than a slow reader, has held back data for more than two sampling intervals. Thread-safe.
      */
     boolean isPathLimited() {
         return pathLimited;
     }
 
-    /** Whether packet loss that is not caused by congestion slows the link down; see {@link Link#isLossLimited}. Any thread. */
+    /** Whether packet loss that is not caused by congestion slows the link down; see {@link Link#isLossLimited}. Thread-safe. */
     boolean isLossLimited() {
         return lossLimited;
     }
@@ -115,11 +115,11 @@ final class BulkSocket {
      */
     OptionalLong nextReceipt() {
         TcpInfo info = TcpOptions.info(channel);
-        if (info == null || info.receivedBytes() - receiptBytes < DATA_BYTES_MIN) {
+        if (info == null || info.receivedBytes() - bytesAtLastReceipt < DATA_BYTES_MIN) {
             return OptionalLong.empty();
         }
-        receiptBytes = info.receivedBytes();
-        return OptionalLong.of(OneWayDelay.receipt(now() - info.sinceReceivedNanos(), receiptBytes));
+        bytesAtLastReceipt = info.receivedBytes();
+        return OptionalLong.of(OneWayDelay.receipt(now() - info.sinceReceivedNanos(), bytesAtLastReceipt));
     }
 
     /** Processes a receipt that the peer created with {@link #nextReceipt}. May change {@link #roomBytes()}. */
@@ -204,9 +204,9 @@ final class BulkSocket {
      * the result is clamped between the acknowledged bytes and the sum of the acknowledged and in-flight bytes.
      */
     private void recordSent(long now, TcpInfo info) {
-        long mostBytes = info.ackedBytes() + info.unackedSegments() * info.segmentBytes();
+        long maxBytes = info.ackedBytes() + info.unackedSegments() * info.segmentBytes();
         sentBytes =
-                Math.max(info.ackedBytes() - 1, Math.min(mostBytes, sentBytes + info.sentBytes() - last.sentBytes()));
+                Math.max(info.ackedBytes() - 1, Math.min(maxBytes, sentBytes + info.sentBytes() - last.sentBytes()));
         delay.sent(now - info.sinceSentNanos(), sentBytes);
     }
 

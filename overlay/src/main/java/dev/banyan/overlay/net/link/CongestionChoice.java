@@ -37,7 +37,7 @@ final class CongestionChoice {
         this.pending = algorithm;
         if (minRttNanos >= LONG_RTT_NANOS
                 || algorithm.filter(CongestionChoice::isBbr).isEmpty()) {
-            request();
+            selectPending();
         }
     }
 
@@ -55,7 +55,7 @@ final class CongestionChoice {
             randomLosses = Math.min(RANDOM_LOSSES, randomLosses + 1);
         }
         if (isLossLimited()) {
-            request();
+            selectPending();
         }
     }
 
@@ -64,7 +64,7 @@ final class CongestionChoice {
         return !usesBbr && randomLosses == RANDOM_LOSSES;
     }
 
-    private void request() {
+    private void selectPending() {
         usesBbr = pending.filter(select).filter(CongestionChoice::isBbr).isPresent();
         pending = Optional.empty();
     }

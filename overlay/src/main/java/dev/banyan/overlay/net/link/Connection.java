@@ -95,7 +95,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
         this.stage = new Draining(Outbound.direct(channel, (bytes, sent) -> {}));
     }
 
-    /** Wraps an accepted socket, whose slot from {@link LinkRuntime#enter} the connection releases when it closes. */
+    /** Wraps an accepted socket. The caller has taken a slot with {@link LinkRuntime#enter}; closing the connection releases the slot. */
     static Connection accepted(LinkRuntime runtime, Channel channel) {
         SslHandler tls = runtime.tls.map(own -> own.accepting(channel.alloc())).orElse(null);
         return new Connection(runtime, channel, FrameRules.AWAIT_HELLO, tls);
@@ -111,18 +111,18 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
     /** Appends this handler to the pipeline, preceded by the read counter and any TLS handlers. */
     void addTo(ChannelPipeline pipeline) {
-        pipeline.addLast(new Reads());
+        pipeline.addLast(new ReadCounter());
         if (tls != null) {
             EnrolmentPort port = runtime.enrolment;
             if (port != null && !tls.engine().getUseClientMode()) {
-                pipeline.addLast(new EnrolmentSniffer(() -> switchTo(port)));
+                pipeline.addLast(new EnrolmentSniffer(() -> switchToEnrolment(port)));
             }
             pipeline.addLast(tls);
         }
         pipeline.addLast(this);
     }
 
-    private void switchTo(EnrolmentPort port) {
+    private void switchToEnrolment(EnrolmentPort port) {
         enrolment = port;
         // Setting this flag suppresses reports of TLS failures. They are expected from clients that have no certificate
         // yet, and the TLS handler that is replaced below also reports a failure when it is removed.
@@ -175,8 +175,8 @@ final class Connection extends ChannelInboundHandlerAdapter {
             return false;
         }
         handshakeExtended = true;
-        long mostNanos = 2 * runtime.settings.handshakeTimeout().toNanos();
-        timeout.at(runtime.now() + Math.min(mostNanos, HANDSHAKE_ROUND_TRIPS * info.rttNanos()));
+        long maxNanos = 2 * runtime.settings.handshakeTimeout().toNanos();
+        timeout.at(runtime.now() + Math.min(maxNanos, HANDSHAKE_ROUND_TRIPS * info.rttNanos()));
         return true;
     }
 
@@ -235,7 +235,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** Prepares TLS for frames above {@link #FILE_WRAP_BYTES}, at the cost of a record for each small one. Repeated calls do nothing. */
+    /** Speeds up TLS for frames above {@link #FILE_WRAP_BYTES}. Small frames then no longer share TLS records. Idempotent. */
     void encryptInBulk() {
         if (tls != null && channel.pipeline().get(BulkEncryption.class) == null) {
             BulkEncryption.install(channel.pipeline(), tls);
@@ -295,7 +295,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** Whether an emulated partition holds back the peer's data. False while closing, when that is discarded anyway. */
+    /** Whether an emulated partition holds back the peer's data. False while closing, because the data is then discarded anyway. */
     boolean isPartitioned() {
         return emulatedPeer != null && !(stage instanceof Draining) && runtime.isPartitionedFrom(emulatedPeer);
     }
@@ -333,14 +333,14 @@ final class Connection extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** Notifies the stage that a certificate has been revoked or a CA is no longer trusted. Any thread. */
+    /** Notifies the stage that a certificate has been revoked or a CA is no longer trusted. May be called on any thread. */
     void trustChanged() {
         if (!forwardToLoop(this::trustChanged)) {
             stage.trustChanged();
         }
     }
 
-    /** Runs the task on the connection's event loop, or runs {@code rejected} here if the node has stopped. */
+    /** Runs the task on the connection's event loop, or runs {@code rejected} on the calling thread if the node has stopped. */
     void onLoop(Runnable task, Runnable rejected) {
         EventLoop loop = loop();
         if (loop.inEventLoop()) {
@@ -354,7 +354,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** Submits the task to the current event loop (see {@link #move}) and returns true, unless the caller is on it. */
+    /** Returns false if the caller is on the connection's event loop, which {@link #move} can change. Otherwise submits the task there. */
     private boolean forwardToLoop(Runnable task) {
         boolean moved = !loop().inEventLoop();
         if (moved) {
@@ -411,7 +411,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** Counts received bytes. Those that arrive before the peer is known are attributed to it by {@link #countFor}. */
+    /** Counts received bytes. If the peer is still unknown, {@link #countFor} adds the bytes to the peer's counter later. */
     private void count(int bytes) {
         runtime.counters.countReceived(bytes);
         if (peer == null) {
@@ -532,7 +532,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
         decoder.stop();
         // An emulated delay also applies to the end of the connection. The connection stays in the runtime's set of
         // connections until the delay has passed, so that it can still be aborted in the meantime.
-        arrive(
+        deliverAfterDelay(
                 0,
                 () -> {
                     runtime.connections.remove(this);
@@ -541,7 +541,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
                 () -> runtime.connections.remove(this));
     }
 
-    private void arrive(int bytes, Runnable deliver, Runnable discard) {
+    private void deliverAfterDelay(int bytes, Runnable deliver, Runnable discard) {
         if (delayLine == null) {
             deliver.run();
         } else {
@@ -556,12 +556,12 @@ final class Connection extends ChannelInboundHandlerAdapter {
             if (frame.type() == FrameTypes.HELLO && delayLine != null) {
                 delayFromSenderOf(frame);
             }
-            arrive(frame.payload().readableBytes(), () -> stage.frame(frame), frame::release);
+            deliverAfterDelay(frame.payload().readableBytes(), () -> stage.frame(frame), frame::release);
         }
 
         @Override
         public void fault(LinkReason reason, String detail) {
-            arrive(0, () -> stage.fault(reason, detail), () -> {});
+            deliverAfterDelay(0, () -> stage.fault(reason, detail), () -> {});
         }
 
         private void delayFromSenderOf(Frame hello) {
@@ -577,7 +577,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
      * Records the time and size of each read before decryption. A slow link can take a long time to deliver one TLS
      * record, and the failure detector must not consider the peer silent during that time.
      */
-    private final class Reads extends ChannelInboundHandlerAdapter {
+    private final class ReadCounter extends ChannelInboundHandlerAdapter {
         @Override
         public void channelRead(ChannelHandlerContext context, Object message) {
             if (message instanceof ByteBuf buffer) {

@@ -44,7 +44,7 @@ final class DelayBackoff {
      */
     private static final long SHALLOW_TARGET_NANOS = 30_000_000;
 
-    private static final double HEAVY_LOSS = 0.15;
+    private static final double HEAVY_LOSS_FRACTION = 0.15;
     private static final long ROUND_NANOS_MIN = 200_000_000;
     private static final long ROUND_NANOS_MAX = 8_000_000_000L;
     private static final long UNLIMITED_ROUND_NANOS_MAX = 1_000_000_000;
@@ -74,15 +74,15 @@ final class DelayBackoff {
     /** The fraction of its share at which a link sends while it drains the queue. */
     private static final double DRAIN_GAIN = 0.5;
 
-    /** The fraction of the excess delay that one round drains. Other links may have drained some of it already. */
-    private static final double DRAINED = 0.7;
+    /** The fraction of the excess delay that one round drains. It is below 1 because other links may drain the same queue. */
+    private static final double DRAINED_FRACTION = 0.7;
 
     /**
      * Controls how fast the share grows while the queue is empty: the relative growth per second rises by this much
      * each second. Growth depends on elapsed time rather than on the number of rounds, so a link with short rounds has
      * no advantage.
      */
-    private static final double PROBE = 0.5;
+    private static final double PROBE_ACCELERATION = 0.5;
 
     /**
      * The largest relative growth of the share in the first round with an empty queue; the n-th such round allows n
@@ -107,7 +107,7 @@ final class DelayBackoff {
      * drains should have removed. If that sum exceeds {@link #FOREIGN_FACTOR} times the peak and the delay is still
      * unchanged, the delay is attributed to foreign traffic.
      */
-    private static final double UNCHANGED = 0.75;
+    private static final double UNCHANGED_FRACTION = 0.75;
 
     private static final double FOREIGN_FACTOR = 1.5;
 
@@ -197,7 +197,7 @@ final class DelayBackoff {
     }
 
     private void endRound(long measuredNanos) {
-        lossyRounds = roundRetransmittedBytes > HEAVY_LOSS * roundBytes ? lossyRounds + 1 : 0;
+        lossyRounds = roundRetransmittedBytes > HEAVY_LOSS_FRACTION * roundBytes ? lossyRounds + 1 : 0;
         hasDeepBuffer |= measuredNanos > TARGET_NANOS;
         // A single lossy round does not lower the target, because the end of TCP's slow start may cause one.
         if (hasDeepBuffer) {
@@ -213,7 +213,7 @@ final class DelayBackoff {
                 // The first estimate of the share is the higher of the last two delivered rates, because the next round
                 // can still lower it.
                 share = Math.max(lastDelivered, delivered);
-            } else if (queueNanos >= UNCHANGED * peakNanos) {
+            } else if (queueNanos >= UNCHANGED_FRACTION * peakNanos) {
                 share = Math.min(share, delivered);
                 if (peakNanos > 0) {
                     share *= 1 - Math.min(DECREASE_MAX, (queueNanos - targetNanos) / (4.0 * roundNanos));
@@ -242,7 +242,8 @@ final class DelayBackoff {
         double gain = Math.min(
                 GAIN_MAX,
                 1 + roomNanos * roundNanos / (2 * Math.pow((double) Math.max(roundNanos, APPROACH_NANOS), 2)));
-        double probe = Math.min(GAIN_MAX, 1 + emptyRounds * Math.min(PROBE_PER_ROUND, PROBE * seconds * seconds));
+        double probe =
+                Math.min(GAIN_MAX, 1 + emptyRounds * Math.min(PROBE_PER_ROUND, PROBE_ACCELERATION * seconds * seconds));
         share = Math.max(share * probe, delivered * gain)
                 + STEP_BYTES_PER_SECOND * Math.min(1, seconds) * roomNanos / targetNanos;
         if (emptyRounds > 0 && share > UNUSED_FACTOR * delivered) {
@@ -251,7 +252,7 @@ final class DelayBackoff {
     }
 
     private void drain(long queueNanos) {
-        if (peakNanos == 0 || queueNanos < UNCHANGED * peakNanos) {
+        if (peakNanos == 0 || queueNanos < UNCHANGED_FRACTION * peakNanos) {
             peakNanos = 0;
             withheldNanos = 0;
         }
@@ -261,7 +262,7 @@ final class DelayBackoff {
             targetRaised = true;
             peakNanos = 0;
         } else {
-            withhold((long) (DRAINED * (queueNanos - targetNanos)));
+            withhold((long) (DRAINED_FRACTION * (queueNanos - targetNanos)));
         }
     }
 

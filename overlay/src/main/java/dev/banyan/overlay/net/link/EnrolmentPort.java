@@ -6,11 +6,11 @@ import java.util.concurrent.CompletionStage;
 
 /**
  * Serves enrolment, which a client selects by the TLS server name. The client sends one frame of type
- * {@link FrameTypes#HELLO}, and receives one of type {@code FrameTypes.WELCOME}. Its connection counts towards
+ * {@link FrameTypes#HELLO}, and receives one of type {@code FrameTypes.WELCOME}. The connection counts towards
  * {@code maxPendingHandshakes} until it closes.
  */
 public interface EnrolmentPort {
-    /** The TLS server name (SNI). RFC 2606 reserves its domain. */
+    /** The TLS server name (SNI). RFC 2606 reserves the domain {@code .invalid}, so no real host has this name. */
     String SERVER_NAME = "enrol.banyan.invalid";
 
     /** Returns the server's TLS context, which requires no client certificate. May be called from any thread. */

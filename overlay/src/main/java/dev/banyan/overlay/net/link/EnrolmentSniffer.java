@@ -5,16 +5,16 @@ import io.netty.handler.ssl.AbstractSniHandler;
 import io.netty.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 
-/** Reads an accepted connection's TLS server name, runs a callback if that selects enrolment, and removes itself. */
+/** Reads an accepted connection's TLS server name, runs a callback if the name selects enrolment, and removes itself. */
 final class EnrolmentSniffer extends AbstractSniHandler<Boolean> {
     private static final int CLIENT_HELLO_BYTES_MAX = 16_384;
 
-    private final Runnable selected;
+    private final Runnable onEnrolment;
 
-    EnrolmentSniffer(Runnable selected) {
+    EnrolmentSniffer(Runnable onEnrolment) {
         // 0 disables Netty's timeout, because the connection has its own handshake timeout.
         super(CLIENT_HELLO_BYTES_MAX, 0);
-        this.selected = selected;
+        this.onEnrolment = onEnrolment;
     }
 
     @Override
@@ -26,7 +26,7 @@ final class EnrolmentSniffer extends AbstractSniHandler<Boolean> {
     protected void onLookupComplete(
             ChannelHandlerContext context, @Nullable String serverName, Future<Boolean> isEnrolment) {
         if (isEnrolment.isSuccess() && isEnrolment.getNow()) {
-            selected.run();
+            onEnrolment.run();
         }
         context.pipeline().remove(this);
     }

@@ -60,7 +60,7 @@ final class FaultLog {
         // The peer's name and the cause may both contain text that the peer has sent.
         String peer = Texts.printable(remote);
         String detail = Texts.printable(cause);
-        due(nowNanos, new Key(peer, reason)).ifPresent(line -> {
+        takeDueLine(nowNanos, new Key(peer, reason)).ifPresent(line -> {
             if (line.isWarning()) {
                 LOG.warn("link with {}: {}: {}{}", peer, reason, detail, line.suffix());
             } else {
@@ -69,7 +69,7 @@ final class FaultLog {
         });
     }
 
-    private synchronized Optional<Line> due(long nowNanos, Key key) {
+    private synchronized Optional<Line> takeDueLine(long nowNanos, Key key) {
         Entry entry = entries.computeIfAbsent(key, absent -> new Entry(nowNanos));
         if (entries.size() > MAX_ENTRIES) {
             entries.remove(entries.keySet().iterator().next());

@@ -39,7 +39,7 @@ final class HostLookup extends AddressResolverGroup<InetSocketAddress> {
         this.anyAddress = anyAddress;
     }
 
-    /** Picks a random address of the first one's family (IPv4 or IPv6), because a node usually listens on only one. */
+    /** Picks a random address in the family (IPv4 or IPv6) of the first address, because a node usually listens in only one family. */
     static InetAddress anyOf(InetAddress[] addresses) {
         List<InetAddress> preferred = Arrays.stream(addresses)
                 .filter(address -> address.getClass() == addresses[0].getClass())

@@ -52,7 +52,7 @@ public final class Hosts {
         return literal == null ? ZEROS.matcher(host).matches() : literal.isAnyLocalAddress();
     }
 
-    /** Whether the host is an IP address, other than a wildcard or loopback, that no active local interface has. */
+    /** Whether the host is an IP address that is not assigned to any active local interface. False for wildcard and loopback addresses. */
     public static boolean isAbsent(String host) {
         InetAddress literal = NetUtil.createInetAddressFromIpAddressString(host);
         if (literal == null || literal.isAnyLocalAddress() || literal.isLoopbackAddress()) {

@@ -40,7 +40,7 @@ public interface Link {
     EventLoop loop();
 
     /**
-     * Sends one frame. The payload is not copied (above a few hundred bytes), and the caller keeps its own reference:
+     * Sends one frame. A payload of more than a few hundred bytes is not copied. The caller keeps its reference:
      * to send one buffer on many links, send it on each and release it once. Neither the bytes nor the indices of the
      * payload change; the caller must not write to it afterwards.
      *
@@ -73,9 +73,9 @@ public interface Link {
 
     /**
      * Whether the link is open, no write has failed, and the link is not full. A link is full when
-     * {@code banyan.link.unsent-limit} bytes are unsent. With epoll, a bulk link has a lower limit if it delivers fewer
-     * bytes than that in the time {@code banyan.link.ahead}. Its limit is then the number of bytes that it delivers in
-     * that time, but at least 8 KiB. Unsent bytes in the kernel also count towards that lower limit.
+     * {@code banyan.link.unsent-limit} bytes are unsent. With epoll, a slow bulk link has a lower limit: the number of
+     * bytes that it delivers in the time {@code banyan.link.ahead}, but at least 8 KiB. Unsent bytes in the kernel also
+     * count towards that lower limit.
      * {@link LinkListener#drained} is called once a full link is writable again and less than half of
      * {@code unsent-limit} is unsent.
      */
@@ -88,7 +88,7 @@ public interface Link {
      */
     boolean isPathLimited();
 
-    /** Whether packet loss without congestion slows this bulk link, so that several would carry more. Needs epoll. */
+    /** Whether packet loss without congestion slows this bulk link, so that parallel links would carry more. False without epoll. */
     boolean isLossLimited();
 
     /** Bytes accepted by {@link #send} that the kernel has not taken yet, headers included. */
@@ -104,7 +104,7 @@ public interface Link {
      */
     void pace(long keepAliveNanos);
 
-    /** Counts a message of an unknown type. It may come from a later release, so it is not a protocol violation. */
+    /** Counts a message of an unknown type. Such a message may come from a later release, so it is not a protocol violation. */
     void ignored();
 
     /**

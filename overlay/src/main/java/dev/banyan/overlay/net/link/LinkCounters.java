@@ -99,7 +99,7 @@ public final class LinkCounters {
     /** Counts a socket until it is closed. The channel must be registered with an event loop. */
     void countSocket(Channel channel) {
         socketOpened();
-        countUntilClosed(channel);
+        decrementOnClose(channel);
     }
 
     void socketOpened() {
@@ -107,9 +107,9 @@ public final class LinkCounters {
     }
 
     /**
-     * Uncounts a socket from {@link #socketOpened} when it closes. The channel must be registered with an event loop.
+     * Undoes {@link #socketOpened} when the channel closes. The channel must be registered with an event loop.
      */
-    void countUntilClosed(Channel channel) {
+    void decrementOnClose(Channel channel) {
         channel.closeFuture().addListener(closed -> sockets.decrementAndGet());
     }
 

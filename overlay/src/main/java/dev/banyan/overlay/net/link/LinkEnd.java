@@ -18,7 +18,7 @@ public record LinkEnd(LinkReason reason, String cause, boolean processGone, List
         redirects = List.copyOf(redirects);
     }
 
-    /** Whether the peer is dead, unreachable or silent; after a deliberate close or refusal, {@link #processGone}. */
+    /** Whether the peer is dead, unreachable or silent. After a deliberate close or refusal, this equals {@link #processGone}. */
     public boolean peerLost() {
         return switch (reason) {
             case SILENT, CONNECTION_LOST, CONNECTION_REFUSED, CONNECT_FAILED -> true;

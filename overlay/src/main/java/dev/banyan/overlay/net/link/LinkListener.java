@@ -14,7 +14,7 @@ import java.util.Optional;
  * node.
  */
 public interface LinkListener {
-    /** Returns the link's event loop, so that related links can share a thread; empty for any. Called once. */
+    /** Chooses the link's event loop, so that related links can share a thread; empty if any loop will do. Called once. */
     default Optional<EventLoop> loop() {
         return Optional.empty();
     }

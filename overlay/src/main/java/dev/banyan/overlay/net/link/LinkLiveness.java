@@ -8,7 +8,7 @@ import java.util.OptionalLong;
 
 /**
  * The failure detector of one end of a link: decides when to ping, when to suspect the peer and when to close. A state
- * machine without I/O that takes the time with every call and returns actions. Its host performs them. Not thread-safe.
+ * machine without I/O that takes the time with every call and returns actions. The caller performs them. Not thread-safe.
  *
  * <p>The peer is suspected after it has been silent for {@code suspect-after}, and the link is closed after
  * {@code dead-after} ({@link LivenessSettings}). Any received byte ends a silence, even within a frame, so a long frame
@@ -24,7 +24,7 @@ import java.util.OptionalLong;
  * <p>Times are in nanoseconds of one monotonic clock and never decrease.
  */
 public final class LinkLiveness {
-    /** An action that the host must perform. */
+    /** An action that the caller must perform. */
     public enum Action {
         /** Send a ping that carries the time given to {@link #due}, and report it with {@link #sent}. */
         PING,
@@ -34,7 +34,7 @@ public final class LinkLiveness {
         SUSPECT,
         /** Notify the link's owner that the peer is no longer suspect. */
         RECOVER,
-        /** Close the link; the last action. */
+        /** Close the link. No further action follows. */
         GIVE_UP
     }
 
@@ -54,10 +54,10 @@ public final class LinkLiveness {
     private static final int STARVED_PING_FACTOR = 16;
 
     /** While either end is starved, both ends lengthen their timeouts by this multiple of {@code dead-after}. */
-    private static final int STARVED_TIMEOUTS = 4;
+    private static final int STARVED_TIMEOUT_FACTOR = 4;
 
     /** The largest allowance for congestion that is added to {@code dead-after}, as a multiple of that setting. */
-    private static final int CONGESTED_TIMEOUTS = 4;
+    private static final int CONGESTED_TIMEOUT_FACTOR = 4;
 
     /** Delayed acknowledgements raise the round-trip time of a healthy link by up to this much. */
     private static final long HEALTHY_QUEUE_NANOS = 50_000_000;
@@ -96,7 +96,7 @@ public final class LinkLiveness {
     /** The time added to the timeouts because the peer sends keep-alives instead of pings. */
     private long slackNanos;
 
-    /** The time of the last rate change. No ping is due before it. */
+    /** The time of the last call of {@link #pace} or {@link #resume}. No ping is due before this time. */
     private long pacedNanos;
 
     private long pathDueNanos;
@@ -139,7 +139,7 @@ public final class LinkLiveness {
     }
 
     /**
-     * Sets whether this node is starved. If that changed, returns true, and the host sends {@link #STARVED} or
+     * Sets whether this node is starved. If that changed, returns true, and the caller must send {@link #STARVED} or
      * {@link #RECOVERED}.
      */
     public boolean starved(long nowNanos, boolean nowStarved) {
@@ -168,8 +168,8 @@ public final class LinkLiveness {
     }
 
     /**
-     * Restarts the silence and ping timers. The host calls this after it has deliberately skipped {@link #due} for a
-     * while, because it knew that the peer was alive.
+     * Restarts the silence and ping timers. Call this after deliberately skipping {@link #due} for a while because
+     * the peer was known to be alive.
      */
     public void resume(long nowNanos) {
         received(nowNanos);
@@ -249,7 +249,7 @@ public final class LinkLiveness {
         return suspect;
     }
 
-    /** Returns the actions that are due, in order. Must be called at {@link #nextWakeNanos}, and may be at any time. */
+    /** Returns the actions that are due, in order. Must be called at {@link #nextWakeNanos}, and may also be called earlier. */
     public List<Action> due(long nowNanos) {
         if (dead) {
             return List.of();
@@ -280,9 +280,9 @@ public final class LinkLiveness {
 
     /** The time at which {@link #due} next returns an action, unless bytes are received or sent first. */
     public long nextWakeNanos() {
-        long silent = lastReceivedNanos + (suspect ? deadAfterNanos() : suspectAfterNanos());
+        long silenceDeadline = lastReceivedNanos + (suspect ? deadAfterNanos() : suspectAfterNanos());
         long ping = nextPingNanos();
-        return silent - ping < 0 ? silent : ping;
+        return silenceDeadline - ping < 0 ? silenceDeadline : ping;
     }
 
     private void discountOwnStall(long nowNanos) {
@@ -303,11 +303,11 @@ public final class LinkLiveness {
     }
 
     private long congestionNanosMax() {
-        return CONGESTED_TIMEOUTS * settings.deadAfterNanos();
+        return CONGESTED_TIMEOUT_FACTOR * settings.deadAfterNanos();
     }
 
     private long allowanceNanos() {
-        return slackNanos + (starved || peerStarved ? STARVED_TIMEOUTS * settings.deadAfterNanos() : 0);
+        return slackNanos + (starved || peerStarved ? STARVED_TIMEOUT_FACTOR * settings.deadAfterNanos() : 0);
     }
 
     /**

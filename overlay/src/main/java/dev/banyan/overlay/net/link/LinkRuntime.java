@@ -45,7 +45,7 @@ final class LinkRuntime {
     final Set<Connection> connections = ConcurrentHashMap.newKeySet();
     private final AtomicInteger connectionCount = new AtomicInteger();
     final AtomicInteger fullRateLinks = new AtomicInteger();
-    /** The accepted connections whose handshake is unfinished. Synchronize on this object to access it. */
+    /** The accepted connections whose handshake is unfinished. Guarded by its own monitor. */
     private final PendingConnections<AcceptStage> handshakes;
 
     volatile Identity identity;
@@ -112,7 +112,7 @@ final class LinkRuntime {
         return emulation.tap(identity.node().name());
     }
 
-    /** The emulated round trip for connecting to the named node, before the first frame is sent. */
+    /** The emulated duration of the TCP handshake with the named node: one round trip. */
     long dialNanos(String nodeName) {
         return emulation.oneWayNanos(identity.node().name(), nodeName) + delayFromNanos(nodeName);
     }
@@ -169,6 +169,7 @@ final class LinkRuntime {
         return false;
     }
 
+    /** Releases the slot that {@link #enter} reserved. */
     void leave() {
         connectionCount.decrementAndGet();
     }
@@ -182,7 +183,7 @@ final class LinkRuntime {
                 || (behindNat && hello.to().isEdge());
     }
 
-    /** Counts a handshake that has reached another machine; see {@link #mayBeMisdirected}. */
+    /** Counts a handshake that has reached the wrong machine; see {@link #mayBeMisdirected}. */
     void misdirected(String peer, LinkReason reason, String detail) {
         counters.countEnd(reason);
         LOG.debug("link with {}: {}: {}", peer, reason, detail);
@@ -193,7 +194,7 @@ final class LinkRuntime {
         counters.countEnd(reason);
     }
 
-    /** Counts and logs a fault that ended a link or connection. A normal race is logged only at debug level. */
+    /** Counts and logs a fault that ended a link or connection. A fault due to an expected race is logged only at debug level. */
     void fault(String peer, LinkReason reason, String detail) {
         counters.countEnd(reason);
         if (reason.isRace()) {

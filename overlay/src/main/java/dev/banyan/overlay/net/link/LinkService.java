@@ -46,8 +46,8 @@ public final class LinkService implements AutoCloseable {
      * @param emulation delays and rates for tests; {@link EmulatedNetwork#NONE} in production
      * @param nanoClock monotonic time; {@code System::nanoTime} in production
      * @param enrolment the service that issues certificates to new machines, if any. It is passed here so that it is
-     *     available from the first connection: a new machine gives up if the port presents a TLS key other than that
-     *     service's.
+     *     available from the first connection: a new machine gives up if the port does not present the TLS key of
+     *     the enrolment service.
      */
     public record Wiring(
             LinkSettings settings,
@@ -131,29 +131,29 @@ public final class LinkService implements AutoCloseable {
                 wiring.settings().upBurst().toNanos());
     }
 
-    /** Changes the limits on the total send and receive rates of all bulk links; 0 for no limit. Any thread. */
+    /** Changes the limits on the total send and receive rates of all bulk links; 0 for no limit. */
     public void limit(long upBitsPerSecond, long downBitsPerSecond) {
         if (!stopped.get()) {
             runtime.limit(upBitsPerSecond, downBitsPerSecond);
         }
     }
 
-    /** The current combined send limit of all bulk links; 0 for no limit. Any thread. */
+    /** The current combined send limit of all bulk links; 0 for no limit. */
     public long upLimitBitsPerSecond() {
         return runtime.uplink.rate();
     }
 
-    /** Whether the send limit is currently delaying a link. Any thread. */
+    /** Whether the send limit is currently delaying a link. */
     public boolean isUpLimitReached() {
         return runtime.uplink.isThrottling();
     }
 
-    /** Whether the receive limit is currently pausing a link. Any thread. */
+    /** Whether the receive limit is currently pausing a link. */
     public boolean isDownLimitReached() {
         return runtime.downLimit.isThrottling();
     }
 
-    /** The current combined receive limit of all bulk links; 0 for no limit. Any thread. */
+    /** The current combined receive limit of all bulk links; 0 for no limit. */
     public long downLimitBitsPerSecond() {
         return runtime.downLimit.rate();
     }
@@ -181,7 +181,7 @@ public final class LinkService implements AutoCloseable {
                 .childHandler(new ChannelInitializer<Channel>() {
                     @Override
                     protected void initChannel(Channel channel) {
-                        runtime.counters.countUntilClosed(channel);
+                        runtime.counters.decrementOnClose(channel);
                         admit(channel);
                     }
                 })
@@ -230,35 +230,35 @@ public final class LinkService implements AutoCloseable {
         return runtime.counters;
     }
 
-    /** Sets the condition under which this node is starved. It must be cheap and thread-safe. */
+    /** Sets the condition under which this node is starved (short of CPU time). The condition must be cheap and thread-safe. */
     public void starvedWhile(BooleanSupplier condition) {
         runtime.starved = condition;
     }
 
-    /** Sets whether this node is behind NAT, where handshakes that are meant for other machines are no fault. */
+    /** Sets whether this node is behind NAT, where a handshake may reach the wrong machine and is then not logged as a fault. */
     public void behindNat(boolean value) {
         runtime.behindNat = value;
     }
 
-    /** The value of {@link #behindNat}. Any thread. */
+    /** The value of {@link #behindNat}. */
     public boolean isBehindNat() {
         return runtime.behindNat;
     }
 
-    /** Whether the peer of some tree link is starved. Any thread. */
+    /** Whether the peer of some tree link is starved. */
     public boolean hasStarvedNeighbour() {
         return runtime.starvedNeighbours.get() > 0;
     }
 
     /**
      * Returns the message with which a peer refused this node because its certificate is revoked; empty if there was no
-     * such refusal, or a link has opened since. The peer's statement is not verified. Any thread.
+     * such refusal, or a link has opened since. The peer's statement is not verified.
      */
     public Optional<String> revocationNotice() {
         return runtime.revocationNotice;
     }
 
-    /** Whether no link is at the full rate. Mail links never are. Any thread. */
+    /** Whether no link pings at the full rate. Mail links are not counted. */
     public boolean isIdle() {
         return runtime.fullRateLinks.get() == 0;
     }
@@ -343,8 +343,8 @@ public final class LinkService implements AutoCloseable {
     }
 
     /**
-     * Adds the connection to the set before checking whether the service has stopped. A concurrent abort then either
-     * finds the connection, or this method sees the flag.
+     * Adds the connection to {@code runtime.connections} before checking {@link #stopped}. With this order, either a
+     * concurrent abort finds the connection, or this method sees that the service has stopped.
      */
     private void register(Connection connection) {
         runtime.connections.add(connection);
@@ -364,7 +364,7 @@ public final class LinkService implements AutoCloseable {
         runtime.side = channel;
     }
 
-    /** Returns the revocations of a node's name that this node enforces; none without TLS. */
+    /** Returns the certificate revocations that this node enforces against the named node; none without TLS. */
     public List<Revocation> revocationsOf(String node) {
         return runtime.tls.map(tls -> tls.trust().revocationsOf(node)).orElse(List.of());
     }

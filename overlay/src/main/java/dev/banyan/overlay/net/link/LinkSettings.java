@@ -59,17 +59,17 @@ public record LinkSettings(
         ProxySettings proxy)
         implements FrameRules.Limits {
 
-    /** This many threads encrypt more than 25 Gbit/s in each direction. */
+    /** More threads are not needed: this many can encrypt more than 25 Gbit/s in each direction. */
     private static final int AUTOMATIC_THREADS_MAX = 8;
 
     private static final int KIB = 1 << 10;
     private static final int MIB = 1 << 20;
-    private static final int EDGE_HANDSHAKES = 40;
+    private static final int EDGE_PENDING_HANDSHAKES_MAX = 40;
 
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
     private static final long EMULATION_BUFFER_BYTES = 64 * MIB;
 
-    /** Each peer takes about 200 bytes. */
+    /** The counters of each peer take about 200 bytes of memory. */
     private static final int COUNTED_PEERS = 4096;
 
     /** The largest chunk, 4 MiB, and its header. */
@@ -99,7 +99,7 @@ public record LinkSettings(
         return from(section, false);
     }
 
-    /** Reads and checks {@code banyan.link}. An edge node is nobody's first contact, so it allows fewer handshakes. */
+    /** Reads and checks {@code banyan.link}. An edge node allows fewer pending handshakes, because it is never a seed. */
     public static LinkSettings from(Section section, boolean edge) {
         return new LinkSettings(
                 ListenSettings.from(section),
@@ -110,7 +110,7 @@ public record LinkSettings(
                 section.positiveDuration("handshake-timeout", Duration.ofSeconds(5)),
                 CLOSE_TIMEOUT,
                 section.intBetween(1, 1_000_000, "max-connections"),
-                edge ? EDGE_HANDSHAKES : PendingConnections.LIMIT,
+                edge ? EDGE_PENDING_HANDSHAKES_MAX : PendingConnections.LIMIT,
                 COUNTED_PEERS,
                 (int) section.bytesBetween(4096, 4 * MIB, "control-frame-limit", 64 * KIB),
                 CHUNK_FRAME_LIMIT,
@@ -118,7 +118,7 @@ public record LinkSettings(
                 // Small, so that control frames never queue behind much data.
                 (int) section.bytesBetween(4096, UNSENT_HARD_LIMIT - 1, "unsent-limit", 128 * KIB),
                 UNSENT_HARD_LIMIT,
-                // The queue must keep the network busy while the process waits for a CPU, which was measured to take up
+                // The send queue must keep the network busy while the process waits for a CPU. Such waits lasted up
                 // to 0.1 s on two processors. A longer queue wastes more data when the peer switches to downloading
                 // from another node.
                 section.duration("ahead", Duration.ofMillis(150)),

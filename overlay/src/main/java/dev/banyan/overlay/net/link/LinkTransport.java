@@ -56,10 +56,10 @@ final class LinkTransport {
     private record Loops(EventLoopGroup links, EventLoopGroup groups) {
         private static final Map<Boolean, Shared<Loops>> SHARED = new ConcurrentHashMap<>();
 
-        static Loops start(int forLinks, int forGroups, String name, boolean epoll) {
+        static Loops start(int linkThreads, int groupThreads, String name, boolean epoll) {
             return new Loops(
-                    LinkLoops.start(forLinks, name + "-link", epoll),
-                    LinkLoops.start(forGroups, name + "-group", epoll));
+                    LinkLoops.start(linkThreads, name + "-link", epoll),
+                    LinkLoops.start(groupThreads, name + "-group", epoll));
         }
 
         static Shared<Loops> shared(boolean epoll) {
@@ -112,7 +112,7 @@ final class LinkTransport {
         return groupLoop;
     }
 
-    /** Whether the calling thread is one of the loops. */
+    /** Whether the calling thread is one of this node's event loops. */
     boolean isOwnThread() {
         return Stream.of(loops.links(), loops.groups())
                 .flatMap(group -> StreamSupport.stream(group.spliterator(), false))

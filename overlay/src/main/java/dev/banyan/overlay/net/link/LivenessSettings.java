@@ -11,7 +11,8 @@ import java.time.Duration;
  * @param pingEveryNanos the maximum time between two pings, even while data is sent, so that the round-trip time stays
  *     known
  * @param suspectAfterNanos the minimum silence after which the peer is suspected of having failed
- * @param suspectRoundTrips the same threshold as a number of round trips; the longer of the two applies
+ * @param suspectRoundTrips the minimum silence before suspicion, in round trips; the longer of this and
+ *     {@code suspectAfterNanos} applies
  * @param deadAfterNanos the silence of the peer after which the link is closed
  * @param rttWindow the number of recent samples over which the minimum round-trip time is taken
  */

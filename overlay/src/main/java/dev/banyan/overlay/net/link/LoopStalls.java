@@ -37,10 +37,10 @@ public final class LoopStalls {
             return;
         }
         Long until = countedUntil.put(loop, nowNanos);
-        boolean known = until != null && until - (nowNanos - lateNanos) > 0;
-        if (!known) {
+        boolean alreadyCounted = until != null && until - (nowNanos - lateNanos) > 0;
+        if (!alreadyCounted) {
             count.increment();
         }
-        nanos.add(known ? nowNanos - until : lateNanos);
+        nanos.add(alreadyCounted ? nowNanos - until : lateNanos);
     }
 }

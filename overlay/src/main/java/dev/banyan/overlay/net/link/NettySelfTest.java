@@ -8,7 +8,7 @@ import io.netty.handler.codec.FixedLengthFrameDecoder;
 
 /**
  * Detects incompatible versions of Netty's modules before a node starts. The test runs on the calling thread. Without
- * it, the error would first occur on an event loop, where no caller sees it.
+ * this test, the error would first occur on an event loop, where no caller sees it.
  */
 public final class NettySelfTest {
     private NettySelfTest() {}

@@ -3,7 +3,7 @@ package dev.banyan.overlay.net.link;
 import java.util.ArrayDeque;
 
 /**
- * Measures the queueing delay towards the peer, without that of the reverse path (RFC 6817). The peer sends
+ * Measures the queueing delay towards the peer, excluding any delay on the reverse path (RFC 6817). The peer sends
  * <em>receipts</em>, which state when a byte of the TCP stream arrived, by the peer's clock. The lowest difference
  * between arrival and sending time is the <em>base delay</em>: the clock offset plus the propagation delay. Any delay
  * above it is queueing. A lost segment delays the bytes behind it, so packet loss inflates the result. This class does
@@ -12,13 +12,13 @@ import java.util.ArrayDeque;
 final class OneWayDelay {
     /**
      * The top byte of a receipt. A receipt is sent in a PONG frame, in the field that normally echoes the timestamp of
-     * a PING. Older releases read it as a timestamp a century in the future, and therefore ignore it.
+     * a PING. Older releases read a receipt as a timestamp a century in the future, and therefore ignore it.
      */
     private static final long RECEIPT_TAG = 0x40;
 
     private static final int TAG_SHIFT = 56;
     private static final int TIME_BITS = 24;
-    private static final long MILLI = 1_000_000;
+    private static final long NANOS_PER_MILLI = 1_000_000;
 
     /** The maximum number of batches kept: about 10 s if {@link #sent} is called every 20 ms. */
     private static final int BATCHES_MAX = 512;
@@ -35,9 +35,9 @@ final class OneWayDelay {
     private final ArrayDeque<Batch> batches = new ArrayDeque<>();
     private long sentBytes;
     private long sentNanos;
-    private boolean known;
+    private boolean hasBase;
     private long baseMillis;
-    private long baseNanos;
+    private long baseMeasuredNanos;
     private long queueNanos;
     private long measuredNanos;
 
@@ -49,7 +49,7 @@ final class OneWayDelay {
 
     /** Encodes a receipt: the tag, 24 bits of the time in milliseconds, and 32 bits of the byte count. */
     static long receipt(long arrivedNanos, long totalBytes) {
-        long millis = (arrivedNanos / MILLI) & ((1L << TIME_BITS) - 1);
+        long millis = (arrivedNanos / NANOS_PER_MILLI) & ((1L << TIME_BITS) - 1);
         return (RECEIPT_TAG << TAG_SHIFT) | (millis << Integer.SIZE) | Integer.toUnsignedLong((int) totalBytes);
     }
 
@@ -69,7 +69,7 @@ final class OneWayDelay {
         }
     }
 
-    /** Applies a receipt. Ignores it if its bytes were never sent, or if their {@link Batch} is no longer kept. */
+    /** Applies a receipt, unless it acknowledges bytes that were never sent or whose {@link Batch} is no longer kept. */
     void received(long receipt) {
         long bytes = sentBytes - Integer.toUnsignedLong((int) (sentBytes - receipt));
         while (!batches.isEmpty() && batches.element().toBytes() < bytes) {
@@ -83,14 +83,15 @@ final class OneWayDelay {
         // earliest possible sending time, and the current delay from the latest, so that this uncertainty never looks
         // like queueing.
         long arrivedMillis = receipt >>> Integer.SIZE;
-        long longestMillis = arrivedMillis - (bytes == batch.toBytes() ? batch.toNanos() : batch.fromNanos()) / MILLI;
+        long longestMillis =
+                arrivedMillis - (bytes == batch.toBytes() ? batch.toNanos() : batch.fromNanos()) / NANOS_PER_MILLI;
         measuredNanos = batch.toNanos();
-        if (!known || aboveBase(longestMillis) < 0) {
-            known = true;
+        if (!hasBase || aboveBase(longestMillis) < 0) {
+            hasBase = true;
             baseMillis = longestMillis;
-            baseNanos = measuredNanos;
+            baseMeasuredNanos = measuredNanos;
         }
-        queueNanos = MILLI * Math.max(0, aboveBase(arrivedMillis - measuredNanos / MILLI));
+        queueNanos = NANOS_PER_MILLI * Math.max(0, aboveBase(arrivedMillis - measuredNanos / NANOS_PER_MILLI));
     }
 
     /** The latest queueing delay; 0 without receipts. */
@@ -104,7 +105,7 @@ final class OneWayDelay {
     }
 
     private long aboveBase(long delayMillis) {
-        long wrapped = delayMillis - baseMillis - (measuredNanos - baseNanos) / DRIFT_NANOS;
+        long wrapped = delayMillis - baseMillis - (measuredNanos - baseMeasuredNanos) / DRIFT_NANOS;
         return (wrapped << (Long.SIZE - TIME_BITS)) >> (Long.SIZE - TIME_BITS);
     }
 }

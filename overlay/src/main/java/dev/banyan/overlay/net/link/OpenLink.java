@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
 /** The stage of an open link. Mutable fields are confined to its event loop, unless they are volatile or atomic. */
 final class OpenLink implements Link, Stage {
     private static final Logger LOG = LoggerFactory.getLogger(LinkService.class);
-    /** Up to this payload size, copying it behind the frame header is cheaper than queueing two buffers. */
+    /** Up to this payload size, copying the payload behind the frame header is cheaper than queueing two buffers. */
     private static final int COPY_BYTES = 512;
 
     /** The result of the handshake. */
@@ -68,7 +68,9 @@ final class OpenLink implements Link, Stage {
     /** Whether a write has failed. The connection then ends, but only in a later task of the event loop. */
     private volatile boolean broken;
 
+    /** Whether the link has been full since the last call of {@link LinkListener#drained}. */
     private volatile boolean owesDrained;
+
     private final Alarm wake;
 
     /** Whether this link is counted in {@link LinkRuntime#fullRateLinks}. */
@@ -117,8 +119,8 @@ final class OpenLink implements Link, Stage {
         this.hardLimitBytes = settings.unsentHardLimit() + (long) settings.dataFrameLimit(bulk) + Frame.HEADER_BYTES;
     }
 
-    private List<Pacer> pacers(LinkListener of) {
-        List<Pacer> pacers = new ArrayList<>(of.pacers());
+    private List<Pacer> pacers(LinkListener linkListener) {
+        List<Pacer> pacers = new ArrayList<>(linkListener.pacers());
         pacers.add(runtime.uplink);
         return pacers;
     }
@@ -127,7 +129,7 @@ final class OpenLink implements Link, Stage {
     static void open(LinkRuntime runtime, Connection connection, Terms terms, LinkListener listener) {
         OpenLink link = new OpenLink(runtime, connection, terms, listener);
         if (terms.kind() instanceof LinkKind.Tree) {
-            runtime.tap().ifPresent(link::install);
+            runtime.tap().ifPresent(link::installTap);
         }
         connection.become(link);
         runtime.counters.countOpened();
@@ -135,9 +137,9 @@ final class OpenLink implements Link, Stage {
         link.countFullRate(!link.isMail());
         SideChannel side = link.side;
         if (side != null) {
-            link.call(() -> side.opened(link));
+            link.runCallback(() -> side.opened(link));
         }
-        link.call(() -> listener.opened(link));
+        link.runCallback(() -> listener.opened(link));
         if (!link.isMail()) {
             link.checkLiveness();
         }
@@ -149,7 +151,7 @@ final class OpenLink implements Link, Stage {
      * Closes the link if the peer's certificate is no longer trusted.
      *
      * <p>If the certificate was revoked, the socket is closed at once and the peer is reported as dead, so that nothing
-     * waits for it to return. If its CA was removed, the peer usually returns with a newer certificate. The link is
+     * waits for the peer to return. If the certificate's CA was removed, the peer usually returns with a newer certificate. The link is
      * then closed gracefully, because the peer would interpret a reset as the death of this process.
      */
     @Override
@@ -171,7 +173,7 @@ final class OpenLink implements Link, Stage {
         }
     }
 
-    private void install(FrameTap installed) {
+    private void installTap(FrameTap installed) {
         tap = installed.opened(peer().name(), (type, payload) -> {
             ByteBuf buffer = Unpooled.wrappedBuffer(payload);
             sendUntapped(type, buffer);
@@ -235,7 +237,8 @@ final class OpenLink implements Link, Stage {
         if (hasRoom()) {
             return true;
         }
-        // The caller now waits for a notification. Ask for one, and test again in case the link's loop has just made
+        // The caller will wait for drained(). Request that callback, and test again in case the link's loop has just
+        // made
         // room without seeing the request.
         owesDrained = true;
         return hasRoom();
@@ -348,7 +351,8 @@ final class OpenLink implements Link, Stage {
     }
 
     /**
-     * Counts a frame as unsent, unless the link has ended or the frame exceeds the hard limit, which closes the link.
+     * Adds a frame's bytes to {@link #unsent}. Returns false instead if the link has ended, or if the unsent bytes would exceed
+     * the hard limit. The latter closes the link.
      */
     private boolean admit(long bytes) {
         if (ended) {
@@ -382,17 +386,17 @@ final class OpenLink implements Link, Stage {
         }
     }
 
-    private void countStarvedPeer(boolean now) {
-        if (now != starvedPeer) {
-            starvedPeer = now;
-            runtime.starvedNeighbours.addAndGet(now ? 1 : -1);
+    private void countStarvedPeer(boolean isStarved) {
+        if (isStarved != starvedPeer) {
+            starvedPeer = isStarved;
+            runtime.starvedNeighbours.addAndGet(isStarved ? 1 : -1);
         }
     }
 
-    private void countFullRate(boolean now) {
-        if (now != fullRate) {
-            fullRate = now;
-            runtime.fullRateLinks.addAndGet(now ? 1 : -1);
+    private void countFullRate(boolean isFullRate) {
+        if (isFullRate != fullRate) {
+            fullRate = isFullRate;
+            runtime.fullRateLinks.addAndGet(isFullRate ? 1 : -1);
         }
     }
 
@@ -500,7 +504,7 @@ final class OpenLink implements Link, Stage {
             owesDrained = true;
         } else if (owesDrained && left < runtime.settings.unsentLimit() / 2 && hasRoom()) {
             owesDrained = false;
-            call(() -> listener.drained(this));
+            runCallback(() -> listener.drained(this));
         }
     }
 
@@ -538,7 +542,7 @@ final class OpenLink implements Link, Stage {
             case FrameTypes.SIDE -> passToSide(frame);
             default -> {
                 runtime.counters.countFrameReceived();
-                call(() -> listener.received(this, frame));
+                runCallback(() -> listener.received(this, frame));
             }
         }
         if (liveness.suspect() && !ended) {
@@ -551,7 +555,7 @@ final class OpenLink implements Link, Stage {
         frame.release();
         SideChannel channel = side;
         if (channel != null) {
-            call(() -> channel.received(this, payload));
+            runCallback(() -> channel.received(this, payload));
         }
     }
 
@@ -577,7 +581,7 @@ final class OpenLink implements Link, Stage {
             observePath();
             liveness.ponged(runtime.now(), payload.readLong()).ifPresent(sample -> {
                 rttNanos = liveness.rttNanos().orElse(-1);
-                call(() -> listener.rtt(this, sample));
+                runCallback(() -> listener.rtt(this, sample));
             });
             countStarvedPeer(!ended && terms.kind() instanceof LinkKind.Tree && liveness.isPeerStarved());
         }
@@ -638,8 +642,8 @@ final class OpenLink implements Link, Stage {
                 sendPingOrPong(FrameTypes.PONG, LinkLiveness.UNSOLICITED);
                 liveness.sent(now);
             }
-            case SUSPECT -> call(() -> listener.suspected(this));
-            case RECOVER -> call(() -> listener.recovered(this));
+            case SUSPECT -> runCallback(() -> listener.suspected(this));
+            case RECOVER -> runCallback(() -> listener.recovered(this));
             case GIVE_UP ->
                 fault(
                         LinkReason.SILENT,
@@ -737,7 +741,7 @@ final class OpenLink implements Link, Stage {
         }
     }
 
-    private void call(Runnable callback) {
+    private void runCallback(Runnable callback) {
         try {
             callback.run();
         } catch (RuntimeException e) {

@@ -82,13 +82,13 @@ abstract class Outbound {
         return channel;
     }
 
-    final void lost(long bytes) {
+    final void reportLost(long bytes) {
         written.written(bytes, false);
     }
 
     /** Writes buffers to the channel. Writes complete in order, so a listener on the last buffer covers all of them. */
     @SuppressWarnings("FutureReturnValueIgnored") // a failed write surfaces as the end of the connection
-    final void toSocket(List<ByteBuf> buffers) {
+    final void writeToSocket(List<ByteBuf> buffers) {
         long bytes = 0;
         for (int i = 0; i < buffers.size() - 1; i++) {
             bytes += buffers.get(i).readableBytes();
@@ -106,7 +106,7 @@ abstract class Outbound {
         }
     }
 
-    final void afterSocket(Runnable then) {
+    final void runAfterFlush(Runnable then) {
         channel.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener((ChannelFutureListener) done -> then.run());
     }
 
@@ -117,12 +117,12 @@ abstract class Outbound {
 
         @Override
         void write(List<ByteBuf> buffers) {
-            toSocket(buffers);
+            writeToSocket(buffers);
         }
 
         @Override
         void whenWritten(Runnable then) {
-            afterSocket(then);
+            runAfterFlush(then);
         }
 
         @Override
@@ -135,7 +135,7 @@ abstract class Outbound {
     private static final class Paced extends Outbound {
         private static final int AHEAD_BYTES = 262_144;
 
-        private final List<Turn> turns = new ArrayList<>();
+        private final List<PacerClient> clients = new ArrayList<>();
         private final ArrayDeque<ByteBuf> queue = new ArrayDeque<>();
         private final ArrayDeque<Runnable> onEmpty = new ArrayDeque<>();
         private final AtomicLong queuedBytes = new AtomicLong();
@@ -147,16 +147,16 @@ abstract class Outbound {
             super(channel, written);
             this.weight = weight;
             for (int i = 0; i < pacers.size(); i++) {
-                turns.add(new Turn(i, pacers.get(i)));
+                clients.add(new PacerClient(i, pacers.get(i)));
             }
         }
 
         /** Represents this writer in the round-robin queue of one pacer. */
-        private final class Turn implements Pacer.Sender {
+        private final class PacerClient implements Pacer.Sender {
             private final int index;
             private final Pacer pacer;
 
-            Turn(int index, Pacer pacer) {
+            PacerClient(int index, Pacer pacer) {
                 this.index = index;
                 this.pacer = pacer;
             }
@@ -178,13 +178,13 @@ abstract class Outbound {
         }
 
         /**
-         * Requests the bytes from the next limited pacer, starting at {@code from}, and sends them once none remains.
+         * Requests the bytes from the first pacer at or after index {@code from} that has a limit. Without such a pacer, sends the bytes.
          */
         private void ask(int from, int bytes) {
-            for (int index = from; index < turns.size(); index++) {
-                Turn turn = turns.get(index);
-                if (!discarded && turn.pacer.rate() > 0) {
-                    turn.pacer.request(turn, bytes);
+            for (int index = from; index < clients.size(); index++) {
+                PacerClient client = clients.get(index);
+                if (!discarded && client.pacer.rate() > 0) {
+                    client.pacer.request(client, bytes);
                     return;
                 }
             }
@@ -198,8 +198,8 @@ abstract class Outbound {
 
         @Override
         boolean isLimited() {
-            for (Turn turn : turns) {
-                if (turn.pacer.rate() > 0) {
+            for (PacerClient client : clients) {
+                if (client.pacer.rate() > 0) {
                     return true;
                 }
             }
@@ -209,12 +209,12 @@ abstract class Outbound {
         @Override
         void write(List<ByteBuf> buffers) {
             if (queue.isEmpty() && !discarded && !isLimited()) {
-                toSocket(buffers);
+                writeToSocket(buffers);
                 return;
             }
             for (ByteBuf buffer : buffers) {
                 if (discarded) {
-                    lost(buffer.readableBytes());
+                    reportLost(buffer.readableBytes());
                     buffer.release();
                 } else {
                     queue.add(buffer);
@@ -229,7 +229,7 @@ abstract class Outbound {
         @Override
         void whenWritten(Runnable then) {
             if (queue.isEmpty()) {
-                afterSocket(then);
+                runAfterFlush(then);
             } else {
                 onEmpty.add(then);
             }
@@ -248,9 +248,9 @@ abstract class Outbound {
                 int part = Math.min(left, head.readableBytes());
                 if (part == head.readableBytes()) {
                     queue.remove();
-                    toSocket(List.of(head));
+                    writeToSocket(List.of(head));
                 } else {
-                    toSocket(List.of(head.readRetainedSlice(part)));
+                    writeToSocket(List.of(head.readRetainedSlice(part)));
                 }
                 queuedBytes.addAndGet(-part);
                 left -= part;
@@ -264,10 +264,10 @@ abstract class Outbound {
         @Override
         void discard() {
             discarded = true;
-            turns.forEach(turn -> turn.pacer.cancel(turn));
+            clients.forEach(client -> client.pacer.cancel(client));
             while (!queue.isEmpty()) {
                 ByteBuf buffer = queue.remove();
-                lost(buffer.readableBytes());
+                reportLost(buffer.readableBytes());
                 buffer.release();
             }
             queuedBytes.set(0);
@@ -276,7 +276,7 @@ abstract class Outbound {
 
         private void runOnEmpty() {
             while (!onEmpty.isEmpty()) {
-                afterSocket(onEmpty.remove());
+                runAfterFlush(onEmpty.remove());
             }
         }
 

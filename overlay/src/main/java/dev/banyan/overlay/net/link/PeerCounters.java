@@ -40,7 +40,7 @@ final class PeerCounters {
     private final int peersMax;
     private final Map<String, Counter> connected = new LinkedHashMap<>();
     /** Peers without a connection, in the order in which they disconnected. */
-    private final LinkedHashMap<String, Counter> idle = new LinkedHashMap<>();
+    private final LinkedHashMap<String, Counter> disconnected = new LinkedHashMap<>();
 
     private long forgotten;
 
@@ -52,7 +52,7 @@ final class PeerCounters {
     synchronized Counter opened(String name) {
         Counter counter = connected.get(name);
         if (counter == null) {
-            counter = idle.remove(name);
+            counter = disconnected.remove(name);
         }
         if (counter == null) {
             counter = new Counter(name);
@@ -68,14 +68,14 @@ final class PeerCounters {
         counter.connections--;
         if (counter.connections == 0) {
             connected.remove(counter.name);
-            idle.put(counter.name, counter);
+            disconnected.put(counter.name, counter);
             forgetOldest();
         }
     }
 
     synchronized SortedMap<String, LinkCounters.PeerBytes> snapshot() {
         SortedMap<String, LinkCounters.PeerBytes> bytes = new TreeMap<>();
-        idle.forEach((name, counter) -> bytes.put(name, counter.bytes()));
+        disconnected.forEach((name, counter) -> bytes.put(name, counter.bytes()));
         connected.forEach((name, counter) -> bytes.put(name, counter.bytes()));
         return bytes;
     }
@@ -85,8 +85,8 @@ final class PeerCounters {
     }
 
     private void forgetOldest() {
-        var oldest = idle.values().iterator();
-        while (connected.size() + idle.size() > peersMax && oldest.hasNext()) {
+        var oldest = disconnected.values().iterator();
+        while (connected.size() + disconnected.size() > peersMax && oldest.hasNext()) {
             oldest.next();
             oldest.remove();
             forgotten++;

@@ -49,8 +49,8 @@ final class PromptLoops extends MultiThreadIoEventLoopGroup {
     }
 
     /**
-     * An event loop that sleeps for up to a minute while it has no timers. Netty's own loop wakes once a second, which
-     * is needless because a new task or timer wakes it anyway.
+     * An event loop that sleeps for up to a minute while it has no timers. Netty's default loop wakes once a second, which
+     * is needless because a new task or timer wakes the loop anyway.
      */
     private static final class Loop extends SingleThreadIoEventLoop {
         private static final long NO_TIMER = -1;

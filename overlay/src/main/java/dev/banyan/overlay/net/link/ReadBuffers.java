@@ -9,8 +9,8 @@ import io.netty.util.UncheckedBooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sizes the reads from a socket. They adapt to the traffic, as is usual in Netty. A link that carries a file and keeps
- * filling the largest of those reads gets larger ones still, because each read has a fixed cost in TLS and framing.
+ * Sizes the reads from a socket. The buffer size adapts to the traffic, as is usual in Netty. If a bulk link keeps filling
+ * the largest adaptive buffer, it gets even larger buffers, because each read has a fixed cost in TLS and framing.
  */
 final class ReadBuffers extends AdaptiveRecvByteBufAllocator {
     private static final int BYTES_MIN = 2048;
@@ -38,7 +38,7 @@ final class ReadBuffers extends AdaptiveRecvByteBufAllocator {
         private final ExtendedHandle adaptive;
         private @Nullable ChannelConfig config;
 
-        /** The size of the next read of a file, if that exceeds {@link #BYTES_MAX}. */
+        /** The buffer size for the next read on a bulk link. Used only if it exceeds {@link #BYTES_MAX}. */
         private int fileBytes;
 
         private long turnBytes;
@@ -57,7 +57,8 @@ final class ReadBuffers extends AdaptiveRecvByteBufAllocator {
 
         @Override
         public ByteBuf allocate(ByteBufAllocator allocator) {
-            // The argument cannot be compared, because the epoll transport passes a wrapper.
+            // Bulk links use the pool FILES. Test the channel's allocator, because the epoll transport wraps the
+            // argument.
             return fileBytes > BYTES_MAX && config != null && config.getAllocator() == BufferPools.FILES
                     ? allocator.ioBuffer(fileBytes)
                     : super.allocate(allocator);
@@ -71,7 +72,7 @@ final class ReadBuffers extends AdaptiveRecvByteBufAllocator {
 
         @Override
         public void readComplete() {
-            // A receive limit pauses after a read for as long as its bytes take, so it needs small reads.
+            // A receive limit pauses reading in proportion to the size of the last read, so keep the reads small.
             boolean paused = config == null || !config.isAutoRead();
             fileBytes =
                     paused ? 0 : (int) Math.min(FILE_BYTES_MAX, Math.max(Long.highestOneBit(turnBytes), fileBytes / 2));

@@ -6,13 +6,13 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The peers that turned out to be too old after their handshake. Their next handshakes are refused, which makes them back off and show the
- * reason. An upgraded node has a new incarnation, and so is not affected. Thread-safe.
+ * The peers whose release was found to be too old only after a successful handshake. Their later handshakes are refused, so
+ * that these peers back off and report the reason. An upgraded node has a new incarnation, and so is not affected. Thread-safe.
  */
 final class RefusedPeers {
     private static final int PEERS_MAX = 1024;
 
-    /** Earliest first. */
+    /** The reason for refusing each peer. When the map is full, the oldest entry is evicted. */
     private final Map<NodeId, String> reasons = new BoundedMap<>(PEERS_MAX);
 
     synchronized void add(NodeId peer, String reason) {

@@ -3,7 +3,7 @@ package dev.banyan.overlay.net.link;
 /**
  * Sizes the send queue of a bulk link. The queue holds the bytes that the link delivers in the time
  * {@code banyan.link.ahead}, which keeps the network busy while this process waits for a CPU. A longer queue would
- * delay control frames, and would tie chunks to this link that another link could send sooner. Performs no I/O; not
+ * delay control frames, and would hold chunks that another link could send sooner. Performs no I/O; not
  * thread-safe.
  */
 final class SendAhead {
@@ -20,8 +20,8 @@ final class SendAhead {
     private final long aheadNanos;
     private final long quickBytes;
     private long limitBytes = BYTES_MIN;
-    private long beginNanos;
-    private long beginBytes;
+    private long windowStartNanos;
+    private long windowStartBytes;
 
     /**
      * Creates a limit that starts at {@link #BYTES_MIN}.
@@ -33,10 +33,10 @@ final class SendAhead {
     SendAhead(long aheadNanos, long quickBytes, long nowNanos) {
         this.aheadNanos = aheadNanos;
         this.quickBytes = quickBytes;
-        this.beginNanos = nowNanos;
+        this.windowStartNanos = nowNanos;
     }
 
-    /** Raises the limit to {@code quickBytes} until the first window has been measured. For a link that is probably fast. */
+    /** Raises the limit to {@code quickBytes} until the first window has been measured. Use for a link that is probably fast. */
     void startQuickly() {
         limitBytes = Math.max(BYTES_MIN, quickBytes);
     }
@@ -47,14 +47,14 @@ final class SendAhead {
 
     /** Reports the total bytes that the peer has acknowledged. */
     void acked(long nowNanos, long totalBytes) {
-        long nanos = nowNanos - beginNanos;
-        long wanted = (long) ((double) (totalBytes - beginBytes) * aheadNanos / Math.max(nanos, WINDOW_NANOS));
+        long nanos = nowNanos - windowStartNanos;
+        long wanted = (long) ((double) (totalBytes - windowStartBytes) * aheadNanos / Math.max(nanos, WINDOW_NANOS));
         if (nanos >= WINDOW_NANOS) {
             if (nanos < PAUSE_NANOS) {
                 limitBytes = Math.max(BYTES_MIN, Math.min(wanted, Math.min(BYTES_MAX, 2 * limitBytes)));
             }
-            beginNanos = nowNanos;
-            beginBytes = totalBytes;
+            windowStartNanos = nowNanos;
+            windowStartBytes = totalBytes;
         }
         limitBytes = Math.max(limitBytes, Math.min(wanted, quickBytes));
     }

@@ -9,10 +9,10 @@ import java.io.IOException;
 import java.net.ConnectException;
 import java.net.NoRouteToHostException;
 
-/** Classifies socket errors, by number where available, because their messages depend on the system's locale. */
+/** Classifies socket errors, by error number where available, because their messages depend on the system's locale. */
 final class SocketErrors {
     /** The text that Netty's native transport puts between the name of the system call and the system's message. */
-    private static final String NATIVE = "(..) failed";
+    private static final String NATIVE_ERROR_MARKER = "(..) failed";
 
     private SocketErrors() {}
 
@@ -39,7 +39,7 @@ final class SocketErrors {
         String text = String.valueOf(cause.getMessage());
         // Netty throws ConnectException for almost all errors, such as exhausted local ports, and exposes the error
         // number only in the message.
-        return !text.contains(NATIVE)
+        return !text.contains(NATIVE_ERROR_MARKER)
                 || text.contains(Errors.newIOException("", Errors.ERROR_ECONNREFUSED_NEGATIVE)
                         .getMessage());
     }

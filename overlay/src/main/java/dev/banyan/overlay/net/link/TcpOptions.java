@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Linux's TCP socket options. They have no effect without epoll, on a closed socket, or if the kernel refuses them. */
+/** Reads and sets Linux's TCP socket options. The setters do nothing without epoll, on a closed socket, or if the kernel refuses. */
 final class TcpOptions {
     private static final Logger LOG = LoggerFactory.getLogger(TcpOptions.class);
     private static final int SOL_SOCKET = 1;

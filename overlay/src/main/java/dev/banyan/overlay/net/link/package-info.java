@@ -1,6 +1,6 @@
 /**
  * The transport between two nodes: framing, the handshake, failure detection, and resource limits that protect a node
- * from its peers. The types and payloads of higher layers are opaque here. This package does not choose peers, access
+ * from its peers. The frame types and payloads of higher layers are opaque here. This package does not choose peers, access
  * the disk or use actors.
  *
  * <p>Every callback of a link runs on that link's event loop. Nothing here blocks or locks on the data path.
@@ -14,7 +14,7 @@
  *   <dt>Bulk link <dd>A link that carries the chunks of one file transfer. Only bulk links are rate-limited.
  *   <dt>Mail link <dd>A link that carries control messages to and from an edge node, which is not a member of the Pekko
  *       cluster and has no actor remoting.
- *   <dt>Data frame, control frame <dd>A data frame carries a chunk or bytes of a live stream; a control frame, a
+ *   <dt>Data frame, control frame <dd>A data frame carries a chunk or bytes of a live stream. A control frame carries a
  *       protocol message.
  *   <dt>Dial-back <dd>A mail link that only tests whether a joining node is reachable or behind NAT.
  *   <dt>Enrolment <dd>A request for a certificate, by a machine that has none, on the port that accepts links.

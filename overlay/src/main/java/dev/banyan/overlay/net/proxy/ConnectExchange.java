@@ -9,9 +9,12 @@ import java.util.Base64;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** One CONNECT request and its response (RFC 9110, 9.3.6). Performs no I/O, and quotes nothing of the response but its status. Not thread-safe. */
+/**
+ * One CONNECT request and its response (RFC 9110, 9.3.6). Error messages quote only the response's status code. Performs no
+ * I/O; not thread-safe.
+ */
 public final class ConnectExchange {
-    /** The limit of the response headers, including those of interim responses. */
+    /** The maximum total size of the response headers, including those of interim responses. */
     static final int RESPONSE_BYTES_MAX = 16 << 10;
 
     private static final String VERSION = "HTTP/1.";
@@ -43,12 +46,12 @@ public final class ConnectExchange {
         return host(target) + ":" + target.getPort();
     }
 
-    /** The proxy that is asked. */
+    /** The proxy to which the request is sent. */
     public HttpProxy proxy() {
         return proxy;
     }
 
-    /** The request, which contains the credentials. */
+    /** Encodes the request. The result contains the proxy's user name and password, if any. */
     public byte[] request() {
         String login = proxy.url()
                 .credentials()
@@ -135,7 +138,7 @@ public final class ConnectExchange {
         return new ProxyException(proxy, problem + "; check that this is the port of an HTTP proxy", false);
     }
 
-    /** The failure for a response that is not complete within the timeout. */
+    /** Returns the exception for a response that is not complete within the timeout. */
     public ProxyException timedOut(Duration timeout) {
         return new ProxyException(
                 proxy,
@@ -144,7 +147,7 @@ public final class ConnectExchange {
                 false);
     }
 
-    /** The failure for a connection that ends before the response is complete. */
+    /** Returns the exception for a connection that ends before the response is complete. */
     public ProxyException closed() {
         return new ProxyException(
                 proxy,

@@ -10,14 +10,14 @@ import java.util.regex.Pattern;
 
 /**
  * A list of hosts in the syntax of {@code no_proxy}: a domain with its subdomains ({@code example.com}, {@code .example.com} or
- * {@code *.example.com}), an IP address, a CIDR block, or {@code *} for all. A domain or address can have a port. Blocks match only hosts
- * that the URL gives as an address.
+ * {@code *.example.com}), an IP address, a CIDR block, or {@code *} for all. A domain or address can have a port. Names are not
+ * resolved, so a CIDR block matches only URLs that contain an IP address.
  */
 public record HostPatterns(List<String> patterns) {
     private static final Pattern WITH_PORT = Pattern.compile("(?<host>\\[.*]|[^:]*):(?<port>\\d{1,5})");
     private static final Pattern BLOCK = Pattern.compile("(?<address>[^/]+)(?:/(?<bits>\\d{1,3}))?");
 
-    /** Entries may themselves be lists, separated by commas or spaces. */
+    /** Splits each entry at commas and white space, and converts the patterns to lower case. */
     public HostPatterns {
         patterns = patterns.stream()
                 .flatMap(Pattern.compile("[\\s,]+")::splitAsStream)

@@ -14,7 +14,8 @@ public record HttpProxy(HttpUrl url) {
     /**
      * Parses {@code [http://][USER:PASSWORD@]HOST[:PORT]}. The default port is 80.
      *
-     * @throws IllegalArgumentException whose message follows the name of a setting, option or variable, and does not quote the text
+     * @throws IllegalArgumentException if the text is invalid. The message ("must be ...") is meant to follow the name of
+     *     a setting, option or variable. It does not quote the text, which may contain a password
      */
     public static HttpProxy parse(String text) {
         if (text.strip().matches("(?is)(https|socks\\w*)://.*")) {
@@ -24,7 +25,7 @@ public record HttpProxy(HttpUrl url) {
         try {
             return new HttpProxy(ProxyUrls.parse(text.strip()));
         } catch (IllegalArgumentException e) {
-            // Without the cause, because in a malformed URL any part may be the password.
+            // The cause is omitted because it may quote the URL, and in a malformed URL any part may be the password.
             throw new IllegalArgumentException(
                     "must be a proxy URL such as \"http://proxy:3128\" or \"http://USER:PASSWORD@proxy:3128\"");
         }
@@ -38,7 +39,7 @@ public record HttpProxy(HttpUrl url) {
                 : new InetSocketAddress(literal, url.port());
     }
 
-    /** The URL for {@link #parse}, including the password. */
+    /** The URL including the password, in a form that {@link #parse} accepts. */
     public String secretUrl() {
         return "http://" + (url.userInfo().isEmpty() ? "" : url.userInfo() + "@") + url.host() + ":" + url.port();
     }

@@ -2,7 +2,7 @@ package dev.banyan.overlay.net.proxy;
 
 import java.io.IOException;
 
-/** A proxy has not opened a tunnel. The message names the proxy and the next step, and contains no password. */
+/** A proxy failed to open a tunnel. The message names the proxy, advises the operator, and contains no password. */
 public final class ProxyException extends IOException {
     private static final long serialVersionUID = 1;
 
@@ -13,7 +13,7 @@ public final class ProxyException extends IOException {
         this.permanent = permanent;
     }
 
-    /** There is no connection to the proxy itself. */
+    /** Returns the exception for a failure to connect to the proxy itself. */
     public static ProxyException unreachable(HttpProxy proxy, String reason) {
         return new ProxyException(
                 proxy, "cannot be reached (" + reason + "); check its address and that it is running", false);

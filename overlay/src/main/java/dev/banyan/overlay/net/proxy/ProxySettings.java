@@ -12,7 +12,7 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * The proxy for connections to other nodes and to the issuer: {@code banyan.link.proxy} and
+ * The proxy for connections to other nodes and to the certificate issuer: {@code banyan.link.proxy} and
  * {@code banyan.link.no-proxy}.
  *
  * @param proxy empty if all connections are direct
@@ -35,7 +35,7 @@ public record ProxySettings(Optional<HttpProxy> proxy, HostPatterns noProxy) {
         }
     }
 
-    /** Whether the section {@code banyan.link} names a proxy, or explicitly none. */
+    /** Whether the section {@code banyan.link} sets {@code proxy}, either to a URL or to {@code none}. */
     public static boolean isConfigured(Section link) {
         return link.has("proxy") && !link.optionalText("proxy").isBlank();
     }
@@ -51,12 +51,12 @@ public record ProxySettings(Optional<HttpProxy> proxy, HostPatterns noProxy) {
                 : new ProxySettings(Optional.of(HttpProxy.parse(url)), new HostPatterns(noProxy));
     }
 
-    /** The proxy for a target; empty for a direct connection. Resolves no name. Any thread. */
+    /** The proxy for a target; empty for a direct connection. Performs no DNS lookup. Thread-safe. */
     public Optional<HttpProxy> proxyFor(InetSocketAddress target) {
         return proxy.isEmpty() ? proxy : proxyFor(target, target.isUnresolved() ? List.of() : localSubnets());
     }
 
-    /** @param subnets CIDR blocks that are reached directly, because the machines of a branch relay to each other on their LAN */
+    /** @param subnets CIDR blocks that bypass the proxy, so that machines on the same LAN can relay to each other */
     Optional<HttpProxy> proxyFor(InetSocketAddress target, List<String> subnets) {
         HttpUrl url = url(target);
         return noProxy.matches(url) || new HostPatterns(subnets).matches(url) ? Optional.empty() : proxy;
@@ -67,7 +67,7 @@ public record ProxySettings(Optional<HttpProxy> proxy, HostPatterns noProxy) {
         return new HttpUrl("http", "", host, target.getPort(), "/", Optional.empty());
     }
 
-    /** Read for each connection, because a machine may move to another network. */
+    /** Returns this machine's subnets as CIDR blocks. Not cached, because a machine may move to another network. */
     private static List<String> localSubnets() {
         List<String> subnets = new ArrayList<>();
         try {
@@ -82,7 +82,7 @@ public record ProxySettings(Optional<HttpProxy> proxy, HostPatterns noProxy) {
             }
             return subnets;
         } catch (SocketException e) {
-            // An interface has just disappeared. The next connection reads them again.
+            // An interface has just disappeared. The next connection lists the interfaces again.
             return subnets;
         }
     }

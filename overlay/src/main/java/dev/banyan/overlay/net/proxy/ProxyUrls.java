@@ -37,7 +37,7 @@ public final class ProxyUrls {
         return HttpUrl.parse(url.substring(0, start) + login + url.substring(end));
     }
 
-    /** The first value that is not blank of a lower-case environment variable and its upper-case spelling. */
+    /** Returns the environment variable with this lower-case name or, if that is unset or blank, with the upper-case name. */
     public static Optional<String> variable(Map<String, String> environment, String name) {
         return Stream.of(name, name.toUpperCase(Locale.ROOT))
                 .map(spelling -> environment.getOrDefault(spelling, "").strip())

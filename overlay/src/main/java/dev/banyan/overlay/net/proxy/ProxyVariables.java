@@ -12,13 +12,13 @@ public final class ProxyVariables {
     private static final List<String> NAMES =
             List.of("https_proxy", "HTTPS_PROXY", "all_proxy", "ALL_PROXY", "http_proxy");
 
-    /** A machine-wide proxy cannot reach this machine's loopback interface. */
+    /** The targets that never use a proxy, because a proxy on another machine cannot reach this machine's loopback interface. */
     private static final HostPatterns LOOPBACK = new HostPatterns(List.of("localhost", "127.0.0.0/8", "::1"));
 
     private ProxyVariables() {}
 
     /**
-     * Returns the distinct proxies through which one of the targets would be reached, in order of precedence.
+     * Returns the distinct proxies that apply to at least one of the targets, in order of precedence.
      *
      * @param noProxy patterns in addition to those of {@code no_proxy}
      * @param skipped receives a message for each variable that names no HTTP proxy

@@ -8,9 +8,9 @@ public sealed interface Destination {
     record Member(String name) implements Destination {}
 
     /**
-     * The sender of a received packet, for as long as no link between the two is replaced.
+     * The route back to the sender of a received packet. It is valid until one of its links closes.
      *
-     * @param links at each hop, the number that the sending node has given to the link
+     * @param links one link number per hop, as assigned by the node that forwards the packet on that hop
      */
     record Path(List<Integer> links) implements Destination {
         public Path {

@@ -10,22 +10,22 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The content of one frame. See {@code protocol.md} for the format.
+ * A routed packet, which fills one frame. See {@code protocol.md} for the format.
  *
- * @param to the recipient of a packet that is routed by the roster
- * @param ahead the remaining links of any other packet
- * @param back the links that lead to its sender
+ * @param to the recipient of a {@link #TO_MEMBER} packet; null for other kinds
+ * @param ahead the links still to be followed, if the packet follows a recorded path
+ * @param back the links that lead back to the packet's sender
  */
 @SuppressWarnings("ArrayRecordComponent") // Never compared.
 record Packet(int kind, boolean bulk, @Nullable NodeId to, List<Integer> ahead, List<Integer> back, byte[] payload) {
-    /** The first frame on a link. Nodes of 0.3.0 route no packets to a neighbour that begins with another. */
+    /** The first frame on a link. Nodes of 0.3.0 route no packets to a neighbour whose first frame is not this greeting. */
     static final int HELLO = 0;
 
     static final int TO_MEMBER = 1;
     static final int ALONG_PATH = 2;
     static final int NOT_FOUND = 3;
 
-    /** A flag in the kind of a low-priority packet, which other packets overtake. */
+    /** The bit of the encoded {@code kind} that marks a low-priority packet, which other packets may overtake. */
     static final int BULK = 0x40;
 
     /** The hop limit, which ends routing loops. */

@@ -2,7 +2,7 @@ package dev.banyan.overlay.net.route;
 
 /** Receives the packets for this member. Called on the group's event loop; must not block. */
 public interface PacketListener {
-    /** The number of bytes of an undeliverable payload that are returned. */
+    /** The maximum number of leading bytes of an undeliverable payload that are returned to the sender. */
     int RETURNED_BYTES = 32;
 
     /** A packet has arrived. */

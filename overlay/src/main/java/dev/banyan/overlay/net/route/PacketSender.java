@@ -1,14 +1,15 @@
 package dev.banyan.overlay.net.route;
 
-/** Sends packets to other members. Any thread. */
+/** Sends packets to other members. Thread-safe. */
 public interface PacketSender {
     /**
-     * Sends a packet, or drops it.
+     * Sends a packet on a best-effort basis: the packet may be dropped without notice.
      *
-     * @param bulk whether other packets overtake it on a full link; otherwise, packets on one path keep their order
+     * @param bulk whether the packet has low priority, so that other packets overtake it on a full link. Packets with
+     *     the same priority and path keep their order
      */
     void send(Destination to, byte[] payload, boolean bulk);
 
-    /** The longest payload. At least 2 KiB. */
+    /** The maximum payload size in bytes; at least 2 KiB. */
     int payloadBytesMax();
 }

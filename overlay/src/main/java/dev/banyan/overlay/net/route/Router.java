@@ -11,14 +11,14 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Forwards packets on one member. A packet to a member climbs the tree until a roster has that member, and then descends. It records its links, so
- * a reply needs no roster. On the group's event loop only.
+ * Forwards packets on one member. A packet to a member climbs the tree until it reaches a node whose subtree contains
+ * that member, and then descends. The packet records the links that it crosses, so a reply can retrace them. On the group's event loop only.
  */
 public final class Router {
-    /** The limit of the packets that wait for one link. Beyond it, new ones are dropped. */
+    /** The maximum total size of the packets queued for one link. Further packets are dropped. */
     static final int QUEUED_BYTES_MAX = 16 << 20;
 
-    /** The bytes that are written whenever a link has drained, before live streams fill it again. */
+    /** The queued bytes to write whenever a link becomes writable, before live streams can fill the link again. */
     private static final int TURN_BYTES = 32 << 10;
 
     /** This member's view of the tree. */
@@ -34,7 +34,7 @@ public final class Router {
 
     /** An open tree link. */
     public interface Wire {
-        /** Whether the link has room. After false, the host calls {@link Router#drained} when it has room again. */
+        /** Whether the link has room. If not, the link's owner must call {@link Router#drained} once there is room again. */
         boolean isWritable();
 
         /** Writes a frame, whether or not the link has room. */
@@ -45,7 +45,7 @@ public final class Router {
 
         final NodeId peer;
         final Wire wire;
-        /** These go first, so that an acknowledgement does not wait behind the replay of a subtree. */
+        /** Sent before {@link #bulk}, so that an acknowledgement does not wait behind stored messages replayed to a subtree. */
         final ArrayDeque<byte[]> urgent = new ArrayDeque<>(0);
 
         final ArrayDeque<byte[]> bulk = new ArrayDeque<>(0);
@@ -129,17 +129,17 @@ public final class Router {
         }
     }
 
-    /** Sends a packet of this member. */
+    /** Sends a packet that originates at this member. */
     public void send(Destination destination, byte[] payload, boolean bulk) {
         if (destination instanceof Destination.Path path) {
-            follow(new Packet(Packet.ALONG_PATH, bulk, null, path.links(), List.of(), payload));
+            followPath(new Packet(Packet.ALONG_PATH, bulk, null, path.links(), List.of(), payload));
         } else if (destination instanceof Destination.Member member) {
             NodeId to = tree.member(member.name()).orElse(null);
             Packet packet = new Packet(Packet.TO_MEMBER, bulk, to, List.of(), List.of(), payload);
             if (to == null) {
                 returnToSender(packet);
             } else {
-                search(packet, to, null);
+                routeToMember(packet, to, null);
             }
         }
     }
@@ -147,8 +147,8 @@ public final class Router {
     /**
      * Delivers or forwards a frame.
      *
-     * @return whether this version knows its kind
-     * @throws IOException if it is malformed
+     * @return false if this release does not know the kind of packet
+     * @throws IOException if the frame is malformed
      */
     public boolean received(int link, byte[] frame) throws IOException {
         if (frame.length > 0 && (Byte.toUnsignedInt(frame[0]) & ~Packet.BULK) > Packet.NOT_FOUND) {
@@ -163,14 +163,14 @@ public final class Router {
         if (packet.kind() == Packet.HELLO) {
             from.greeted = true;
         } else if (to != null) {
-            search(packet, to, from);
+            routeToMember(packet, to, from);
         } else {
-            follow(packet);
+            followPath(packet);
         }
         return true;
     }
 
-    private void search(Packet packet, NodeId to, @Nullable Neighbour from) {
+    private void routeToMember(Packet packet, NodeId to, @Nullable Neighbour from) {
         if (to.equals(self)) {
             listener.received(new Destination.Path(packet.back()), packet.payload());
             return;
@@ -180,7 +180,8 @@ public final class Router {
             next = neighbour(tree.childTowards(to));
         }
         if (next == null || next == from) {
-            // A roster keeps a member that has moved away for a while.
+            // Try the parent even if the packet came from the child that lists the member: that child's roster may be
+            // stale.
             next = neighbour(tree.parent());
         }
         if (next == null || next == from || !next.greeted) {
@@ -201,10 +202,10 @@ public final class Router {
 
     private void returnToSender(Packet packet) {
         byte[] head = Arrays.copyOf(packet.payload(), Math.min(packet.payload().length, PacketListener.RETURNED_BYTES));
-        follow(new Packet(Packet.NOT_FOUND, false, null, packet.back(), List.of(), head));
+        followPath(new Packet(Packet.NOT_FOUND, false, null, packet.back(), List.of(), head));
     }
 
-    private void follow(Packet packet) {
+    private void followPath(Packet packet) {
         List<Integer> ahead = packet.ahead();
         if (!ahead.isEmpty()) {
             Neighbour next = neighbours.get(ahead.get(0));

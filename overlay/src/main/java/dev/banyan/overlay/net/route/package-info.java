@@ -1,7 +1,7 @@
 /**
  * Packets from one member to another, relayed over tree links. Delivery is at most once, and relays keep no state about a sender.
  *
- * <p>Must not be here: retransmission and flow control, which belong to the ends, and the meaning of a payload.
+ * <p>Retransmission, flow control and the meaning of a payload are left to the sender and the recipient.
  */
 @NullMarked
 package dev.banyan.overlay.net.route;

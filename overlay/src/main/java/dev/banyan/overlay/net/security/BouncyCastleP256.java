@@ -20,7 +20,10 @@ import org.bouncycastle.crypto.params.ParametersWithRandom;
 import org.bouncycastle.crypto.signers.ECDSASigner;
 import org.bouncycastle.crypto.signers.StandardDSAEncoding;
 
-/** ECDSA with Bouncy Castle's lightweight API, which needs no security provider. No other class of the library may refer to that optional dependency. */
+/**
+ * ECDSA with Bouncy Castle's lightweight API, which needs no security provider. Bouncy Castle is an optional dependency, so no
+ * other class of the Banyan library may refer to it.
+ */
 final class BouncyCastleP256 implements FastEcdsa.Curve {
     private static final int SIGNATURE_BYTES_MAX = 72;
 
@@ -28,7 +31,7 @@ final class BouncyCastleP256 implements FastEcdsa.Curve {
     private final ECDomainParameters domain;
     private final SecureRandom random = new SecureRandom();
 
-    /** A key holds the multiples that its first verification has computed. */
+    /** Keys are cached because the first verification with a key precomputes multiples of its point, which later ones reuse. */
     private final BoundedCache<ECPoint, ECPublicKeyParameters> publicKeys = new BoundedCache<>();
 
     private BouncyCastleP256(ECParameterSpec specification) {
@@ -37,7 +40,7 @@ final class BouncyCastleP256 implements FastEcdsa.Curve {
         this.domain = new ECDomainParameters(curve.getCurve(), curve.getG(), curve.getN(), curve.getH());
     }
 
-    /** Returns an instance that has signed and verified once, because an application may supply any version of the library. */
+    /** Creates an instance and runs a self-test on it, because an application may supply any version of Bouncy Castle. */
     static FastEcdsa.Curve tested() {
         KeyPair keys = Certificates.newKeys();
         ECPublicKey key = (ECPublicKey) keys.getPublic();
@@ -72,7 +75,7 @@ final class BouncyCastleP256 implements FastEcdsa.Curve {
 
     @Override
     public boolean verifies(ECPublicKey key, byte[] statement, byte[] signature) {
-        // The parser is recursive, so the length also bounds its depth.
+        // The ASN.1 parser is recursive, so limiting the length also prevents a stack overflow.
         if (signature.length > SIGNATURE_BYTES_MAX) {
             return false;
         }

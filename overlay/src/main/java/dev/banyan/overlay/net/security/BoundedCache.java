@@ -9,8 +9,8 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Function;
 
 /**
- * Caches values that are computed from the certificates of members. It evicts at random, because members are verified
- * in turn, and a larger group would then never hit a cache that evicts the oldest entry. Thread-safe.
+ * Caches values that are computed from the certificates of members. Eviction is random, because members are verified
+ * in rotation: if the oldest entry were evicted, a group with more members than the cache holds would never get a hit. Thread-safe.
  */
 final class BoundedCache<K, V> {
     static final int ENTRIES_MAX = 8192;

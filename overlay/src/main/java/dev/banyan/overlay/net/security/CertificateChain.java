@@ -10,7 +10,7 @@ import java.util.Optional;
 
 /** Sorts the certificates of a file, which may be in any order, into the order in which TLS presents them. */
 public final class CertificateChain {
-    private static final byte[] PROOF = {1, 2, 3, 4, 5, 6, 7, 8};
+    private static final byte[] TEST_MESSAGE = {1, 2, 3, 4, 5, 6, 7, 8};
 
     private CertificateChain() {}
 
@@ -37,7 +37,7 @@ public final class CertificateChain {
     }
 
     /**
-     * Whether the CA signed the certificate. Its name is no proof, because a CA may keep that when it changes its key.
+     * Whether the CA signed the certificate. A matching issuer name is no proof, because a CA may keep its name for a new key.
      */
     public static boolean hasIssued(X509Certificate authority, X509Certificate certificate) {
         if (!authority.getSubjectX500Principal().equals(certificate.getIssuerX500Principal())) {
@@ -62,7 +62,7 @@ public final class CertificateChain {
 
     private static boolean matches(PrivateKey key, X509Certificate certificate) {
         try {
-            return Signer.verifies(certificate.getPublicKey(), PROOF, Signer.sign(key, PROOF));
+            return Signer.verifies(certificate.getPublicKey(), TEST_MESSAGE, Signer.sign(key, TEST_MESSAGE));
         } catch (IllegalStateException e) {
             return false; // a key that cannot sign
         }

@@ -15,7 +15,7 @@ import javax.naming.ldap.Rdn;
 import javax.net.ssl.SSLSession;
 
 /**
- * The node names that a certificate proves: its DNS alternative names, or its common name if it has none (RFC 6125,
+ * The node names that a certificate proves: its DNS alternative names or, without those, its common name (RFC 6125,
  * 6.4.4). Wildcards are not expanded. Comparisons ignore case and a trailing dot, because CAs rewrite names in these
  * ways (RFC 5280, 7.2).
  */

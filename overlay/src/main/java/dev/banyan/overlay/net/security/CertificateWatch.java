@@ -27,11 +27,11 @@ public final class CertificateWatch {
     private Section security;
     private SecuritySettings.Files files;
     /** The stamps of the files when they were last read. */
-    private FileStamps read;
+    private FileStamps lastRead;
     /** The stamps of the files at the last {@link #look}. */
-    private FileStamps seen;
+    private FileStamps lastSeen;
 
-    private @Nullable Instant warned;
+    private @Nullable Instant lastWarnedAt;
     private volatile Optional<String> obstacle = Optional.empty();
 
     /**
@@ -44,14 +44,14 @@ public final class CertificateWatch {
         this.clock = clock;
         this.security = security;
         this.files = SecuritySettings.from(security).credentials().orElseThrow();
-        this.read = tls.stamps();
-        this.seen = read;
+        this.lastRead = tls.stamps();
+        this.lastSeen = lastRead;
     }
 
-    /** Reloads changed files once they are the same in two successive calls, because they may be copied one by one. */
+    /** Polls the files. Reloads changed files only once two successive calls find them equal, because they may be copied one by one. */
     public synchronized void look() {
         FileStamps now = FileStamps.of(files);
-        if (!now.equals(read) && now.equals(seen)) {
+        if (!now.equals(lastRead) && now.equals(lastSeen)) {
             try {
                 use(security);
             } catch (ConfigException e) {
@@ -63,7 +63,7 @@ public final class CertificateWatch {
                         e.getMessage());
             }
         }
-        seen = now;
+        lastSeen = now;
         warnOfExpiry();
     }
 
@@ -81,16 +81,16 @@ public final class CertificateWatch {
             tls.replace(VerifiedTls.of(settings, parsed, named, node));
         } catch (ConfigException e) {
             if (named.equals(files)) {
-                read = stamps; // so that each fault is logged once
+                lastRead = stamps; // so that each fault is logged once
                 obstacle = Optional.of(String.valueOf(e.getMessage()));
             }
             throw e;
         }
         security = settings;
         files = named;
-        read = tls.stamps();
+        lastRead = tls.stamps();
         obstacle = Optional.empty();
-        warned = null;
+        lastWarnedAt = null;
         LOG.info(
                 "node {} loaded its certificates, valid until {}; new connections use them",
                 node,
@@ -112,10 +112,10 @@ public final class CertificateWatch {
     private void warnOfExpiry() {
         Instant now = clock.instant();
         Expiry expiry = tls.expiry();
-        if (!expiry.isNear(now) || (warned != null && now.isBefore(warned.plus(WARN_EVERY)))) {
+        if (!expiry.isNear(now) || (lastWarnedAt != null && now.isBefore(lastWarnedAt.plus(WARN_EVERY)))) {
             return;
         }
-        warned = now;
+        lastWarnedAt = now;
         if (expiry.at().isAfter(now)) {
             LOG.warn(
                     "node {}: the certificate of {} expires in {} days, at {}; renew it",

@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads the facts that Banyan needs from certificates. */
 public final class Certificates {
-    /** The organizational unit in the subject of an edge node's certificate. A certificate without it is valid for both roles. */
+    /** The organizational unit in the subject of an edge node's certificate. Without it, a certificate also suits a core node. */
     public static final String EDGE_UNIT = "banyan-edge";
 
     /** Larger certificates are parsed each time, so that a peer cannot fill the heap with them. */
@@ -46,7 +46,7 @@ public final class Certificates {
 
     private static final String ECDSA_WITH_SHA256 = "1.2.840.10045.4.3.2";
 
-    /** Key usage, alternative names, basic constraints and extended key usage, none of which restricts the path of a node's certificate. */
+    /** Key usage, alternative names, basic constraints and extended key usage. In a node's certificate, none affects path validation. */
     private static final Set<String> PLAIN_EXTENSIONS = Set.of("2.5.29.15", "2.5.29.17", "2.5.29.19", "2.5.29.37");
 
     private static final BoundedCache<ByteBuffer, X509Certificate> PARSED = new BoundedCache<>();
@@ -108,7 +108,7 @@ public final class Certificates {
             return (X509Certificate)
                     CertificateFactory.getInstance("X.509").generateCertificate(new ByteArrayInputStream(der));
         } catch (CertificateException | RuntimeException e) {
-            // The parser's message may quote the input.
+            // Use a fixed message, because the parser's message may quote the untrusted input.
             throw new IllegalArgumentException("malformed certificate", e);
         }
     }
@@ -131,11 +131,11 @@ public final class Certificates {
      */
     public static boolean isAnchored(List<X509Certificate> chain, List<X509Certificate> trusted) {
         X509Certificate own = chain.get(0);
-        if (trusted.contains(own) || trusted.stream().anyMatch(ca -> isPlainlyIssued(own, ca))) {
+        if (trusted.contains(own) || trusted.stream().anyMatch(ca -> isDirectlyIssued(own, ca))) {
             return true;
         }
         Instant end = own.getNotAfter().toInstant();
-        Instant allValid = chain.stream()
+        Instant validationTime = chain.stream()
                 .map(certificate -> certificate.getNotBefore().toInstant())
                 .filter(start -> !start.isAfter(end))
                 .max(Comparator.naturalOrder())
@@ -146,7 +146,7 @@ public final class Certificates {
             PKIXBuilderParameters parameters = new PKIXBuilderParameters(
                     trusted.stream().map(ca -> new TrustAnchor(ca, null)).collect(Collectors.toSet()), target);
             parameters.setRevocationEnabled(false);
-            parameters.setDate(Date.from(allValid));
+            parameters.setDate(Date.from(validationTime));
             parameters.addCertStore(CertStore.getInstance("Collection", new CollectionCertStoreParameters(chain)));
             CertPathBuilder.getInstance("PKIX").build(parameters);
             return true;
@@ -155,8 +155,8 @@ public final class Certificates {
         }
     }
 
-    /** Recognises the usual certificate, whose path needs no check but its signature. The JDK's path builder takes ten times as long. */
-    private static boolean isPlainlyIssued(X509Certificate own, X509Certificate authority) {
+    /** A fast path for a typical P-256 certificate issued directly by the CA. The JDK's path builder takes ten times as long. */
+    private static boolean isDirectlyIssued(X509Certificate own, X509Certificate authority) {
         Set<String> critical = own.getCriticalExtensionOIDs();
         try {
             return own.getSigAlgOID().equals(ECDSA_WITH_SHA256)
@@ -173,7 +173,7 @@ public final class Certificates {
     }
 
     /**
-     * Returns the JDK's path validation for these trust anchors.
+     * Returns a trust manager of the JDK that trusts these anchors.
      *
      * @param anchors null for the CAs of the JVM
      */

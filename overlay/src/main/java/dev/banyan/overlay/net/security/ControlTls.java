@@ -9,7 +9,7 @@ import javax.net.ssl.SSLSession;
 import org.apache.pekko.remote.artery.tcp.SSLEngineProvider;
 import scala.Option;
 
-/** TLS of the control channel, which accepts any valid certificate of a core node. Unlike links, it does not bind messages to a name. */
+/** TLS of the control channel, which accepts any valid certificate of a core node. Unlike links, it does not check the peer's name. */
 final class ControlTls implements SSLEngineProvider {
     private final Supplier<TlsContexts> contexts;
 
@@ -21,8 +21,8 @@ final class ControlTls implements SSLEngineProvider {
     }
 
     /**
-     * Returns the interface type. If the caller converted to it, verifying the caller would load a class of Pekko
-     * Remote on edge nodes.
+     * Creates the provider. The return type is the interface, because an upcast in the calling class would make the JVM's
+     * bytecode verifier load Pekko Remote, even on edge nodes.
      *
      * @param contexts supplies the JDK's contexts; called for each connection, since certificates are replaced while
      *     the node runs

@@ -23,8 +23,9 @@ import org.jspecify.annotations.Nullable;
 /** A node's key, certificate chain and trusted CAs, as read from its files. */
 final class Credentials {
     /**
-     * The key passes through a key store in memory, which has an empty password and is never written. PKCS #12 would spend 40,000
-     * iterations of PBKDF2 on it at each start and reload. A JVM with another default, such as one in FIPS mode, keeps that.
+     * The type of the in-memory key store that passes the key to TLS. The store has an empty password and is never written. JKS
+     * replaces PKCS #12, which would spend 40,000 iterations of PBKDF2 on the key at each start and reload. If the JVM has another
+     * default type, as in FIPS mode, that type is used.
      */
     static final String KEY_STORE_TYPE = KeyStore.getDefaultType().equalsIgnoreCase("pkcs12")
                     && Security.getAlgorithms("KeyStore").contains("JKS")
@@ -51,7 +52,7 @@ final class Credentials {
         this.trusted = trusted.toArray(X509Certificate[]::new);
     }
 
-    /** @throws ConfigException naming the file that is missing or wrong; it counts as unavailable, since an agent may be writing it */
+    /** @throws ConfigException if a file is missing or invalid; marked as possibly temporary, since the file may be mid-renewal */
     static Credentials read(Section security, SecuritySettings.Files files) {
         List<X509Certificate> own = certificates(security, "certificate", files.certificate());
         PrivateKey key = key(security, files.key(), own);
@@ -97,8 +98,8 @@ final class Credentials {
     }
 
     /**
-     * Whether BoringSSL can use these credentials. It neither signs with Ed25519 nor accepts it from a peer. A CA with
-     * such a key also rules it out, because its nodes usually have the same type of key.
+     * Whether BoringSSL can use these credentials. BoringSSL neither creates nor accepts Ed25519 signatures. A CA with
+     * an Ed25519 key also rules out BoringSSL, because the CA's nodes usually have the same type of key.
      */
     boolean suitOpenSsl() {
         return Stream.concat(Stream.of(chain), Stream.of(trusted))
@@ -122,7 +123,7 @@ final class Credentials {
         return provider == SslProvider.JDK ? jdkContexts() : nativeContexts(provider);
     }
 
-    /** Created on first use, because an edge node with the native library never needs them. They hold nothing to release. */
+    /** Creates the JDK's contexts on first use, because an edge node that uses OpenSSL never needs them. They need not be released. */
     synchronized TlsContexts jdkContexts() {
         if (jdkContexts == null) {
             try {

@@ -20,11 +20,11 @@ public record Expiry(String subject, Instant since, Instant at) {
     /** Renewal is due this long before the expiry. */
     private static final Duration NEAR = Duration.ofDays(30);
 
-    /** For short-lived certificates, which programs renew, renewal is due only in the last third of the validity. */
-    private static final int NEAR_PART = 3;
+    /** For short-lived certificates, which are renewed automatically, renewal is due only in the last third of the validity. */
+    private static final int NEAR_DIVISOR = 3;
 
     /**
-     * Returns the expiry, even if past, of the files that {@code banyan.security} names; empty if it names none.
+     * Returns the expiry, even if past, of the certificates that {@code banyan.security} configures; empty if there are none.
      *
      * @throws com.typesafe.config.ConfigException if the files cannot be read
      */
@@ -34,7 +34,10 @@ public record Expiry(String subject, Instant since, Instant at) {
                 .map(files -> Credentials.read(security, files).ends().first());
     }
 
-    /** A CA may have been renewed under its name and key. Then its latest trusted certificate counts, not a copy in the chain. */
+    /**
+     * Returns the expiries of the chain and of its trusted CA. A CA may have been renewed with the same name and key, so its
+     * trusted certificate with the latest expiry counts, not any copy in the chain.
+     */
     static NodeTls.Ends ends(List<X509Certificate> chain, List<X509Certificate> trusted) {
         Comparator<X509Certificate> byEnd = Comparator.comparing(X509Certificate::getNotAfter);
         for (int length = 1; ; length++) {
@@ -64,7 +67,7 @@ public record Expiry(String subject, Instant since, Instant at) {
 
     /** Whether renewal is due. */
     public boolean isNear(Instant now) {
-        Duration part = Duration.between(since, at).dividedBy(NEAR_PART);
+        Duration part = Duration.between(since, at).dividedBy(NEAR_DIVISOR);
         return now.isAfter(at.minus(part.compareTo(NEAR) < 0 ? part : NEAR));
     }
 }

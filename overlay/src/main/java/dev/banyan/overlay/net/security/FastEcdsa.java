@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Loads an implementation of SHA256withECDSA on P-256 that is ten times as fast as that of JDK 17, if Bouncy Castle is on the class path. Loading
- * its signed jar takes about half a second, so this happens in the background, and only in a process that signs or verifies often.
+ * Bouncy Castle's signed jar takes about half a second, so this happens in the background, and only in a process that signs or verifies often.
  */
 final class FastEcdsa {
     /** This many operations take the JDK about half as long as loading Bouncy Castle does. */
@@ -22,6 +22,7 @@ final class FastEcdsa {
 
     /** An implementation of ECDSA. Signatures are in DER, as the JDK's are. */
     interface Curve {
+        /** Whether the key is on this curve. */
         boolean contains(ECKey key);
 
         byte[] sign(ECPrivateKey key, byte[] statement);

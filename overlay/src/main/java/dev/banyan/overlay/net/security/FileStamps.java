@@ -13,10 +13,10 @@ import java.util.stream.Stream;
 /**
  * The metadata by which changes to files are detected without reading them. Symbolic links are followed.
  *
- * @param all one stamp per file; empty if its attributes cannot be read
+ * @param all one stamp per file; a stamp is empty if the file's attributes cannot be read
  */
 record FileStamps(List<Optional<Stamp>> all) {
-    private record Stamp(long modifiedNanos, long bytes, String file) {}
+    private record Stamp(long modifiedNanos, long bytes, String fileKey) {}
 
     static FileStamps of(SecuritySettings.Files files) {
         return new FileStamps(Stream.of(files.certificate(), files.key(), files.trusted())

@@ -17,7 +17,7 @@ public final class ForeignAuthority {
                 + " with 'banyan node reset' (in a container, empty the volume), and join with a token of the new issuer";
     }
 
-    /** A CA that was created again may have the name of the trusted one; then only the signature differs. */
+    /** Whether an untrusted CA caused the failure. An invalid signature counts, because a re-created CA may reuse a trusted CA's name. */
     static boolean isCauseOf(Throwable failure) {
         Throwable cause = failure;
         for (int depth = 0; cause != null && depth < CAUSES_MAX; depth++) {

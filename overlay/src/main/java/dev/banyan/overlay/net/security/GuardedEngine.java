@@ -9,8 +9,8 @@ import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSession;
 
 /**
- * An engine that fails instead of passing data to or from a peer that is no longer accepted. Artery offers no way to close a connection, and it
- * does not verify a resumed session in every case. Used by one thread at a time.
+ * An engine that fails instead of passing data to or from a peer that is no longer trusted. It is needed because Artery
+ * offers no way to close a connection, and does not verify a resumed session in every case. Used by one thread at a time.
  */
 final class GuardedEngine extends SSLEngine {
     private final SSLEngine engine;
@@ -28,7 +28,7 @@ final class GuardedEngine extends SSLEngine {
         SSLEngineResult result = engine.wrap(sources, offset, length, destination);
         if (result.bytesConsumed() > 0 && refusal().isPresent()) {
             destination.position(destination.position() - result.bytesProduced());
-            throw close();
+            throw closeAndCreateFailure();
         }
         return result;
     }
@@ -39,7 +39,7 @@ final class GuardedEngine extends SSLEngine {
         SSLEngineResult result = engine.unwrap(source, destinations, offset, length);
         if (result.bytesProduced() > 0 && refusal().isPresent()) {
             Stream.of(destinations).skip(offset).limit(length).forEach(ByteBuffer::clear);
-            throw close();
+            throw closeAndCreateFailure();
         }
         return result;
     }
@@ -54,7 +54,7 @@ final class GuardedEngine extends SSLEngine {
         return refusal;
     }
 
-    private SSLException close() {
+    private SSLException closeAndCreateFailure() {
         SSLException failure = new SSLException(refusal().orElse("the peer is no longer accepted"));
         engine.closeOutbound();
         return failure;

@@ -16,24 +16,24 @@ import javax.net.ssl.SSLException;
 import javax.net.ssl.TrustManager;
 
 /**
- * Creates contexts for the JDK's implementation of TLS. Netty's builder is not used, because it parses a sample key with Bouncy Castle if that is on
- * the class path, which loads 600 classes from signed jars.
+ * Creates contexts for the JDK's implementation of TLS. Netty's builder is not used, because it parses a sample key with
+ * Bouncy Castle whenever that library is on the class path, and so loads 600 classes from signed jars.
  */
 final class JdkTls {
     static final String PROTOCOL = "TLSv1.3";
 
-    /** The ciphers that CPUs have instructions for. */
+    /** The AES-GCM cipher suites, which CPUs accelerate in hardware. */
     private static final List<String> CIPHERS = List.of("TLS_AES_128_GCM_SHA256", "TLS_AES_256_GCM_SHA384");
 
     private JdkTls() {}
 
-    /** Both ends must present a certificate from one of the trusted CAs. Host names are not verified. */
+    /** Creates contexts in which both ends must present a certificate from one of the trusted CAs. Host names are not verified. */
     static TlsContexts mutual(Signer own, List<X509Certificate> trusted) throws SSLException {
         SSLContext context = context(own, trusted);
         return new TlsContexts(adapt(context, false, ClientAuth.REQUIRE), adapt(context, true, ClientAuth.NONE));
     }
 
-    /** Only the server presents a certificate. */
+    /** Creates a server context in which only the server presents a certificate. */
     static SslContext serverOnly(Signer own) throws SSLException {
         return adapt(context(own, List.of()), false, ClientAuth.NONE);
     }

@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Signs the messages that a node sends through relays, verifies those of other nodes, and counts rejections. A
- * signature covers the kind of the message, the cluster, the group and the author, so it is valid nowhere else. Signing
+ * signature covers the kind of the message, the cluster, the group and the author, so it cannot be replayed in another context. Signing
  * and verifying take up to 2 ms. Thread-safe.
  */
 public final class MessageSignatures {
@@ -40,7 +40,7 @@ public final class MessageSignatures {
 
     /** The result of a verification. */
     public enum Verdict {
-        /** The author has signed it. */
+        /** The author has signed the message. */
         VALID("its signature is valid"),
         /** The signature is malformed, is for other content, or is another node's. */
         FORGED("its signature is invalid; a member has forged or altered it"),
@@ -57,7 +57,7 @@ public final class MessageSignatures {
             this.reason = reason;
         }
 
-        /** The verdict as the end of a log line. */
+        /** The verdict as a clause for log messages. */
         public String reason() {
             return reason;
         }
@@ -79,7 +79,7 @@ public final class MessageSignatures {
         this.deployers = deployers;
     }
 
-    /** Returns the signatures of a node without certificates. */
+    /** Returns an instance for a node without certificates, which can neither sign nor verify. */
     public static MessageSignatures none() {
         return new MessageSignatures("", Optional.empty(), Optional.empty());
     }
@@ -89,7 +89,10 @@ public final class MessageSignatures {
         return tls.isPresent();
     }
 
-    /** The nodes whose signature authorizes a purge or a query for which no other nodes are listed; empty if these need no signature. */
+    /**
+     * The nodes whose signature authorizes a topic purge or a query, unless the topic or the responder has its own list of nodes.
+     * Empty if such requests need no signature.
+     */
     public Optional<NodeNames> deployers() {
         return deployers;
     }
@@ -109,7 +112,7 @@ public final class MessageSignatures {
         return verify(kind, group, author, content, proof, Instant.now());
     }
 
-    /** As {@link #verify(Kind, String, String, byte[], Proof)}, for a certificate that must not have expired before {@code at}. */
+    /** As {@link #verify(Kind, String, String, byte[], Proof)}, but checks the certificate's expiry at the time {@code at}. */
     public Verdict verify(Kind kind, String group, String author, byte[] content, Proof proof, Instant at) {
         PeerTrust trust = tls().trust();
         if (!CertificateNames.of(proof.signer()).contains(author)
@@ -139,7 +142,7 @@ public final class MessageSignatures {
     /**
      * Counts rejected messages, and logs them at a limited rate.
      *
-     * @param what such as "a value of web-1"
+     * @param what describes the messages in the log, such as "a value of web-1"
      */
     public void rejected(Kind kind, int count, String what, String reason) {
         rejections.merge(kind, (long) count, Long::sum);

@@ -5,9 +5,9 @@ import dev.banyan.tree.config.Names;
 import java.util.List;
 
 /**
- * A list of node names, in which {@code *} stands for any characters. Names are compared without regard to case, as certificates compare them.
+ * A list of node names, in which {@code *} stands for any characters. Names are compared without regard to case, as in certificates.
  *
- * @param patterns empty for no node
+ * @param patterns the entries; an empty list matches no node
  */
 public record NodeNames(List<String> patterns) {
     /** @throws IllegalArgumentException if an entry can match no name; the message says which */

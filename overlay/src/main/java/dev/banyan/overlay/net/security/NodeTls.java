@@ -25,7 +25,7 @@ public final class NodeTls implements AutoCloseable {
      * The expiry times of the credentials.
      *
      * @param own the earliest among this node's certificate and its intermediate CAs
-     * @param authority that of the trusted CA; empty if it is not known
+     * @param authority the expiry of the trusted CA that issued the chain; empty if no trusted CA did
      */
     public record Ends(Expiry own, Optional<Expiry> authority) {
         Expiry first() {
@@ -57,7 +57,7 @@ public final class NodeTls implements AutoCloseable {
      * @param security the section {@code banyan.security}
      * @param node the name that the certificate must contain
      * @return empty if the settings have no credentials
-     * @throws com.typesafe.config.ConfigException if other nodes would refuse them
+     * @throws com.typesafe.config.ConfigException if other nodes would refuse the credentials
      */
     public static Optional<NodeTls> of(Section security, String node) {
         SecuritySettings settings = SecuritySettings.from(security);
@@ -71,7 +71,7 @@ public final class NodeTls implements AutoCloseable {
      */
     void replace(VerifiedTls next) {
         if (hasControl) {
-            requireControl(next);
+            requireUsableForControl(next);
         }
         VerifiedTls former;
         synchronized (this) {
@@ -83,7 +83,7 @@ public final class NodeTls implements AutoCloseable {
         watchers.forEach(Runnable::run);
     }
 
-    private static void requireControl(VerifiedTls next) {
+    private static void requireUsableForControl(VerifiedTls next) {
         try {
             next.credentials().jdkContexts();
         } catch (RuntimeException e) {
@@ -92,7 +92,7 @@ public final class NodeTls implements AutoCloseable {
         }
     }
 
-    /** Calls a watcher after each replacement of the credentials, on a thread that may block, until a stage completes. */
+    /** Calls the watcher after each replacement of the credentials, until {@code until} completes. The watcher may block. */
     public void watch(Runnable watcher, CompletionStage<?> until) {
         watchers.add(watcher);
         var unused = until.whenComplete((result, failure) -> watchers.remove(watcher));
@@ -132,10 +132,10 @@ public final class NodeTls implements AutoCloseable {
     }
 
     /**
-     * Performs a handshake with the control port of another node. Blocks for up to the read timeout of the socket at each step.
+     * Performs a handshake with the control port of another node. Blocks for up to the socket's timeout on each read.
      *
      * @param socket connected to that port; closed by this call
-     * @return why the two nodes do not accept each other's certificates; empty if they do, or if the cause is another
+     * @return why the two nodes do not accept each other's certificates; empty if they do, or if the handshake fails for another reason
      */
     public Optional<String> distrust(Socket socket) {
         return TrustProbe.distrust(

@@ -19,7 +19,7 @@ public final class PeerTrust {
     public record Refusal(boolean revoked, String text) {}
 
     /**
-     * @param hasLostAuthority whether a CA was ever removed; until then, a completed handshake proves that a chain is anchored
+     * @param hasLostAuthority whether a CA was ever removed; until then, a completed handshake proves that a chain leads to a trusted CA
      * @param anchored certificates that are known to lead to one of these CAs
      */
     private record Authorities(
@@ -41,7 +41,7 @@ public final class PeerTrust {
         listener = recheck;
     }
 
-    /** Calls a watcher whenever the listener is called, until a stage completes. It must not block. */
+    /** Adds a further listener like that of {@link #onRestriction}, and removes it when {@code until} completes. */
     public void watch(Runnable watcher, CompletionStage<?> until) {
         watchers.add(watcher);
         var unused = until.whenComplete((result, failure) -> watchers.remove(watcher));
@@ -61,7 +61,7 @@ public final class PeerTrust {
         boolean lost = !next.containsAll(authorities.trusted());
         authorities = new Authorities(next, lost || authorities.hasLostAuthority(), new BoundedCache<>());
         if (lost) {
-            restricted();
+            notifyRestriction();
         }
     }
 
@@ -72,10 +72,10 @@ public final class PeerTrust {
                 List.of(revocation),
                 (known, added) ->
                         Stream.concat(known.stream(), added.stream()).distinct().toList());
-        restricted();
+        notifyRestriction();
     }
 
-    private void restricted() {
+    private void notifyRestriction() {
         version.incrementAndGet();
         listener.run();
         watchers.forEach(Runnable::run);
@@ -99,7 +99,7 @@ public final class PeerTrust {
         return revocations.getOrDefault(CertificateNames.normalized(node), List.of());
     }
 
-    /** The revocations that cover a certificate. */
+    /** The revocations that apply to a certificate. */
     public List<Revocation> covering(X509Certificate certificate) {
         return revocations.isEmpty()
                 ? List.of()
@@ -109,7 +109,7 @@ public final class PeerTrust {
                         .toList();
     }
 
-    /** Checks a peer that has completed a TLS handshake, possibly long ago or by resuming a session. */
+    /** Returns any reason to refuse the session's peer now. Its handshake may have been long ago, or may have resumed a session. */
     public Optional<Refusal> refusal(SSLSession session) {
         List<X509Certificate> chain = Certificates.ofPeer(session);
         if (chain.isEmpty()) {

@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
  * Certificates and keys in PEM (RFC 7468), with any text between them: one file may hold both, in any order. Certificates may also
  * be binary (DER) or in PKCS#7.
  *
- * @param file for errors
+ * @param file the path, for error messages
  * @param blocks in the order of the file
  */
 public record PemFile(Path file, List<Block> blocks) {
@@ -37,7 +37,7 @@ public record PemFile(Path file, List<Block> blocks) {
      * The text between a BEGIN line and its END line.
      *
      * @param label such as CERTIFICATE
-     * @param body lines of Base64, perhaps below headers
+     * @param body lines of Base64, possibly preceded by header lines
      */
     record Block(String label, String body) {
         boolean isCertificate() {
@@ -67,7 +67,7 @@ public record PemFile(Path file, List<Block> blocks) {
     /**
      * Reads a PEM file.
      *
-     * @throws IOException if the file cannot be read, or has nothing in PEM; the reason says what to do
+     * @throws IOException if the file cannot be read, or has nothing in PEM; the message says what to do
      */
     public static PemFile read(Path file) throws IOException {
         byte[] bytes;
@@ -91,7 +91,7 @@ public record PemFile(Path file, List<Block> blocks) {
         return new PemFile(file, blocks);
     }
 
-    /** DER and PKCS#12 begin with the tag of an ASN.1 sequence, which is also the digit 0. */
+    /** DER and PKCS#12 begin with the tag of an ASN.1 sequence, which is also the ASCII digit 0, so the first byte is no proof. */
     private static boolean isBinary(byte[] bytes) {
         return bytes[0] == SEQUENCE && !new String(bytes, StandardCharsets.ISO_8859_1).contains("-----BEGIN ");
     }
@@ -109,7 +109,7 @@ public record PemFile(Path file, List<Block> blocks) {
         }
     }
 
-    /** All certificates, perhaps none. */
+    /** Returns all certificates in the file; the list may be empty. */
     public List<X509Certificate> certificates() throws IOException {
         List<X509Certificate> certificates = new ArrayList<>();
         for (Block block : blocks) {
@@ -124,7 +124,7 @@ public record PemFile(Path file, List<Block> blocks) {
             } catch (CertificateException | IllegalArgumentException e) {
                 throw new IOException(
                         block.label().equals(BINARY)
-                                ? binary()
+                                ? binaryFileAdvice()
                                 : "certificate " + (certificates.size() + 1) + " cannot be read: " + NodeTls.reason(e),
                         e);
             }
@@ -155,7 +155,7 @@ public record PemFile(Path file, List<Block> blocks) {
     /**
      * Returns the private key in the file.
      *
-     * @throws IOException if there is no key that can be read without a password; the reason says what to do
+     * @throws IOException if there is no key that can be read without a password; the message says what to do
      */
     public PrivateKey key() throws IOException {
         Block block = blocks.stream()
@@ -163,7 +163,7 @@ public record PemFile(Path file, List<Block> blocks) {
                 .findFirst()
                 .orElseThrow(() -> new IOException(
                         blocks.get(0).label().equals(BINARY)
-                                ? binary()
+                                ? binaryFileAdvice()
                                 : "no private key found, only " + blocks.get(0).label()));
         if (block.label().startsWith("ENCRYPTED") || block.body().contains("ENCRYPTED")) {
             throw new IOException("the key is encrypted; write an unencrypted copy that only this user can read with:"
@@ -183,7 +183,7 @@ public record PemFile(Path file, List<Block> blocks) {
         }
     }
 
-    /** Returns the private key and the public key that {@link SecretFiles} has written; the private key is of type EC. */
+    /** Returns the EC key pair from a file that {@link SecretFiles} has written. */
     public KeyPair keyPair() throws IOException {
         Block block = blocks.stream()
                 .filter(one -> one.label().equals("PUBLIC KEY"))
@@ -198,7 +198,8 @@ public record PemFile(Path file, List<Block> blocks) {
     }
 
     /**
-     * Splits the file before each private key. While a renewal replaces the key, the file has the old and the new one.
+     * Returns one part per private key, consisting of that key and the rest of the file. During a renewal, the file holds both the
+     * old and the new key.
      *
      * @return the parts, starting with the first whose key matches a certificate; all parts if none matches
      */
@@ -223,7 +224,7 @@ public record PemFile(Path file, List<Block> blocks) {
         return blocks.stream().anyMatch(Block::isKey);
     }
 
-    private String binary() {
+    private String binaryFileAdvice() {
         return "the file is binary; convert PKCS#12 with: (umask 077; openssl pkcs12 -nodes -in " + file + " -out "
                 + file + ".pem), or a DER key with: (umask 077; openssl pkey -inform DER -in " + file + " -out " + file
                 + ".pem)";

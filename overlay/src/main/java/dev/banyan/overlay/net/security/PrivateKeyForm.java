@@ -16,7 +16,7 @@ final class PrivateKeyForm {
     private static final int INTEGER = 0x02;
     private static final int OCTETS = 0x04;
     private static final int SEQUENCE = 0x30;
-    /** The parameters of the curve in SEC 1. */
+    /** The DER tag of the curve parameters in a SEC 1 key. */
     private static final int CURVE = 0xA0;
 
     private static final byte[] VERSION = {INTEGER, 1, 0};

@@ -34,7 +34,7 @@ public final class Proof {
                 .toBytes();
     }
 
-    /** The certificate that claims to have signed. */
+    /** The certificate of the claimed signer; not verified. */
     public X509Certificate signer() {
         return chain.get(0);
     }
@@ -44,7 +44,7 @@ public final class Proof {
         return chain;
     }
 
-    /** The bare signature. */
+    /** The signature alone, without certificates. */
     public byte[] signature() {
         return signature.clone();
     }

@@ -10,9 +10,9 @@ import java.util.List;
  * Invalidates the certificates that a node has had so far.
  *
  * @param name the node, {@linkplain CertificateNames#normalized normalized}
- * @param at when it was revoked; informational
- * @param cutoff covers the name's certificates whose validity starts at or before this time
- * @param keys IDs of keys whose certificates are covered whenever they were issued
+ * @param at the time of the revocation; informational
+ * @param cutoff the node's certificates are revoked if their validity starts at or before this time
+ * @param keys IDs of keys whose certificates are revoked regardless of {@code cutoff}
  * @param keptRecords digests of the node's durable records that remain valid
  * @param replaced whether a new machine has taken over the name
  */
@@ -49,14 +49,14 @@ public record Revocation(
                 .toBytes();
     }
 
-    /** Whether this covers a certificate that contains its name. */
+    /** Whether this revocation applies to the certificate. The caller must have checked that the certificate contains {@link #name}. */
     boolean covers(X509Certificate certificate) {
         return covers(
                 Certificates.keyId(certificate.getPublicKey()),
                 certificate.getNotBefore().toInstant());
     }
 
-    /** Whether this covers a certificate for its name with that key and start of validity. */
+    /** Whether this revocation applies to a certificate for {@link #name} with the given key and start of validity. */
     public boolean covers(String keyId, Instant validFrom) {
         return !validFrom.isAfter(cutoff) || keys.contains(keyId);
     }

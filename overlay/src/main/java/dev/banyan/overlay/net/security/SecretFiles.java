@@ -86,12 +86,12 @@ public final class SecretFiles {
     /**
      * Throws if any of the files exists.
      *
-     * @param next advice for the error message
+     * @param advice appended to the error message
      */
-    public static void refuseExisting(List<Path> files, String next) throws IOException {
+    public static void refuseExisting(List<Path> files, String advice) throws IOException {
         for (Path file : files) {
             if (Files.exists(file)) {
-                throw new IOException(file + " already exists; " + next);
+                throw new IOException(file + " already exists; " + advice);
             }
         }
     }
@@ -102,8 +102,8 @@ public final class SecretFiles {
     }
 
     /**
-     * Writes all files under temporary names, then renames them in order. A missing directory is created for this user alone. If root writes into a
-     * directory of another user, such as the service's, the files are given to that user.
+     * Writes all files under temporary names, then renames them in order. A missing directory is created with access for this user
+     * only. If root writes into a directory of another user, such as the service account, the files are given to that user.
      */
     public static void write(Path directory, List<Content> contents) throws IOException {
         try {
@@ -121,7 +121,7 @@ public final class SecretFiles {
         }
     }
 
-    /** Creates a directory for this user alone, unless it exists. Missing parents get the default permissions. */
+    /** Creates a directory that only this user can access, unless it exists. Missing parents get the default permissions. */
     public static void createDirectory(Path directory) throws IOException {
         RootAccess.refuseForeignLinks(directory);
         try {
@@ -135,7 +135,7 @@ public final class SecretFiles {
         return AtomicFile.at(path).withPermissions(permissions).withSetup(RootAccess::inheritOwner);
     }
 
-    /** Describes a failure whose message from the JDK is only the file name. */
+    /** Describes an I/O failure. Needed because the JDK's message for a missing or forbidden file is only the file name. */
     public static String reason(IOException e) {
         return e instanceof NoSuchFileException
                 ? "no such file"

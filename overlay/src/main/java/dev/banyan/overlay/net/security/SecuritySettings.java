@@ -23,11 +23,11 @@ public record SecuritySettings(Optional<Files> credentials, Library library, boo
 
     /** An implementation of TLS. */
     public enum Library {
-        /** OpenSSL where it loads, except on musl; else the JDK's. */
+        /** {@link #OPENSSL} if it loads and supports the keys, except on musl-based systems; otherwise {@link #JDK}. */
         AUTO,
         /** The JDK's own; runs everywhere. */
         JDK,
-        /** BoringSSL by netty-tcnative; an error where it does not load. */
+        /** BoringSSL through netty-tcnative. It is an error if that library cannot be loaded. */
         OPENSSL
     }
 

@@ -40,7 +40,7 @@ public record Signer(PrivateKey key, List<X509Certificate> chain) {
     }
 
     /**
-     * Loads the faster implementation of P-256 in the background. A process otherwise does so once it has signed or verified often.
+     * Loads the faster implementation of P-256 in the background. Without this call, it is loaded only after many signature operations.
      *
      * @return completes with false if Bouncy Castle is not on the class path
      */
@@ -53,12 +53,12 @@ public record Signer(PrivateKey key, List<X509Certificate> chain) {
         return chain.get(0);
     }
 
-    /** Signs a statement, which must start with a tag for its type so that it cannot be mistaken for another. */
+    /** Signs a statement. The statement must start with a type tag, so that it cannot be mistaken for a statement of another type. */
     public Proof sign(byte[] statement) {
         return new Proof(chain, sign(key, statement));
     }
 
-    /** Returns the bare signature of a statement. */
+    /** Returns the signature of a statement, without certificates. */
     public static byte[] sign(PrivateKey key, byte[] statement) {
         Optional<FastEcdsa.Curve> fast = FastEcdsa.of(key);
         if (fast.isPresent() && key instanceof ECPrivateKey elliptic) {
@@ -74,7 +74,7 @@ public record Signer(PrivateKey key, List<X509Certificate> chain) {
         }
     }
 
-    /** Whether a bare signature is valid. */
+    /** Whether {@code signed} is this key's signature of the statement. */
     public static boolean verifies(PublicKey key, byte[] statement, byte[] signed) {
         Optional<FastEcdsa.Curve> fast = FastEcdsa.of(key);
         if (fast.isPresent() && key instanceof ECPublicKey elliptic) {

@@ -9,15 +9,15 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Performs a node's TLS handshake with itself, in memory. Credentials that fail it would fail with every other node.
+ * Performs a node's TLS handshake with itself, in memory. Credentials that fail this test would fail with every other node.
  */
 final class TlsSelfTest {
-    /** The maximum number of handshake flights, with room for certificates that take several. */
+    /** The maximum number of exchanges between the two ends. Generous, because a large certificate chain may need several. */
     private static final int TURNS_MAX = 100;
 
     private TlsSelfTest() {}
 
-    static void of(Section security, SecuritySettings.Files files, TlsContexts tls, String node) {
+    static void run(Section security, SecuritySettings.Files files, TlsContexts tls, String node) {
         SslHandler dialling = tls.dial(ByteBufAllocator.DEFAULT);
         Throwable failure = failure(tls.accept(ByteBufAllocator.DEFAULT), dialling);
         if (failure != null) {
@@ -39,7 +39,7 @@ final class TlsSelfTest {
         }
     }
 
-    /** Finds a fully qualified name of the node. It does not prove the short name, which other domains may use too. */
+    /** Finds a fully qualified name of the node. Such a name does not prove the short name, which other domains may use too. */
     private static Optional<String> qualified(Set<String> names, String node) {
         return names.stream()
                 .filter(name -> name.regionMatches(true, 0, node + ".", 0, node.length() + 1))

@@ -42,7 +42,8 @@ final class TrustProbe {
                                     + NodeTls.reason(e) + ")")
                     : Optional.empty();
         } catch (SocketException e) {
-            // A certificate that is valid but not accepted makes the server reset the connection.
+            // The server resets the connection if this node's certificate is valid, but revoked or restricted to the
+            // edge role.
             return trusted ? Optional.of(REJECTED) : Optional.empty();
         } catch (IOException e) {
             return Optional.empty();

@@ -26,7 +26,7 @@ record VerifiedTls(
         SslProvider provider = provider(security, settings.library(), credentials, Libc.isMusl());
         TlsContexts links = credentials.contexts(provider);
         try {
-            TlsSelfTest.of(security, files, links, node);
+            TlsSelfTest.run(security, files, links, node);
             return new VerifiedTls(provider, links, credentials, credentials.ends(), stamps);
         } catch (RuntimeException e) {
             links.release();

@@ -16,7 +16,7 @@ import java.util.regex.Pattern;
  * @param scheme {@code http} or {@code https}
  * @param userInfo percent-encoded; empty if there is none
  * @param host lower-case ASCII; an IPv6 address has brackets
- * @param port 1 to 65535, also where the URL omits it
+ * @param port 1 to 65535; the scheme's default if the URL omits the port
  * @param path percent-encoded; starts with a slash
  * @param query percent-encoded, without the question mark
  */
@@ -67,7 +67,7 @@ public record HttpUrl(String scheme, String userInfo, String host, int port, Str
                 Optional.ofNullable(parts.group("query")));
     }
 
-    /** As {@link #parse}, but faster for a URL on this one's server, whose host needs no second validation. */
+    /** As {@link #parse}, but faster if the text names the same server as this URL, because the host is not validated again. */
     public HttpUrl parseSibling(String text) {
         String server = server();
         if (!text.startsWith(server) || !text.startsWith("/", server.length())) {
@@ -136,7 +136,7 @@ public record HttpUrl(String scheme, String userInfo, String host, int port, Str
     /**
      * Resolves a {@code Location} header against this URL (RFC 3986, 5.2.2). The result never inherits the user and password.
      *
-     * @param location one character for each byte of the header
+     * @param location the header's value, decoded as ISO-8859-1
      * @throws IllegalArgumentException if the result is not an HTTP URL
      */
     public HttpUrl resolve(String location) {
@@ -192,7 +192,7 @@ public record HttpUrl(String scheme, String userInfo, String host, int port, Str
         return host.startsWith("[") ? host.substring(1, host.length() - 1) : host;
     }
 
-    /** Whether credentials for this URL may be sent to the other: it is the same server, or its upgrade from HTTP to HTTPS. */
+    /** Whether credentials for this URL may be sent to {@code other}: true for the same server, or an upgrade from HTTP to HTTPS. */
     public boolean sharesCredentialsWith(HttpUrl other) {
         boolean isUpgrade = !isSecure() && port == HTTP_PORT && other.isSecure() && other.port == HTTPS_PORT;
         return host.equals(other.host) && (isUpgrade || (scheme.equals(other.scheme) && port == other.port));

@@ -5,7 +5,7 @@ import java.util.regex.Pattern;
 
 /**
  * IPv4 addresses in the forms that {@code inet_aton} accepts, such as {@code 127.1} or {@code 0x7f000001}. They are converted to dotted
- * decimal, so that the address guard and a proxy agree on the address.
+ * decimal, so that this node's checks of allowed addresses and a proxy interpret an address in the same way.
  */
 final class Ipv4Literal {
     private static final Pattern NUMERIC = Pattern.compile("(0x[0-9a-f]+|\\d+)(\\.(0x[0-9a-f]+|\\d+)){0,3}\\.?");

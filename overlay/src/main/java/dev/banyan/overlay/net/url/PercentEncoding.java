@@ -12,7 +12,7 @@ public final class PercentEncoding {
 
     private PercentEncoding() {}
 
-    /** Encodes text as UTF-8, including characters that only this part of a URL forbids. */
+    /** Percent-encodes, as UTF-8, the characters that no part of a URL allows, and those in {@code alsoForbidden}. */
     static String encode(String text, String alsoForbidden) {
         return encode(text.getBytes(StandardCharsets.UTF_8), FORBIDDEN + alsoForbidden);
     }
@@ -40,7 +40,7 @@ public final class PercentEncoding {
         return at + 2 < bytes.length && HexFormat.isHexDigit(bytes[at + 1]) && HexFormat.isHexDigit(bytes[at + 2]);
     }
 
-    /** Decodes escapes as UTF-8; optionally not those of ASCII characters, which may be delimiters. */
+    /** Decodes escapes as UTF-8. With {@code keepAscii}, escaped ASCII characters stay escaped, because they may be delimiters. */
     public static String decode(String text, boolean keepAscii) {
         byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
         ByteArrayOutputStream decoded = new ByteArrayOutputStream();

@@ -1,4 +1,4 @@
-/** HTTP URLs, for proxies and downloads. Pure. */
+/** HTTP URLs, for proxies and downloads. Performs no I/O. */
 @NullMarked
 package dev.banyan.overlay.net.url;
 

@@ -24,14 +24,14 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Parses a HOCON file and the files that it includes, reading each with {@link TextFile}. The library's own reader
- * replaces undecodable bytes and treats a bare CR as a space, so one comment would hide all settings after it.
+ * Parses a HOCON file and the files that it includes, reading each with {@link TextFile}. Typesafe Config's own reader
+ * replaces undecodable bytes and treats a bare CR as a space, so in a file with CR line ends, a comment would hide all later settings.
  */
 public final class ConfigFile {
-    /** Keeps a wrong file from filling the memory. */
+    /** Keeps a huge file that was named by mistake from exhausting the heap. */
     private static final int BYTES_MAX = 16 << 20;
 
-    /** Ends a cycle of includes. The library applies its own limit only to the files that it reads itself. */
+    /** Ends a cycle of includes. Typesafe Config applies its own limit only to the files that it reads itself. */
     private static final int INCLUDE_DEPTH_MAX = 50;
 
     /** The parser's advice on quoting, which assumes knowledge of the grammar and is longer than the error. */
@@ -95,7 +95,7 @@ public final class ConfigFile {
         String where = origin == null ? file.toString() : origin.description();
         String message = String.valueOf(error.getMessage());
         String what = message.startsWith(where + ": ") ? message.substring(where.length() + 2) : message;
-        // The parser says this of any token that stands in the place of a key.
+        // The parser gives this misleading message for any unexpected token where a key should be.
         String plain =
                 what.replace("expecting a close parentheses ')' here, not:", "expected a key or a closing '}', got");
         boolean isAtWindowsPath = origin != null
@@ -108,15 +108,15 @@ public final class ConfigFile {
 
     /**
      * Resolves {@code include "name"} and {@code include file("name")}. An optional file may be missing, but not
-     * unreadable: its settings may be those that exclude a secret.
+     * unreadable: its settings might be the ones that keep a secret file from being sent.
      *
      * @param depth the nesting level of the included files
-     * @param standard the library's includer, for URLs and the class path
+     * @param standard Typesafe Config's default includer, for URLs and the class path
      */
     private record Includes(
             Path including, int depth, @Nullable ConfigIncluder standard)
             implements ConfigIncluder, ConfigIncluderFile {
-        /** A name without one of these stands for all three files, in descending precedence. */
+        /** An included name without an extension is tried with each of these; earlier extensions take precedence. */
         private static final List<String> EXTENSIONS = List.of(".conf", ".json", ".properties");
 
         @Override

@@ -11,18 +11,18 @@ import java.util.List;
  * @param inbound whether the node accepts links; false only for an edge node
  */
 public record EdgeSettings(boolean isEdge, List<String> seeds, boolean inbound) {
-    /** Covers the peers of a NICE leader in all layers, and the probes of a search for a parent. */
+    /** Enough for the peers of a cluster leader in all layers of the NICE protocol, plus the probes of a search for a parent. */
     private static final int EDGE_MAIL_LINKS_MAX = 64;
 
-    /** Core nodes are the seeds and the first contacts of all edge nodes. */
+    /** Higher, because core nodes are the seeds and the first contacts of all edge nodes. */
     private static final int CORE_MAIL_LINKS_MAX = 512;
 
-    /** The maximum number of mail links, which leave at least half of a node's connections to tree and bulk links. */
+    /** The maximum number of mail links. At least half of a node's connections remain for tree and bulk links. */
     public int mailLinksMax(int maxConnections) {
         return Math.max(1, Math.min(isEdge ? EDGE_MAIL_LINKS_MAX : CORE_MAIL_LINKS_MAX, maxConnections / 2));
     }
 
-    /** Reads {@code banyan}. */
+    /** Reads the section {@code banyan}. */
     static EdgeSettings from(Section banyan) {
         String role = banyan.text("role");
         if (!role.equals("core") && !role.equals("edge")) {

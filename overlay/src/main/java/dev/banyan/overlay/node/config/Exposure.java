@@ -38,7 +38,7 @@ public final class Exposure {
             "must be empty without certificates if a hook or health check is set, because any node that joins can claim any name; set"
                     + " banyan.security.certificate, key and trusted, or set banyan.security.insecure = on if everyone"
                     + " who can reach the ports may trigger them";
-    /** A host name that contains one of these is meant to resolve to a loopback address. */
+    /** A host name that contains one of these words is assumed to resolve to a loopback address on purpose. */
     private static final List<String> LOOPBACK_NAMES = List.of("localhost", "loopback");
 
     private Exposure() {}
@@ -72,7 +72,7 @@ public final class Exposure {
         }
     }
 
-    /** An edge node needs no reachable port, so it would otherwise send unencrypted traffic over a network without its operator's consent. */
+    /** Checking listen addresses is not enough for an edge node, which can send unencrypted traffic to a seed just by dialling it. */
     private static void requireLocalSeeds(Section banyan, List<String> seeds) {
         for (String seed : seeds) {
             if (!resolvesToLoopback(seed)) {

@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 public final class NodeConfig {
     private static final String ROOT = "banyan";
 
-    private static final List<String> FREE_FORM = List.of(
+    private static final List<String> FREE_FORM_SECTIONS = List.of(
             "banyan.labels",
             "banyan.pekko",
             "banyan.topic.from",
@@ -55,7 +55,7 @@ public final class NodeConfig {
 
     /**
      * Reads a HOCON file. In descending precedence, values come from {@code overrides}, the file, system properties and
-     * the defaults. Only the first two are checked for unknown keys.
+     * the defaults. Only the overrides and the file are checked for unknown keys.
      *
      * @param file all its keys must be below {@code banyan}
      * @param overrides each {@code KEY=VALUE}, where the value is HOCON or else a plain string; the last one for a key
@@ -72,11 +72,11 @@ public final class NodeConfig {
     }
 
     private static OverlaySettings load(Config parsed, List<String> overrides) {
-        Config asked = Overrides.parse(overrides);
+        Config overridden = Overrides.parse(overrides);
         try {
-            OverlaySettings settings = OverlaySettings.of(asked.withFallback(parsed));
+            OverlaySettings settings = OverlaySettings.of(overridden.withFallback(parsed));
             checkKeys(parsed.resolveWith(settings.config()), ConfigFactory.empty());
-            checkKeys(asked.resolveWith(settings.config()), ConfigFactory.empty());
+            checkKeys(overridden.resolveWith(settings.config()), ConfigFactory.empty());
             return PekkoConfig.standalone(new OverlaySettings(Enrolment.complete(settings.config())));
         } catch (ConfigException.UnresolvedSubstitution e) {
             throw new ConfigException.Generic(e.getMessage() + "; set it, or write ${?...} to make it optional", e);
@@ -100,7 +100,7 @@ public final class NodeConfig {
         }
     }
 
-    /** Reads a file with the defaults as its fallback, but without the values of a stored identity. Validates nothing. */
+    /** Reads a file with the defaults as its fallback, but without the settings that joining a cluster has stored. Validates nothing. */
     public static Config raw(Path file) {
         return OverlaySettings.of(parse(file)).config();
     }
@@ -117,14 +117,14 @@ public final class NodeConfig {
     }
 
     /**
-     * Returns a configuration that contains every accepted key: the defaults of reference.conf, and a placeholder for each advanced setting.
-     * It does not depend on the calling thread's context class loader.
+     * Returns a configuration that contains every accepted key: the defaults of reference.conf, and a placeholder for each
+     * advanced setting (one whose default is declared in code). The result does not depend on the calling thread's context class loader.
      */
     public static Config allKeys() {
         return ConfigFactory.defaultReference(ApplicationLoader.own()).withFallback(placeholders());
     }
 
-    /** Computed once, because that takes as long as reading a node's settings. */
+    /** Cached, because listing the advanced settings takes as long as reading a node's settings. */
     private static synchronized Config placeholders() {
         if (placeholders == null) {
             Map<String, Object> keys = new TreeMap<>();
@@ -142,7 +142,8 @@ public final class NodeConfig {
         Map<String, Object> defaults = new TreeMap<>();
         NodeSettings.from(Section.at(named, ROOT, defaults::put));
         new JoinSettings(Section.at(named, ROOT, defaults::put).section("join"), Map.of());
-        // Read by the standalone node, which the library does not know.
+        // These keys are listed by hand, because only the server module reads them, and the library cannot call that
+        // module.
         defaults.put(ROOT + ".mirror.content-store", "");
         defaults.put(ROOT + ".mirror.hosts-directory", "");
         defaults.put(ROOT + ".mirror.public-image-max-age", Duration.ofDays(1));
@@ -161,7 +162,7 @@ public final class NodeConfig {
 
     /**
      * Rejects unknown keys from the application or from files on its class path. System properties are exempt, because
-     * the launcher has its own.
+     * the launcher script sets {@code banyan.*} properties that are not settings.
      *
      * @throws ConfigException for the first unknown key
      */
@@ -172,10 +173,13 @@ public final class NodeConfig {
     /** Tries the keys of reference.conf first, because listing the advanced settings is slow and rarely needed. */
     private static void checkKeys(Config config, Config exempt) {
         try {
-            new KnownKeys(exempt.withFallback(ConfigFactory.defaultReference(ApplicationLoader.own())), ROOT, FREE_FORM)
+            new KnownKeys(
+                            exempt.withFallback(ConfigFactory.defaultReference(ApplicationLoader.own())),
+                            ROOT,
+                            FREE_FORM_SECTIONS)
                     .check(config);
         } catch (ConfigException notInReference) {
-            new KnownKeys(exempt.withFallback(allKeys()), ROOT, FREE_FORM).check(config);
+            new KnownKeys(exempt.withFallback(allKeys()), ROOT, FREE_FORM_SECTIONS).check(config);
         }
     }
 
@@ -220,7 +224,7 @@ public final class NodeConfig {
         checkHookAndCredentials(settings);
     }
 
-    /** For a node that has yet to join: checks its token, and substitutes the settings that depend on joining. */
+    /** Returns settings that can be validated. If the node has yet to join, checks its token and uses stand-ins for what joining sets. */
     private static OverlaySettings checkable(OverlaySettings configured) {
         refuseUnknownKeys(configured.config());
         if (!Enrolment.isPending(configured.config(), System.getenv())) {

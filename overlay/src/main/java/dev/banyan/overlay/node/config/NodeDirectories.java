@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 
 /** Checks and creates the directories in a node's settings. All methods block. */
 public final class NodeDirectories {
-    /** @param isPrivate whether only the node's user may access it */
+    /** @param isPrivate whether only the node's user may access the directory */
     private record Directory(Section section, String key, Path path, boolean isPrivate) {
         ConfigException unusable(String why) {
             return section.unavailable(key, reason(why));
@@ -59,7 +59,7 @@ public final class NodeDirectories {
                 .toList());
     }
 
-    /** A sender chooses the name of its file, so it could otherwise replace the node's own files. */
+    /** Requires a separate receive directory. Senders choose file names, so they could otherwise overwrite the node's own files. */
     private static void requireDistinct(String key, Optional<Directory> own, Optional<Directory> receive) {
         if (own.isPresent()
                 && receive.isPresent()
@@ -73,7 +73,7 @@ public final class NodeDirectories {
         return path.toAbsolutePath().normalize();
     }
 
-    /** Refuses a directory that cannot be used and could not be created. Creates nothing. */
+    /** Throws if a directory is unusable, or is missing and could not be created. Creates nothing. */
     void check() {
         faults(existing -> Files.isWritable(existing) && Files.isExecutable(existing)).stream()
                 .findFirst()

@@ -43,9 +43,9 @@ import java.util.function.UnaryOperator;
  * @param light whether to minimize threads, for many nodes in one JVM
  * @param logLevel the log level of a standalone node
  * @param hook the program that runs after a delivery
- * @param sources whose transfers the node accepts
- * @param authorized the deployers, which may also send, purge and run responders unless a list says otherwise; empty if all
- *     members may, because the node has no certificates or its configuration names no deployers
+ * @param sources the senders whose transfers the node accepts
+ * @param authorized the deployers, who may also send files, purge topics and query responders unless a more specific list
+ *     applies. Empty if all members may do so, because the node has no certificates or its configuration names no deployers
  * @param closeTimeout maximum duration of leaving the cluster gracefully
  * @param localPause the process counts as paused if no thread of the node has run for this long
  */
@@ -90,15 +90,15 @@ public record NodeSettings(
         return from(Section.at(PekkoConfig.light(config), "banyan"));
     }
 
-    /** Reads {@code banyan}. */
+    /** Reads the section {@code banyan}. */
     public static NodeSettings from(Section banyan) {
         return from(banyan, UnaryOperator.identity());
     }
 
-    /** Reads {@code banyan}, and lets {@code network} wrap the configured emulation. */
+    /** Reads the section {@code banyan}, and lets {@code network} wrap the configured emulation. */
     public static NodeSettings from(Section banyan, UnaryOperator<EmulatedNetwork> network) {
         Section bulk = banyan.section("bulk");
-        // First, so that an unedited template is rejected for its name.
+        // Read the name first, so that the error for an unedited configuration template is about the name.
         String name = nodeName(banyan);
         GroupSettings group = GroupSettings.from(banyan);
         EdgeSettings edge = EdgeSettings.from(banyan);
@@ -202,7 +202,7 @@ public record NodeSettings(
     }
 
     /**
-     * Reads a list of addresses in normalized form, because a node finds itself among its seeds by their text.
+     * Reads a list of addresses in normalized form, because a node recognises its own address among the seeds by comparing strings.
      *
      * @param usualPort for the example in the error message
      */

@@ -37,14 +37,14 @@ final class Overrides {
         ConfigOrigin origin = ConfigOriginFactory.newSimple("--set " + key);
         ConfigValue value =
                 value(override.substring(equals + 1).strip(), origin).withOrigin(origin);
-        List<String> names = names(key);
-        for (int i = names.size() - 1; i >= 0; i--) {
-            value = value.atKey(names.get(i)).root().withOrigin(origin);
+        List<String> pathElements = pathElements(key);
+        for (int i = pathElements.size() - 1; i >= 0; i--) {
+            value = value.atKey(pathElements.get(i)).root().withOrigin(origin);
         }
         return ((ConfigObject) value).toConfig();
     }
 
-    private static List<String> names(String key) {
+    private static List<String> pathElements(String key) {
         try {
             return ConfigUtil.splitPath(key);
         } catch (ConfigException e) {

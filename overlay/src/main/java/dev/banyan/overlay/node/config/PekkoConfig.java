@@ -19,7 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** Builds the configuration of a node's ActorSystem from Banyan's settings and Pekko's defaults, isolated from the application's own. */
+/** Configures a node's ActorSystem from Banyan's settings and Pekko's defaults, ignoring the application's Pekko settings. */
 public final class PekkoConfig {
     /** Restores defaults that another library's reference.conf may override, and keeps Pekko from exiting the application's JVM. */
     private static final Config ISOLATION = ConfigFactory.parseString("""
@@ -117,7 +117,7 @@ public final class PekkoConfig {
         return ConfigValueFactory.fromIterable(roles);
     }
 
-    /** A standalone node owns its JVM: system properties are meant for it, and after a fatal error it exits, to be restarted. */
+    /** Adapts the settings to a node that owns its JVM: applies Pekko's system properties, and exits the JVM after a fatal error. */
     static OverlaySettings standalone(OverlaySettings settings) {
         OverlaySettings own = settings.with("pekko.jvm-exit-on-fatal-error", true);
         for (Map.Entry<String, ConfigValue> property :
@@ -127,28 +127,28 @@ public final class PekkoConfig {
         return own;
     }
 
-    /** A key of Pekko that is set by {@link OverlaySettings#with} can only be meant for this node. */
+    /** Returns the {@code pekko.*} keys set with {@link OverlaySettings#with}. Unlike other such keys, they must be meant for this node. */
     private static Config setInCode(Config config) {
         return setInCode(config.withOnlyPath("pekko").root()).toConfig();
     }
 
-    /** Walks the tree, because listing Pekko's thousand keys with their paths takes a tenth of a node's start. */
+    /** Walks the tree, because listing Pekko's thousand keys with their paths takes a tenth of a node's start-up time. */
     private static ConfigObject setInCode(ConfigObject section) {
-        ConfigObject meant = ConfigFactory.empty().root();
+        ConfigObject selected = ConfigFactory.empty().root();
         for (Map.Entry<String, ConfigValue> entry : section.entrySet()) {
             ConfigValue value = entry.getValue();
             if (value instanceof ConfigObject inner) {
                 ConfigObject below = setInCode(inner);
-                meant = below.isEmpty() ? meant : meant.withValue(entry.getKey(), below);
+                selected = below.isEmpty() ? selected : selected.withValue(entry.getKey(), below);
             } else if (value.valueType() != ConfigValueType.NULL
                     && value.origin().description().equals(Section.SET_BY_APPLICATION)) {
-                meant = meant.withValue(entry.getKey(), value);
+                selected = selected.withValue(entry.getKey(), value);
             }
         }
-        return meant;
+        return selected;
     }
 
-    /** Unlike {@link ConfigFactory#defaultReference}, without Pekko's keys among the system properties. */
+    /** Like {@link ConfigFactory#defaultReference}, but ignores the {@code pekko.*} system properties. */
     private static Config defaults() {
         if (!ConfigFactory.systemProperties().hasPath("pekko")) {
             // Cached, and already resolved.

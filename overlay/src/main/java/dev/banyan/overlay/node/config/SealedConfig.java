@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps system properties out of a complete configuration. Pekko adds the defaults, merged with the system properties, as a fallback and
- * then validates against them. That would let in properties that have no default, and {@code -Dpekko.cluster.seed-nodes.0=...} would fail
- * the start unless the node had that seed too. This view ignores both steps.
+ * then validates against that fallback. That would let in properties that have no default, and {@code -Dpekko.cluster.seed-nodes.0=...} would fail
+ * the start unless the node had that seed too. This dynamic proxy turns both steps into no-ops.
  */
 public final class SealedConfig implements InvocationHandler {
     private final Config config;
@@ -21,7 +21,7 @@ public final class SealedConfig implements InvocationHandler {
         this.config = config;
     }
 
-    /** Returns the configuration itself unless there are system properties of Pekko. */
+    /** Wraps the configuration if any {@code pekko.*} system property is set; otherwise returns it unchanged. */
     public static Config of(Config config) {
         Class<?> type = config.getClass();
         return ConfigFactory.systemProperties().hasPath("pekko")
@@ -38,7 +38,8 @@ public final class SealedConfig implements InvocationHandler {
                     arguments[0].equals(ConfigFactory.defaultReference(ApplicationLoader.find()))
                             ? proxy
                             : method.invoke(config, arguments);
-                // Called when this configuration is the fallback of another; its interface is not public.
+                // Called when this configuration is the fallback of another. The method's interface is not public, so
+                // it cannot be invoked.
                 case "toFallbackValue" -> config.root();
                 default -> method.invoke(config, arguments);
             };

@@ -1,7 +1,7 @@
 /**
  * The configuration of a node and of its ActorSystem.
  *
- * <p>In: files, overrides and the environment. Out: validated settings. Not here: running components.
+ * <p>This package turns files, overrides and the environment into validated settings. It starts no components.
  */
 @NullMarked
 package dev.banyan.overlay.node.config;

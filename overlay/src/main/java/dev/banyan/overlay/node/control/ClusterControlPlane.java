@@ -77,10 +77,10 @@ import org.slf4j.LoggerFactory;
 final class ClusterControlPlane implements ControlPlane {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterControlPlane.class);
     private static final Duration RETRY = Duration.ofSeconds(1);
-    /** Two minutes of retries, since no other process should hold the port. */
+    /** Allows two minutes for binding the port again. Retrying is worthwhile, because no other process should keep the port. */
     private static final int ATTEMPTS_MAX = 120;
 
-    /** One second in total: a few round trips between the farthest nodes. */
+    /** Makes {@link #awaitWelcome} wait up to one second, which is a few round trips between the farthest nodes. */
     private static final int WELCOME_POLLS = 100;
 
     private static final Duration WELCOME_POLL_INTERVAL = Duration.ofMillis(10);
@@ -98,12 +98,12 @@ final class ClusterControlPlane implements ControlPlane {
     private final List<Consumer<ActorSystem<?>>> followers = new ArrayList<>();
     private final ExecutorService rebuilder;
     private final UnknownMail.Counter unknownMail = new UnknownMail.Counter();
-    /** Whether the current ActorSystem has ever asked to join a cluster; completed when the node stops. */
+    /** Whether the current ActorSystem has ever asked to join a cluster; the membership actor completes this when the node stops. */
     private final CompletableFuture<Boolean> joinRequested = new CompletableFuture<>();
 
     private volatile ControlSystem current;
     private volatile MembershipView lastView = MembershipView.NONE;
-    /** Null before {@link #cluster}. */
+    /** Null until {@link #cluster} is called. */
     private volatile @Nullable CoreNodes coreNodes;
 
     private volatile boolean rebuilding;
@@ -123,7 +123,8 @@ final class ClusterControlPlane implements ControlPlane {
 
     private ControlSystem create(int port) {
         try {
-            // Twice a link's handshake timeout, because Artery loses the messages of a connection that is closed.
+            // Allow twice a link's handshake timeout: closing a slow connection is costly, because Artery loses its
+            // messages.
             ControlGate gate = new ControlGate(
                     "control port of node " + settings.name(),
                     tls.isPresent(),
@@ -208,15 +209,15 @@ final class ClusterControlPlane implements ControlPlane {
                 state.map(StateDirectory::members).orElse(List.of()).size(),
                 settings.seeds().stream().anyMatch(seed -> !seed.equals(address())));
         CoreNodes nodes = new CoreNodes(directory, epoch -> {
-            state.ifPresent(saved -> later(() -> saved.rememberEdgeEpoch(epoch)));
+            state.ifPresent(saved -> runOnControlThread(() -> saved.rememberEdgeEpoch(epoch)));
             membership.tell(new Membership.Synchronise());
         });
         coreNodes = nodes;
         return Optional.of(nodes);
     }
 
-    /** Runs a task on the control plane's own thread, so that it may block. */
-    private void later(Runnable task) {
+    /** Runs a task, which may block, on the control plane's own thread. */
+    private void runOnControlThread(Runnable task) {
         try {
             rebuilder.execute(task);
         } catch (RejectedExecutionException e) {
@@ -228,9 +229,9 @@ final class ClusterControlPlane implements ControlPlane {
     public void join(Node node) {
         Optional<StateDirectory> state = node.state();
         List<String> former = state.map(StateDirectory::members).orElse(List.of());
-        Duration firstTurn = current.system().settings().config().getDuration("pekko.cluster.seed-node-timeout");
+        Duration seedNodeTimeout = current.system().settings().config().getDuration("pekko.cluster.seed-node-timeout");
         MembershipCore core =
-                new MembershipCore(node.self(), settings.seeds(), former, settings.membership(), firstTurn);
+                new MembershipCore(node.self(), settings.seeds(), former, settings.membership(), seedNodeTimeout);
         new MembershipHost(core, node).startMembership();
     }
 
@@ -304,11 +305,11 @@ final class ClusterControlPlane implements ControlPlane {
                             node.clock(),
                             node.starved(),
                             tls.map(own -> own::distrust),
-                            this::isOlder)),
+                            this::predatesBaseline)),
                     Membership.ACTOR_NAME));
         }
 
-        private CompletionStage<Boolean> isOlder(String controlAddress, String linkAddress) {
+        private CompletionStage<Boolean> predatesBaseline(String controlAddress, String linkAddress) {
             try {
                 return Baseline.isOlderCoreNode(node.links(), DataAddress.parse(linkAddress), controlAddress);
             } catch (IllegalArgumentException e) {
@@ -319,13 +320,13 @@ final class ClusterControlPlane implements ControlPlane {
         private void execute(MembershipEffect.ForNode effect) {
             if (effect instanceof MembershipEffect.Rebuild rebuild) {
                 rebuilding = true;
-                later(() -> rebuild(rebuild.cause()));
+                runOnControlThread(() -> rebuild(rebuild.cause()));
             } else if (effect instanceof MembershipEffect.GiveUp gaveUp) {
                 node.giveUp().accept(gaveUp.reason());
             } else if (effect instanceof MembershipEffect.Restored restored) {
                 restored(restored);
             } else if (effect instanceof MembershipEffect.Remember remember) {
-                node.state().ifPresent(state -> later(() -> state.remember(remember.addresses())));
+                node.state().ifPresent(state -> runOnControlThread(() -> state.remember(remember.addresses())));
             }
         }
 
@@ -377,7 +378,7 @@ final class ClusterControlPlane implements ControlPlane {
             rebuilding = false;
         }
 
-        /** Groups resume even if the node is stopping by now, so that they can leave gracefully. */
+        /** Groups resume even if the node has begun to stop in the meantime, so that they can leave gracefully. */
         private void resume(ControlSystem system, List<GroupMember> moving) {
             current = system;
             startMembership();
@@ -388,10 +389,10 @@ final class ClusterControlPlane implements ControlPlane {
         }
 
         private void suspend(List<GroupMember> moving) {
-            ActorRef<Membership.Command> watcher = membership.hold();
+            ActorRef<Membership.Command> membershipActor = membership.hold();
             List<CompletableFuture<Done>> suspended = new ArrayList<>();
             suspended.add(AskPattern.<Membership.Command, Done>ask(
-                            watcher, Membership.HandOver::new, ControlSystem.ASK_TIMEOUT, current.scheduler())
+                            membershipActor, Membership.HandOver::new, ControlSystem.ASK_TIMEOUT, current.scheduler())
                     .toCompletableFuture());
             moving.forEach(group -> suspended.add(group.lifecycle().suspend().toCompletableFuture()));
             for (CompletableFuture<Done> one : suspended) {
@@ -404,7 +405,7 @@ final class ClusterControlPlane implements ControlPlane {
         }
     }
 
-    /** The port to bind again: the configured one, or the one that the system chose for port 0. */
+    /** The port to bind again: the configured one, or the one that the operating system chose for port 0. */
     private int boundPort() {
         Address known = Cluster.get(current.system()).selfMember().address();
         boolean any = settings.control().port() == 0 && settings.control().advertisedPort() == 0;
@@ -452,7 +453,10 @@ final class ClusterControlPlane implements ControlPlane {
                 : CompletableFuture.completedFuture(Done.getInstance());
     }
 
-    /** A seed may have admitted this node already. If the node stopped before the response arrived, it would stay a member until it is downed. */
+    /**
+     * Waits briefly for the response to a pending join request. A seed may already have admitted this node, which would then stay a
+     * member until it is downed, if it stopped without leaving.
+     */
     private void awaitWelcome(Cluster cluster) {
         for (int i = 0;
                 i < WELCOME_POLLS
@@ -470,8 +474,9 @@ final class ClusterControlPlane implements ControlPlane {
     }
 
     /**
-     * Completes when the two possible next leaders have received this node's confirmation of its exit, which lets them remove it at once.
-     * Artery's own flush is kept short, because it waits for its whole timeout once any peer has stopped.
+     * Completes when the two candidates for cluster leader have received this node's exit confirmation, which lets the leader remove
+     * this node at once. A round trip to each proves that, because messages arrive in order. Artery's own shutdown flush is given
+     * too short a timeout for this purpose, because it uses up the whole timeout if any peer has already stopped.
      */
     private static CompletionStage<Done> flushExit(ActorSystem<?> system) {
         CompletableFuture<?>[] roundTrips = StreamSupport.stream(
@@ -486,7 +491,7 @@ final class ClusterControlPlane implements ControlPlane {
         return CompletableFuture.allOf(roundTrips).handle((done, failure) -> Done.getInstance());
     }
 
-    /** Pekko warns of each connection that it closes on termination. The warnings remain if its log level is DEBUG. */
+    /** Silences Pekko's warning about each connection that it closes on termination, unless Pekko's log level is DEBUG. */
     private static void suppressWarnings(ActorSystem<?> system) {
         EventStream log = system.classicSystem().eventStream();
         if (log.logLevel() < Logging.DebugLevel()) {

@@ -13,7 +13,7 @@ import java.util.Optional;
 
 /**
  * The format of the file {@code contacts} in a state directory: a line with the format version, a line with the edge seeds that were configured,
- * and a line {@code NAME HOST:PORT} for each contact. A node behind NAT adds the line {@code public address ADDRESS}, which 0.2.0 skips.
+ * and a line {@code NAME HOST:PORT} for each contact. A node behind NAT adds the line {@code public address ADDRESS}, which release 0.2.0 skips.
  */
 final class ContactsFile {
     private static final String FORMAT = "banyan-contacts 1";
@@ -30,7 +30,7 @@ final class ContactsFile {
             text.append(PUBLIC_ADDRESS).append(network.publicAddress()).append('\n');
         }
         for (SeedAddress contact : network.contacts()) {
-            // Peers supply both parts, so only what reads back as the same contact is written.
+            // The name and address come from peers, so write a line only if it parses back to the same contact.
             contact.name()
                     .map(name -> name + " " + contact.address())
                     .filter(line -> contact(line).equals(Optional.of(contact)))
@@ -40,8 +40,8 @@ final class ContactsFile {
     }
 
     /**
-     * Returns the contacts, skipping damaged lines. Returns none if all seeds have been replaced: the node may have been moved to another
-     * deployment, and must not connect it to the former one.
+     * Returns the contacts, skipping damaged lines. Returns no contacts if all seeds have been replaced: the node may have been
+     * moved to another cluster, and must not bridge the two clusters.
      *
      * @throws IllegalArgumentException if the format is unknown
      */

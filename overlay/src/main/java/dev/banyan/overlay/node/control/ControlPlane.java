@@ -23,13 +23,13 @@ import java.util.function.LongSupplier;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorSystem;
 
-/** Owns a node's ActorSystem: a member of a Pekko cluster on a core node, and a local one on an edge node. Any thread. */
+/** Owns a node's ActorSystem: on a core node, a member of a Pekko cluster; on an edge node, a purely local system. Thread-safe. */
 public interface ControlPlane {
     /**
      * The parts of a started node.
      *
      * @param groups a live view of the node's groups
-     * @param giveUp stops the node, with the reason
+     * @param giveUp stops the node after a fatal error; the argument is the reason
      */
     record Node(
             NodeId self,
@@ -53,7 +53,7 @@ public interface ControlPlane {
                 : new ClusterControlPlane(settings, tls, config);
     }
 
-    /** Returns an identity of this node, which accepts links at {@code linkAddress}. */
+    /** Returns this node's ID for an incarnation. {@code linkAddress} is the address at which this node accepts links. */
     NodeId identity(long incarnation, String linkAddress);
 
     /** Returns the node's cluster, as its seed service sees it; empty on an edge node. Call once, before {@link #join}. */
@@ -68,7 +68,7 @@ public interface ControlPlane {
     /** Runs a task with the current ActorSystem, after any replacement that is in progress. Tasks do not overlap. */
     <T> T start(Function<ControlSystem, T> task);
 
-    /** As {@link #start}, after a delay and on another thread; not at all if the node stops first. Does not block. */
+    /** Like {@link #start}, but after a delay and on another thread. The task is skipped if the node stops first. Does not block. */
     void startLater(Duration wait, Consumer<ControlSystem> task);
 
     /** Calls {@code follower} with the current ActorSystem and with each replacement, one call at a time, on any thread. */
@@ -81,12 +81,12 @@ public interface ControlPlane {
     /** The number of messages of unknown kinds that have arrived on the control channel. */
     long unknownMail();
 
-    /** The node is stopping, and no longer rejoins its cluster. Waits for a replacement that is in progress. */
+    /** Marks the node as stopping, so that it no longer rejoins its cluster. Waits for any ongoing replacement of the ActorSystem. */
     void beginStop();
 
     /** Leaves the cluster gracefully. */
     CompletableFuture<Done> leave();
 
-    /** Terminates the ActorSystem without notifying other nodes, and waits at most {@code timeout} for it. */
+    /** Terminates the ActorSystem without notifying other nodes, and waits at most {@code timeout} for the termination. */
     void terminate(Duration timeout);
 }

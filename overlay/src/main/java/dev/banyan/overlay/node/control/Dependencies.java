@@ -6,7 +6,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.pekko.Version;
 
-/** Checks that the class path has the Pekko modules that a node needs, in one supported version. It reads no file itself. */
+/** Checks that the class path has the Pekko modules that a node needs, all in the same supported version. Opens no jar files itself. */
 public final class Dependencies {
     private static final Pattern VERSION = Pattern.compile("1\\.(\\d{1,4})\\..*");
     private static final int MINOR_MIN = 7;
@@ -56,7 +56,7 @@ public final class Dependencies {
         } catch (ClassNotFoundException | NoClassDefFoundError e) {
             throw new OverlayException(module.artifact() + "_2.13 is missing from the class path; " + neededBy, e);
         }
-        // In a shaded jar, the manifest describes the application.
+        // In a shaded jar, the manifest describes the application, so trust its version only if the title matches.
         if (module.artifact().equals(contents.getImplementationTitle())
                 && !version.equals(contents.getImplementationVersion())) {
             throw new OverlayException("the class path mixes pekko-actor " + version + " with " + module.artifact()

@@ -21,12 +21,13 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Checks the libraries other than Pekko ({@link Dependencies}) that a node shares with its application. Many mixtures of versions work, so a
- * mixture is tested instead of refused. The test precedes the node's threads, because Pekko ends the JVM at a {@link LinkageError}.
+ * mixture is tested instead of refused. The test runs before the node starts any thread, because Pekko would exit the JVM on a
+ * {@link LinkageError}.
  *
  * <p>This class must load without any of these libraries.
  */
 public final class HostLibraries {
-    /** Loads all jars of the module path, and the modules of the JDK that a class path would have. */
+    /** Advice for error messages. The option loads all jars on the module path, and the JDK modules that class-path applications get. */
     private static final String ADD_MODULES = "start Java with --add-modules ALL-MODULE-PATH,ALL-DEFAULT";
 
     /** The bundled CBOR parser calls a constructor that jackson-core has since 2.18. */
@@ -162,7 +163,7 @@ public final class HostLibraries {
                 cause);
     }
 
-    /** Attributes an error that the checks did not foresee to a library, by the class that it names or that threw it. */
+    /** Explains an error that the checks missed. The library at fault is inferred from the message and the top stack frame. */
     private static OverlayException explain(LinkageError error) {
         Throwable reason =
                 error instanceof ExceptionInInitializerError && error.getCause() != null ? error.getCause() : error;
@@ -190,7 +191,7 @@ public final class HostLibraries {
                 error);
     }
 
-    /** Separate, because verifying its methods loads Jackson's classes. */
+    /** A separate class, because bytecode verification of its methods loads Jackson's classes. */
     private static final class Jackson {
         record Sample(String text, Optional<Long> number, List<Double> values) {}
 

@@ -13,15 +13,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stores a node's last incarnation. Earlier releases accept only a number in the file, so the checksum is in a copy beside it, which they do
- * not update. Blocking.
+ * Stores a node's last incarnation. Earlier releases accept only a number in the file, so the checksum is
+ * kept in a second file, the <em>copy</em>, which repeats the number. Earlier releases do not update the copy. Blocking.
  */
 record IncarnationFile(Path file) {
     private static final Logger LOG = LoggerFactory.getLogger(IncarnationFile.class);
     private static final String COPY_FORMAT = "banyan-incarnation 1\n";
     private static final int BYTES_MAX = 64;
 
-    /** A smaller lead over the copy does no harm, and an earlier release causes it if it starts with a clock that was set back. */
+    /**
+     * The file's number may exceed the copy's by this much without counting as damaged. Such a lead is harmless, and arises when an
+     * earlier release starts with a clock that was set back.
+     */
     private static final long LEAD_MILLIS_MAX = 10_000;
 
     private Path copy() {
@@ -66,7 +69,7 @@ record IncarnationFile(Path file) {
         }
     }
 
-    /** A flipped bit changes one digit, whereas the start time of an earlier release differs in several. */
+    /** Detects a flipped bit, which changes one digit. A start time written by an earlier release differs from the copy in several. */
     private static boolean isOneDigitAhead(long stored, long copied) {
         String one = Long.toString(stored);
         String other = Long.toString(copied);

@@ -52,7 +52,8 @@ public final class SeedProbe {
     }
 
     private static List<SeedCheck.Seen> ofEdge(NodeSettings settings, Optional<NodeTls> tls, List<String> seeds) {
-        // An identity that no running node has, so that the probe does not displace that node's mail link.
+        // Use an ID that no running node has, so that the probe does not displace the mail link of the real node with
+        // this name.
         NodeId self = NodeId.edge(settings.name(), 0, "probe.invalid:1");
         try (LinkService links = LinkService.startOutbound(new LinkService.Wiring(
                 settings.link(),

@@ -23,16 +23,16 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The directory with the state that survives a restart: the node's incarnation, and the addresses of members, through
- * which it finds its cluster when the seeds are gone. A lock excludes a second node. Blocking.
+ * which it finds its cluster when the seeds are gone. A lock keeps a second node from using the directory. Blocking.
  */
 public final class StateDirectory implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(StateDirectory.class);
     private static final int TEXT_MAX = 64;
 
-    /** Not a power of ten, by which a damaged digit changes the stored number. */
+    /** The increment if the clock was set back. Not a power of ten, so that it is unlikely to undo a damaged digit in the stored number. */
     private static final long INCARNATION_STEP_MILLIS = 5_000;
 
-    private static final long FULL_BELOW_BYTES = 1 << 20;
+    private static final long DISK_FULL_BELOW_BYTES = 1 << 20;
     private static final long MEMBERS_BYTES_MAX = 32 << 20;
 
     private static final long CONTACTS_BYTES_MAX = 64 << 10;
@@ -51,16 +51,16 @@ public final class StateDirectory implements AutoCloseable {
     }
 
     /**
-     * Locks a directory for a node until it is closed.
+     * Locks a directory for a node, until the returned object is closed.
      *
      * @param directory must exist
      * @throws OverlayException if a node of this or another process has locked it, or it cannot be written
      */
     public static StateDirectory take(Path directory, String node) {
-        Path real = real(directory);
+        Path realPath = realPath(directory);
         FileChannel guard = guard(directory, node);
         try {
-            return new StateDirectory(real, guard, locked(directory, node));
+            return new StateDirectory(realPath, guard, lockExclusively(directory, node));
         } catch (RuntimeException e) {
             release(guard, directory);
             throw e;
@@ -79,9 +79,9 @@ public final class StateDirectory implements AutoCloseable {
     }
 
     /**
-     * Excludes other nodes of this JVM, whatever their class loader, before they open the lock file: closing any descriptor of a file
-     * releases the lock that the process holds on it. The JVM's own table of locks is not affected by that. The guard is a shared lock,
-     * so it does not concern other processes.
+     * Locks a second file, to stop other nodes of this JVM, whatever their class loader, before they open the main lock file. Closing
+     * any descriptor of the main file would release the process's OS-level lock on it. The guard relies only on the JVM's own table of
+     * locks, which such a close does not affect. The guard is a shared lock, so it does not block other processes.
      */
     private static FileChannel guard(Path directory, String node) {
         Path file = directory.resolve("lock.jvm");
@@ -89,7 +89,7 @@ public final class StateDirectory implements AutoCloseable {
             FileChannel channel = open(file);
             if (FileLocks.tryShared(channel) == FileLocks.Attempt.HELD_BY_THIS_PROCESS) {
                 channel.close();
-                throw taken(
+                throw alreadyLocked(
                         directory, node, Long.toString(ProcessHandle.current().pid()));
             }
             return channel;
@@ -107,8 +107,8 @@ public final class StateDirectory implements AutoCloseable {
                 LinkOption.NOFOLLOW_LINKS);
     }
 
-    /** Several paths may lead to one directory. */
-    private static Path real(Path directory) {
+    /** Resolves symbolic links, because several paths may lead to one directory. */
+    private static Path realPath(Path directory) {
         try {
             return directory.toRealPath();
         } catch (IOException e) {
@@ -116,14 +116,14 @@ public final class StateDirectory implements AutoCloseable {
         }
     }
 
-    private static FileChannel locked(Path directory, String node) {
+    private static FileChannel lockExclusively(Path directory, String node) {
         Path file = directory.resolve("lock");
         try {
             FileChannel channel = open(file);
             if (FileLocks.tryExclusive(channel) != FileLocks.Attempt.ACQUIRED) {
                 String holder = read(channel);
                 channel.close();
-                throw taken(directory, node, holder);
+                throw alreadyLocked(directory, node, holder);
             }
             writePid(channel, file);
             return channel;
@@ -143,7 +143,7 @@ public final class StateDirectory implements AutoCloseable {
         }
     }
 
-    private static OverlayException taken(Path directory, String node, String holder) {
+    private static OverlayException alreadyLocked(Path directory, String node, String holder) {
         return new OverlayException("node " + node + " cannot start: its state directory " + directory.toAbsolutePath()
                 + " (banyan.state-directory) is locked by "
                 + (holder.isEmpty() ? "another process" : "process " + holder)
@@ -183,7 +183,7 @@ public final class StateDirectory implements AutoCloseable {
             next = incarnationAfter(last.read(), nowMillis);
             last.write(next);
         } catch (IOException e) {
-            if (FreeSpace.of(directory.toFile()).orElse(Long.MAX_VALUE) >= FULL_BELOW_BYTES) {
+            if (FreeSpace.of(directory.toFile()).orElse(Long.MAX_VALUE) >= DISK_FULL_BELOW_BYTES) {
                 throw cannot("write", file, e);
             }
             LOG.warn(
@@ -195,8 +195,9 @@ public final class StateDirectory implements AutoCloseable {
     /**
      * Returns an incarnation that is greater than the last one: the wall clock, unless that was set back.
      *
-     * <p>Other members confuse two runs of one incarnation, and drop the messages and values of the second. Adding only 1 could
-     * repeat an incarnation whose last digit is damaged on disk, or the version to which the last run raised its state values.
+     * <p>If two runs had the same incarnation, other members would drop the messages and values of the second run. After the clock
+     * was set back, adding only 1 is therefore not enough: the result could equal the true last incarnation, if its last digit is
+     * damaged on disk, or a version number that the last run has already given to its state values.
      */
     public static long incarnationAfter(long last, long nowMillis) {
         return nowMillis >= last ? Math.max(nowMillis, last + 1) : last + INCARNATION_STEP_MILLIS;
@@ -270,7 +271,7 @@ public final class StateDirectory implements AutoCloseable {
         }
     }
 
-    /** Returns what {@link #rememberEdgeEpoch} has saved; 0 if the file is missing or unreadable, since the cluster knows it too. */
+    /** Returns what {@link #rememberEdgeEpoch} has saved; 0 if the file is missing or unreadable. Other core nodes then supply the epoch. */
     long edgeEpoch() {
         Path file = directory.resolve("edges");
         try {
@@ -294,7 +295,7 @@ public final class StateDirectory implements AutoCloseable {
 
     /** Saves whether the cluster has admitted edge nodes; see {@link CoreGreeting#edgeEpoch}. A failure is only logged. */
     void rememberEdgeEpoch(long epoch) {
-        // The highest epoch wins, so a damaged one would spread to the whole cluster.
+        // Add a checksum: the highest epoch wins, so a damaged number would spread to the whole cluster.
         save("edges", "", Checksum.append((EDGES_FORMAT + "\n" + epoch).getBytes(StandardCharsets.US_ASCII)));
     }
 

@@ -1,7 +1,7 @@
 /**
  * The control plane of core and edge nodes, and the state that it keeps across restarts.
  *
- * <p>In: settings and the state directory. Out: the ActorSystem, and the node's identity and cluster membership. Not here: payload.
+ * <p>This package provides the ActorSystem, the node's identity and its cluster membership. It carries no application data.
  */
 @NullMarked
 package dev.banyan.overlay.node.control;

@@ -9,8 +9,8 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * Emulates a one-way delay: queues a connection's incoming events, including its end, and delivers them in order when
- * they are due. One instance per connection, confined to its event loop.
+ * Emulates a one-way delay: queues a connection's incoming events, including the end of the connection, and delivers them in order when
+ * they are due. One instance per connection, confined to the connection's event loop.
  */
 public final class DelayLine {
     private record Held(long dueNanos, int bytes, Runnable deliver, Runnable discard) {}

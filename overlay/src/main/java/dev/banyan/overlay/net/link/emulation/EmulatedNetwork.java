@@ -27,7 +27,7 @@ public interface EmulatedNetwork {
     /** Returns the rate at which a node may send file data to all its peers together; 0 for no limit. */
     long uplinkBitsPerSecond(String nodeName);
 
-    /** Whether a partition currently separates two nodes. Data sent during a partition arrives when it ends, as with TCP. */
+    /** Whether a partition currently separates two nodes. Data sent during a partition arrives afterwards, as with TCP. */
     default boolean isPartitioned(String fromNodeName, String toNodeName) {
         return false;
     }

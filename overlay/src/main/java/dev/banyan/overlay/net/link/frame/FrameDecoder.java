@@ -32,8 +32,9 @@ public final class FrameDecoder {
     private @Nullable FramePieces pieces;
 
     /**
-     * Chunks up to this size are joined in one buffer, which costs less than hashing, writing and encrypting them in
-     * pieces. It grows to the largest frame so far, so that a peer cannot reserve more memory than it has sent.
+     * A chunk up to this size is assembled in one buffer, which costs less than hashing, writing and encrypting it in
+     * pieces. That buffer is allocated in advance, so this limit grows only to the size of the largest frame received so
+     * far: a peer cannot make this node allocate much more memory than the peer has sent.
      */
     private int contiguousBytesMax = FramePieces.SMALL_CHUNK_BYTES;
 

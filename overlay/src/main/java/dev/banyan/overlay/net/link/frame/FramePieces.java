@@ -17,7 +17,7 @@ final class FramePieces {
     private static final int PIN_FACTOR = 4;
     private static final int TAIL_BYTES = 65_536;
 
-    /** A chunk of 64 KiB and its index. Larger contiguous payloads are aligned. */
+    /** The payload size of a 64 KiB chunk with its index. Larger contiguous payloads use {@link BufferPools#aligned}. */
     static final int SMALL_CHUNK_BYTES = TAIL_BYTES + Integer.BYTES;
 
     private final ByteBufAllocator allocator;

@@ -7,7 +7,7 @@ public final class FrameRules {
     /** Longest enrolment request in bytes. */
     public static final int ENROLMENT_LIMIT = 16_384;
 
-    /** Longest REFUSED payload in bytes, which must fit the longest list of redirects. */
+    /** Longest REFUSED payload in bytes, which must leave room for the longest list of redirects. */
     public static final int REFUSED_LIMIT = 16_384;
     /** Length of PING and PONG payloads in bytes. */
     public static final int PING_BYTES = 8;
@@ -111,7 +111,7 @@ public final class FrameRules {
         return type >= FrameTypes.STREAM_FIRST && type <= FrameTypes.STREAM_LAST ? dataLimit : NOT_ALLOWED;
     }
 
-    /** Returns the rules that apply after a frame of this type, also to later frames in the same read. */
+    /** Returns the rules that apply after a frame of this type. They apply even to frames that arrived in the same read. */
     FrameRules after(int type) {
         return switch (phase) {
             case HELLO -> NOTHING;
@@ -123,8 +123,9 @@ public final class FrameRules {
 
     /** Returns the reason for rejecting a frame. Recognises TLS and HTTP by the first bytes of a connection. */
     LinkReason verdict(int lengthField, int type) {
-        int version = lengthField >>> 16;
-        if ((phase == Phase.HELLO || phase == Phase.ANSWER) && (version == TLS_HANDSHAKE || version == TLS_ALERT)) {
+        int firstTwoBytes = lengthField >>> 16;
+        if ((phase == Phase.HELLO || phase == Phase.ANSWER)
+                && (firstTwoBytes == TLS_HANDSHAKE || firstTwoBytes == TLS_ALERT)) {
             return LinkReason.TLS_REQUEST;
         }
         if (phase == Phase.HELLO) {

@@ -28,7 +28,7 @@ public enum LinkReason {
     TOO_MANY_CONNECTIONS(11),
     /** The acceptor has reached {@code maxPendingHandshakes}. */
     TOO_MANY_HANDSHAKES(12),
-    /** The dialler's reservation of a slot as the acceptor's child is unknown or has expired. */
+    /** The dialler's reservation of a child slot at the acceptor is unknown or has expired. */
     NO_RESERVATION(13),
     /** The acceptor does not know the file transfer that the hello names. */
     UNKNOWN_TRANSFER(14),

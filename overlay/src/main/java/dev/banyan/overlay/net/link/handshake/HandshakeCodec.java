@@ -143,7 +143,8 @@ public final class HandshakeCodec {
         try {
             value = CborMaps.decode(bytes);
         } catch (IOException | RuntimeException e) {
-            // The parser may throw any exception on hostile input. That is the peer's fault, not a local bug.
+            // The parser may throw any exception on hostile input. Such an exception is the peer's fault, not a local
+            // bug.
             throw bad("invalid CBOR: " + Texts.printable(String.valueOf(e.getMessage())));
         }
         if (!(value instanceof Map<?, ?> map)) {

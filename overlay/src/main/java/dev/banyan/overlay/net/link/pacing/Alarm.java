@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A one-shot timer that fires at the earliest deadline requested since it last fired. Requesting a later deadline does
- * not postpone it: callers may move their deadline with every message, and a spurious wake-up costs less than
+ * not postpone the alarm: callers may move their deadline with every message, and a spurious wake-up costs less than
  * rescheduling each time. Confined to one event loop.
  */
 public final class Alarm {

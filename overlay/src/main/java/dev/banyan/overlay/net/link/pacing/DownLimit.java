@@ -9,11 +9,11 @@ import io.netty.channel.EventLoop;
 /**
  * Subjects one link to the limit on its node's receive rate. After a read, the link pauses until the {@link Pacer} has
  * granted those bytes, and TCP flow control then slows the peer. A link thus waits only for its own bytes, however much
- * the others read. Confined to the link's event loop.
+ * other links read. Confined to the link's event loop.
  */
 public final class DownLimit extends ChannelDuplexHandler implements Pacer.Sender {
     /**
-     * A link may read the bytes of this much time ahead of its grants, so that a high limit does not pause every read.
+     * How far a link may read ahead of its grants, as a time at the limit's rate. This avoids a pause after every read at high rates.
      */
     private static final int AHEAD_MILLIS = 5;
 
@@ -33,7 +33,8 @@ public final class DownLimit extends ChannelDuplexHandler implements Pacer.Sende
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) {
         if (pacer.rate() > 0 && message instanceof ByteBuf bytes && bytes.isReadable()) {
-            // The request outlives the link, so that a series of short links cannot exceed the limit.
+            // The request is not cancelled when the link closes, so that a series of short links cannot exceed the
+            // limit.
             owedBytes += bytes.readableBytes();
             pacer.request(this, bytes.readableBytes());
             paused = isAhead();
@@ -48,7 +49,7 @@ public final class DownLimit extends ChannelDuplexHandler implements Pacer.Sende
         return owedBytes > pacer.rate() / Byte.SIZE * AHEAD_MILLIS / 1000;
     }
 
-    /** Decoders request another read while their frame is incomplete. */
+    /** Ignores read requests during a pause. Decoders make such requests while a frame is incomplete, even with auto-read off. */
     @Override
     public void read(ChannelHandlerContext context) {
         if (!paused) {

@@ -19,7 +19,7 @@ public final class Pacer {
         /** Permits the link to send this many bytes now. */
         void granted(int bytes);
 
-        /** The link's share of the rate, relative to the others that wait; 1 to 16. */
+        /** The link's share of the rate, relative to the other waiting links; 1 to 16. */
         int weight();
     }
 

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The <em>debt</em> is the time still needed to transmit, at this rate, the bytes granted or charged so far. The
  * next grant is due when the debt reaches zero, or earlier if unpaced traffic would otherwise starve the senders
- * ({@link #TURN_EVERY}). As in the generic cell rate algorithm, the bucket is stored as the time at which the debt
+ * ({@link #FORCED_GRANT_FACTOR}). As in the generic cell rate algorithm, the bucket is stored as the time at which the debt
  * reaches zero, so rounding errors do not accumulate. Each grant advances that time by the transmission time of its
  * bytes.
  *
@@ -28,12 +28,12 @@ final class PacerCore<T> {
     private static final int MAX_QUANTUM = 65_536;
     private static final double NANOS_PER_BYTE_AT_1_BPS = 8e9;
     /** The maximum debt that unpaced traffic or a rate change can cause; any excess is dropped. */
-    private static final double OWED_MAX_NANOS = 1e9;
+    private static final double DEBT_NANOS_MAX = 1e9;
     /**
      * Prevents unpaced traffic from starving the paced senders. Whatever the debt, the next grant is due after at most
      * this multiple of the previous grant's transmission time.
      */
-    private static final int TURN_EVERY = 20;
+    private static final int FORCED_GRANT_FACTOR = 20;
 
     /** The outstanding bytes of each sender, in round-robin order: after a grant, a sender moves to the end. */
     private final LinkedHashMap<T, Integer> wanted = new LinkedHashMap<>();
@@ -41,11 +41,11 @@ final class PacerCore<T> {
     private final long burstNanos;
     private final ToIntFunction<T> weights;
     private long bitsPerSecond;
-    private double freeNanos;
+    private double debtEndNanos;
     /** The time of the last call of {@link #passed}. */
     private double passedNanos;
     /** The time at which the next grant is due regardless of the debt. */
-    private double turnNanos;
+    private double forcedGrantNanos;
 
     private long epochNanos;
 
@@ -65,17 +65,16 @@ final class PacerCore<T> {
     /** Changes the rate for all later grants. The debt from earlier grants is paid off at the new rate. */
     void rate(long newBitsPerSecond, long nowNanos) {
         double now = nowNanos - epochNanos;
-        double owed = Math.max(0, freeNanos - now);
-        freeNanos =
-                now + (newBitsPerSecond == 0 ? 0 : Math.min(OWED_MAX_NANOS, owed * bitsPerSecond / newBitsPerSecond));
-        turnNanos = freeNanos;
+        double debtNanos = Math.max(0, debtEndNanos - now);
+        debtEndNanos = now
+                + (newBitsPerSecond == 0 ? 0 : Math.min(DEBT_NANOS_MAX, debtNanos * bitsPerSecond / newBitsPerSecond));
+        forcedGrantNanos = debtEndNanos;
         bitsPerSecond = newBitsPerSecond;
     }
 
     /**
-     * Returns the maximum size of a grant in bytes. For each unit of weight, it is the amount that the rate permits in
-     * 2 ms, which balances fairness against overhead, but at most 64 KiB. It is at least 1 KiB, and unbounded if there
-     * is no rate limit.
+     * Returns the maximum size of a grant in bytes. Each unit of weight adds the bytes that the rate permits in 2 ms, up to
+     * 64 KiB; 2 ms balances fairness against overhead. The result is at least 1 KiB, and unbounded if there is no rate limit.
      */
     int quantum(int weight) {
         if (bitsPerSecond == 0) {
@@ -94,13 +93,13 @@ final class PacerCore<T> {
     void passed(long bytes, long nowNanos) {
         double now = nowNanos - epochNanos;
         if (bitsPerSecond > 0) {
-            double after = Math.max(freeNanos, passedNanos - burstNanos) + nanosOf(bytes);
-            freeNanos = Math.max(freeNanos, Math.min(after, now + OWED_MAX_NANOS));
+            double after = Math.max(debtEndNanos, passedNanos - burstNanos) + transmissionNanos(bytes);
+            debtEndNanos = Math.max(debtEndNanos, Math.min(after, now + DEBT_NANOS_MAX));
         }
         passedNanos = now;
     }
 
-    private double nanosOf(long bytes) {
+    private double transmissionNanos(long bytes) {
         return bytes * NANOS_PER_BYTE_AT_1_BPS / bitsPerSecond;
     }
 
@@ -126,8 +125,8 @@ final class PacerCore<T> {
             wanted.put(sender, wants - bytes);
         }
         if (bitsPerSecond > 0) {
-            freeNanos = Math.max(freeNanos, now - burstNanos) + nanosOf(bytes);
-            turnNanos = now + TURN_EVERY * nanosOf(bytes);
+            debtEndNanos = Math.max(debtEndNanos, now - burstNanos) + transmissionNanos(bytes);
+            forcedGrantNanos = now + FORCED_GRANT_FACTOR * transmissionNanos(bytes);
         }
         return new Grant<>(sender, bytes);
     }
@@ -141,6 +140,6 @@ final class PacerCore<T> {
     }
 
     private double nextNanos() {
-        return Math.min(freeNanos, turnNanos);
+        return Math.min(debtEndNanos, forcedGrantNanos);
     }
 }
