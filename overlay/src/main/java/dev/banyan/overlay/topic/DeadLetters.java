@@ -35,7 +35,7 @@ final class DeadLetters {
         this.topic = new LiveTopic<>(source.forTopic(name, name), TopicCodec.bytes());
     }
 
-    /** Completes when a store has synced the letter. Each letter has its own publisher, so an idle name holds none. */
+    /** Completes when a store has synced the dead letter. Each dead letter has its own publisher, so an idle durable name holds no publisher. */
     CompletionStage<Receipt> publish(Original original, int attempts) {
         try {
             Headers headers = headers(original, attempts);
@@ -48,7 +48,7 @@ final class DeadLetters {
         }
     }
 
-    /** Adds the origin headers if they fit. Otherwise a message of the maximum size would block the durable name. */
+    /** Adds the headers that describe the origin, but only if they fit; without this check, a message of the maximum size would block the durable name. */
     private Headers headers(Original original, int attempts) {
         Headers origin = Headers.of(DeliveryLimit.TOPIC, original.topic())
                 .with(DeliveryLimit.PUBLISHER, original.publisher().toString())

@@ -26,14 +26,14 @@ final class DeliveryCheck {
     /**
      * The publisher's requirements for an acknowledgement.
      *
-     * @param everyMember whether no subscribing or selected member may lack a message
+     * @param everyMember whether every subscribing or selected member must have each message
      */
     record Demand(boolean everyMember, int minMembers, Duration timeout) {}
 
     /**
      * The outcome for some consecutive messages.
      *
-     * @param problem why they are not acknowledged; continues a sentence whose subject is a message
+     * @param problem why the messages are not acknowledged, as the predicate of a sentence, such as "has reached no subscriber"
      */
     record Verdict(int members, List<Receipt.Departed> departed, boolean rootChanged, Optional<String> problem) {
         static final Verdict SENT = new Verdict(0, List.of(), false, Optional.empty());
@@ -56,9 +56,9 @@ final class DeliveryCheck {
     }
 
     /**
-     * Evaluates a receipt from the tree. The stage never fails, and is complete at once unless recipients are selected.
+     * Evaluates a report from the tree. The stage never fails, and is complete at once unless recipients are selected.
      *
-     * @param newest the highest message number with a receipt, so that all waiting checks share one survey
+     * @param newest the highest message number with a report, so that all waiting checks share one survey
      */
     CompletionStage<Verdict> judge(LiveEffect.ReceiptReady report, long newest) {
         if (recipients.isEverybody()) {

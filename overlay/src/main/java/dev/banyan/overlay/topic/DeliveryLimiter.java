@@ -29,7 +29,7 @@ final class DeliveryLimiter<T> {
     private enum State {
         /** No message is held. */
         IDLE,
-        /** The held message waits for the backoff, for its attempt to be recorded, or for its dead letter. */
+        /** The held message waits for the backoff, for its attempt to be recorded, or for its dead letter to be stored. */
         WAITING,
         /** The attempt is recorded, and the message may be delivered. */
         COUNTED,
@@ -46,7 +46,7 @@ final class DeliveryLimiter<T> {
     private @Nullable Delivery<T> held;
     private DeadLetters.@Nullable Original original;
     private int attempt;
-    private boolean parked;
+    private boolean isReaderWaiting;
     private boolean stopped;
     private @Nullable OverlayException failure;
 
@@ -94,7 +94,7 @@ final class DeliveryLimiter<T> {
                 countAttempt();
             }
         }
-        parked = true;
+        isReaderWaiting = true;
         return null;
     }
 
@@ -117,16 +117,16 @@ final class DeliveryLimiter<T> {
         }
     }
 
-    private synchronized void counted(int earlier) {
-        if (earlier < limit.attempts()) {
-            attempt = earlier + 1;
+    private synchronized void counted(int earlierAttempts) {
+        if (earlierAttempts < limit.attempts()) {
+            attempt = earlierAttempts + 1;
             state = State.COUNTED;
             if (stopped) {
                 retract();
             }
-            wiring.callbacks().execute(this::unpark);
+            wiring.callbacks().execute(this::wakeReader);
         } else if (!stopped) {
-            moveToDeadLetters(earlier);
+            moveToDeadLetters(earlierAttempts);
         }
     }
 
@@ -150,7 +150,7 @@ final class DeliveryLimiter<T> {
                             + cause.getMessage()
                             + "; the message stays unprocessed, and the next subscription tries again",
                     cause);
-            unpark();
+            wakeReader();
         }
     }
 
@@ -159,7 +159,7 @@ final class DeliveryLimiter<T> {
         state = State.IDLE;
         held = null;
         original = null;
-        unpark();
+        wakeReader();
     }
 
     synchronized void acknowledged(Delivery<?> delivery) {
@@ -185,14 +185,14 @@ final class DeliveryLimiter<T> {
     /**
      * Ends the deliveries.
      *
-     * @param orderly whether the application has chosen not to process the message that it has
+     * @param orderly whether the application has chosen not to process the delivered message, so that the attempt does not count
      */
     synchronized void stop(boolean orderly) {
         stopped = true;
         if (state == State.COUNTED || (orderly && state == State.DELIVERED)) {
             retract();
         }
-        unpark();
+        wakeReader();
     }
 
     private void retract() {
@@ -201,9 +201,9 @@ final class DeliveryLimiter<T> {
         state = State.WAITING;
     }
 
-    private synchronized void unpark() {
-        if (parked) {
-            parked = false;
+    private synchronized void wakeReader() {
+        if (isReaderWaiting) {
+            isReaderWaiting = false;
             wiring.wake().run();
         }
     }

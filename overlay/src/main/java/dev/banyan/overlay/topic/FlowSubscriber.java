@@ -16,7 +16,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Publishes the items of a {@link Flow.Publisher}, and requests the next one when the last is in the buffer. Rule numbers refer to Reactive Streams 1.0.4.
+ * Publishes the items of a {@link Flow.Publisher}, and requests the next item once the previous one is in the buffer. Rule numbers refer to Reactive Streams 1.0.4.
  *
  * <p>All calls to the upstream are made by {@link #drain}, which runs on one thread at a time (rule 2.7) and does not recurse.
  */

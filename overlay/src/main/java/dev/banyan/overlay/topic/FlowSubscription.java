@@ -31,11 +31,12 @@ final class FlowSubscription<T> implements Flow.Subscription {
             Flow.Subscriber<? super Delivery<T>> subscriber) {
         Objects.requireNonNull(subscriber, "subscriber");
         FlowSubscription<T> subscription = new FlowSubscription<>();
-        // First, so that no other signal overlaps it (rule 1.3), and an exception leaves nothing to release.
+        // Call onSubscribe first, so that no other signal overlaps it (rule 1.3), and an exception leaves nothing to
+        // release.
         subscriber.onSubscribe(subscription);
         FeedSubscription.<Delivery<T>>start(
                         "topic " + wiring.topic(),
-                        wake -> subscription.new Demanded(wiring, codec, options, wake),
+                        wake -> subscription.new DemandLimitedFeed(wiring, codec, options, wake),
                         delivery -> subscription.next(subscriber, delivery))
                 .ended()
                 .whenCompleteAsync(
@@ -91,13 +92,13 @@ final class FlowSubscription<T> implements Flow.Subscription {
     }
 
     /** Releases deliveries only while there is demand. */
-    private final class Demanded implements Feed<Delivery<T>> {
+    private final class DemandLimitedFeed implements Feed<Delivery<T>> {
         private final SubscriptionReader<T> reader;
 
         /** Read ahead of demand, because the end of the subscription is signalled without demand. */
         private @Nullable Delivery<T> ahead;
 
-        Demanded(TopicWiring wiring, TopicCodec<T> codec, SubscribeOptions options, Runnable wakeUp) {
+        DemandLimitedFeed(TopicWiring wiring, TopicCodec<T> codec, SubscribeOptions options, Runnable wakeUp) {
             wake = wakeUp;
             reader = new SubscriptionReader<>(wiring, codec, undecodable -> true, wakeUp);
             reader.open(ListenOptions.of(options));

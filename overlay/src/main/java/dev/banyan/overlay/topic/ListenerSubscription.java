@@ -42,7 +42,7 @@ final class ListenerSubscription<T> implements Subscription {
         this.reader = new SubscriptionReader<>(wiring, codec, undecodable -> true, this::wake);
     }
 
-    /** Subscribes a listener that may block. It takes the topic and the delivery. */
+    /** Subscribes a listener that may block. The listener takes the topic name and the delivery. */
     static <T> Subscription start(
             TopicWiring wiring, TopicCodec<T> codec, ListenOptions options, BiConsumer<String, Delivery<T>> listener) {
         ListenerSubscription<T> subscription = new ListenerSubscription<>(wiring, codec, options, false, listener);
@@ -121,7 +121,7 @@ final class ListenerSubscription<T> implements Subscription {
     /** Prepares for the node's shutdown. Returns {@link #ended}, unless this listener itself is stopping the node. */
     Optional<CompletableFuture<Done>> stopping() {
         if (reader.isDurable()) {
-            // Its backlog stays in the stores.
+            // The undelivered messages of a durable name stay in the stores.
             cancel();
         } else {
             reader.takeBacklog();
@@ -139,8 +139,8 @@ final class ListenerSubscription<T> implements Subscription {
                 LOG.warn("a listener has failed on a message of topic {}", reader.topic(), e);
             } else {
                 if (e instanceof MissedMessagesException missed && missed.isPermanent()) {
-                    // The failure reports the gap, which would otherwise end every later subscription of a durable
-                    // name.
+                    // This failure reports the gap. Acknowledge the gap, or it would also end every later
+                    // subscription of the durable name.
                     reader.acknowledge(delivery);
                 }
                 throw e;

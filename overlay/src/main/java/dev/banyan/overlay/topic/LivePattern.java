@@ -73,7 +73,7 @@ final class LivePattern<T> implements TopicPattern<T> {
         return ListenerSubscription.start(wiring, codec, checked(options), listener);
     }
 
-    /** A number taken from one topic would silently skip messages of the others. */
+    /** Rejects a start at a message number above 1: a number from one topic would silently skip messages of the other topics. */
     private ListenOptions checked(ListenOptions options) {
         if (options.basic().start() instanceof SubscribeOptions.Start.Number from && from.number() > 1) {
             throw new OverlayException("cannot subscribe to pattern '" + pattern() + "' from message " + from.number()

@@ -76,10 +76,10 @@ final class LivePublisher<T> implements Publisher<T> {
     /** The verdict on the last report of {@link Ack#ALL}. Each check follows the previous one, which keeps the receipts in order. */
     private CompletionStage<Verdict> verdict = CompletableFuture.completedStage(Verdict.SENT);
 
-    /** The receipts that wait for a verdict. */
-    private int judgedCount;
+    /** The number of receipts that wait for a verdict. */
+    private int awaitingVerdictCount;
 
-    /** The first failed verdict, with which {@link #close} fails too. */
+    /** The error of the first failed verdict. {@link #close} also fails with it. */
     private volatile @Nullable OverlayException shortfall;
 
     /** The number and the end offset of the last message that was written to the stream. */
@@ -95,7 +95,7 @@ final class LivePublisher<T> implements Publisher<T> {
     /** Null until an acknowledgement has required stored copies. */
     private @Nullable StoredAcks stored;
 
-    /** The first message without a receipt. {@link #close} waits for the stored copies of this and all later messages. */
+    /** The first message that was published without requesting a receipt. {@link #close} waits for the stored copies of this and all later messages. */
     private long firstWithoutReceipt = Long.MAX_VALUE;
 
     /** @param callbacks completes the stages, in order */
@@ -250,7 +250,7 @@ final class LivePublisher<T> implements Publisher<T> {
         }
     }
 
-    /** Withdraws a task of {@link #awaitRoom}. */
+    /** Withdraws a task that was passed to {@link #awaitRoom}. */
     void stopAwaitingRoom(Runnable task) {
         synchronized (lock) {
             awaitingRoom.remove(task);
@@ -313,7 +313,7 @@ final class LivePublisher<T> implements Publisher<T> {
     }
 
     private void checkReceiptRoom() {
-        int pending = receipts.size() + judgedCount + (stored == null ? 0 : stored.pending());
+        int pending = receipts.size() + awaitingVerdictCount + (stored == null ? 0 : stored.pending());
         if (pending >= receiptsMax()) {
             throw new OverlayException("cannot publish: publisher " + name() + " has " + pending
                     + " unacknowledged messages; wait for acknowledgements, use the flow, or raise"
@@ -339,18 +339,18 @@ final class LivePublisher<T> implements Publisher<T> {
         if (batch.isEmpty()) {
             return;
         }
-        boolean asks = receiptWanted || requestedNumber == reportedNumber;
+        boolean needsReport = receiptWanted || requestedNumber == reportedNumber;
         receiptWanted = false;
         handedNumber = outbox.number();
         handedEnd = outbox.end();
         outbox.startTiming(wiring.runtime().nanoClock().getAsLong());
         stream.write(batch.get());
-        if (asks) {
+        if (needsReport) {
             askForReport();
         }
     }
 
-    /** A report names only members that depart while it is pending, so one is requested even without receipts. */
+    /** A report lists only the members that depart while it is pending, so a report is requested even if no receipt waits. */
     private void askForReport() {
         if (ack == Ack.ALL && requestedNumber < handedNumber) {
             requestedNumber = handedNumber;
@@ -371,7 +371,7 @@ final class LivePublisher<T> implements Publisher<T> {
         }
     }
 
-    /** The timer would keep a finished publisher in memory until the timeout. */
+    /** Cancels the timer, which would otherwise keep a finished publisher in memory until the timeout. */
     private void releaseTimer() {
         if (timerRunning && stopReason.isPresent() && receipts.isIdle()) {
             timerRunning = false;
@@ -405,10 +405,10 @@ final class LivePublisher<T> implements Publisher<T> {
     }
 
     private void settleAfter(List<PendingReceipts.Waiting> waiting, CompletionStage<Verdict> next) {
-        judgedCount += waiting.size();
+        awaitingVerdictCount += waiting.size();
         verdict = next.thenApply(known -> {
             synchronized (lock) {
-                judgedCount -= waiting.size();
+                awaitingVerdictCount -= waiting.size();
                 settle(waiting, known);
             }
             return known;
@@ -467,7 +467,7 @@ final class LivePublisher<T> implements Publisher<T> {
                         delivery.rootChanged()));
     }
 
-    /** Runs an acknowledgement, which covers all earlier ones, once a member can have the messages. Under the lock. */
+    /** Runs an acknowledgement, or withholds it until a member can have the messages. It covers all earlier acknowledgements. Under the lock. */
     private void acknowledge(Runnable acknowledgement) {
         GroupContact contact = wiring.resolver().contact();
         if (contact == GroupContact.ESTABLISHED || storedCopies > 0 || !audience.isEmpty()) {
@@ -497,7 +497,7 @@ final class LivePublisher<T> implements Publisher<T> {
         }
     }
 
-    /** Call only once, so that later errors name the first reason. */
+    /** Stops the publisher. Call only once, so that later errors name the first reason. */
     private void stop(String why) {
         stopReason = Optional.of(why);
         releaseTimer();

@@ -33,7 +33,7 @@ final class MessageReader {
     private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
     private static final byte[] NO_BYTES = {};
     private static final ByteBuffer EMPTY = ByteBuffer.wrap(NO_BYTES);
-    private static final int FIRST_PIECE_BYTES = 4096;
+    private static final int INITIAL_BODY_BYTES = 4096;
 
     private final PartialMessages partials;
     private final byte[] partialHeader = new byte[MessageFormat.HEADER_BYTES];
@@ -42,8 +42,8 @@ final class MessageReader {
     /** The current input; null once it is consumed. */
     private @Nullable ByteBuf offered;
 
-    private byte[] piece = NO_BYTES;
-    private ByteBuffer pieceView = EMPTY;
+    private byte[] input = NO_BYTES;
+    private ByteBuffer inputView = EMPTY;
     private int offset;
     private int end;
     private int position;
@@ -93,8 +93,8 @@ final class MessageReader {
         }
         drop();
         offered = bytes;
-        piece = bytes.array();
-        pieceView = ByteBuffer.wrap(piece);
+        input = bytes.array();
+        inputView = ByteBuffer.wrap(input);
         offset = bytes.arrayOffset() + bytes.readerIndex();
         end = offset + bytes.readableBytes();
         position = offset;
@@ -105,8 +105,8 @@ final class MessageReader {
         if (offered != null) {
             offered.release();
             offered = null;
-            piece = NO_BYTES;
-            pieceView = EMPTY;
+            input = NO_BYTES;
+            inputView = EMPTY;
         }
         end = position;
     }
@@ -121,7 +121,7 @@ final class MessageReader {
         return number;
     }
 
-    /** The number of the last message that was found, skipped or lost, or that is not wanted. */
+    /** The number of the last message that was found, skipped or lost, or the last number below {@code wantedFrom} if that is higher. */
     long settled() {
         return Math.max(number, wantedFrom - 1);
     }
@@ -164,12 +164,12 @@ final class MessageReader {
     private boolean readHeader() throws BadMessageException {
         int left = end - position;
         if (partialHeaderBytes == 0 && left >= MessageFormat.HEADER_BYTES) {
-            beginBody(piece, position);
+            beginBody(input, position);
             position += MessageFormat.HEADER_BYTES;
             return true;
         }
         int more = Math.min(left, MessageFormat.HEADER_BYTES - partialHeaderBytes);
-        System.arraycopy(piece, position, partialHeader, partialHeaderBytes, more);
+        System.arraycopy(input, position, partialHeader, partialHeaderBytes, more);
         position += more;
         partialHeaderBytes += more;
         if (partialHeaderBytes < MessageFormat.HEADER_BYTES) {
@@ -198,7 +198,7 @@ final class MessageReader {
         int left = end - position;
         if (bodyBytesRead == 0 && left >= bodyBytes) {
             // The codec may have changed the view's byte order, position or limit.
-            bodyView = pieceView
+            bodyView = inputView
                     .clear()
                     .order(ByteOrder.BIG_ENDIAN)
                     .position(position)
@@ -212,7 +212,7 @@ final class MessageReader {
             handling = BodyHandling.LOSE;
             return skipBody();
         }
-        System.arraycopy(piece, position, body, bodyBytesRead, more);
+        System.arraycopy(input, position, body, bodyBytesRead, more);
         position += more;
         bodyBytesRead += more;
         if (bodyBytesRead < bodyBytes) {
@@ -227,7 +227,7 @@ final class MessageReader {
         if (bytes <= body.length) {
             return true;
         }
-        int wanted = (int) Math.min(bodyBytes, Math.max(FIRST_PIECE_BYTES, Math.max(bytes, 2L * body.length)));
+        int wanted = (int) Math.min(bodyBytes, Math.max(INITIAL_BODY_BYTES, Math.max(bytes, 2L * body.length)));
         if (!partials.tryReserve(wanted - body.length)) {
             return false;
         }

@@ -12,7 +12,7 @@ final class MissedMessagesException extends OverlayException {
 
     private final boolean isPermanent;
 
-    /** Throws for a gap, but only logs one that cannot affect messages with a stored acknowledgement. */
+    /** Throws for a gap, but only logs a warning if the gap cannot affect messages whose storage was acknowledged. */
     static void check(String topic, Delivery.Gap<?> gap) {
         if (!gap.sparesStoredMessages()) {
             throw new MissedMessagesException(topic, gap);

@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 final class Outbox {
 
     /**
-     * If the log takes longer to accept a batch, the CPUs are busy, and fewer wake-ups save more time than gathering
-     * costs. It takes 15 to 70 us with idle CPUs, and 110 to 500 us with busy ones.
+     * If the log takes longer than this to accept a batch, the CPUs are busy, and fewer wake-ups save more time than gathering
+     * costs. Accepting takes 15 to 70 us with idle CPUs, and 110 to 500 us with busy ones.
      */
     private static final long BUSY_NANOS = 100_000;
     /** The approximate number of batches in {@link #averageWriteNanos}. */
@@ -26,7 +26,7 @@ final class Outbox {
     private @Nullable ByteBuf batch;
     private int batchMessages;
     private boolean lastBatchHadSeveral;
-    /** Whether the batch is delayed even if none is in flight. */
+    /** Whether the batch is delayed even if no batch is in flight. */
     private boolean gathering;
 
     private long number;
@@ -100,7 +100,7 @@ final class Outbox {
         return written >= handedOver;
     }
 
-    /** Takes the batch if it is full, or if none is in flight. Gathering delays the latter while the buffer is half empty. */
+    /** Takes the batch if it is full, or if no batch is in flight. While gathering, takes a partial batch only if the buffer is over half full. */
     Optional<ByteBuf> takeDue() {
         boolean mayWait = gathering && isHalfEmpty();
         boolean due = batch != null && ((isIdle() && !mayWait) || batch.readableBytes() >= batchBytes);

@@ -71,7 +71,7 @@ final class PublisherFlow<T> extends GraphStage<FlowShape<T, Receipt>> {
             return receipts.size() < publisher.receiptsMax();
         }
 
-        /** Checks the receipts first, because a failed one explains why the publisher has stopped. */
+        /** Checks the receipts first, because a failed receipt explains why the publisher has stopped. */
         @Override
         void work() {
             if (emitReceipt()) {

@@ -11,7 +11,7 @@ import org.apache.pekko.stream.stage.AsyncCallback;
 import org.apache.pekko.stream.stage.GraphStageLogic;
 import org.jspecify.annotations.Nullable;
 
-/** The logic of a publisher's sink and flow. It pulls the next value when the publisher has accepted the last. */
+/** The logic of a publisher's sink and flow. It pulls the next value when the publisher has accepted the previous one. */
 abstract class PublisherLogic<T> extends GraphStageLogic {
     final LivePublisher<T> publisher;
     private final Inlet<T> in;

@@ -15,7 +15,7 @@ final class PublisherRecipients {
     /** How long resolved names are reused: resolving reads the labels of all members. */
     private static final long REFRESH_NANOS = 1_000_000_000L;
 
-    /** Neither a name nor a label. An empty list would address everybody. */
+    /** Matches no member, because "=" is neither a name nor a label. An empty list would address everybody. */
     private static final List<String> NOBODY = List.of("=");
 
     private record Resolved(List<String> names, List<String> failed, long atNanos) {}
@@ -62,14 +62,14 @@ final class PublisherRecipients {
         return followsLabels() ? resolver.failed(recipients) : List.of();
     }
 
-    /** The recipients that are listed by name and need match no selector. */
+    /** The recipients that are listed by name; empty if there is a selector, because a name then only narrows the selection. */
     private List<String> names() {
         return hasSelector
                 ? List.of()
                 : recipients.stream().filter(entry -> !entry.contains("=")).toList();
     }
 
-    /** The current members among the recipients, unless {@link #isEverybody}. */
+    /** The current members among the recipients. Not meaningful if {@link #isEverybody}. */
     List<String> members() {
         long nowNanos = nanoClock.getAsLong();
         if (nowNanos - resolved.atNanos() >= REFRESH_NANOS) {
@@ -78,7 +78,7 @@ final class PublisherRecipients {
         return resolved.names();
     }
 
-    /** Each listed name or label is resolved alone, so that one that has gone does not stop the messages for the others. */
+    /** Each listed name or label is resolved alone, so that an entry that no longer matches does not stop the messages for the others. */
     private List<String> resolve() {
         List<String> listed = Selector.namesAndLabels(recipients);
         Optional<Selector> selector = Selector.in(recipients);

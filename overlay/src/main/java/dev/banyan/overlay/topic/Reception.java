@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * returned null. Not thread-safe; no clock, no thread.
  */
 final class Reception<T> {
-    private static final class Reading {
+    private static final class StreamState {
         final StreamId stream;
         final PublisherId publisher;
         final MessageReader reader;
@@ -45,7 +45,7 @@ final class Reception<T> {
 
         long missingFrom;
 
-        Reading(StreamId stream, MessageReader reader) {
+        StreamState(StreamId stream, MessageReader reader) {
             this.stream = stream;
             this.publisher = StreamKey.of(stream).publisher();
             this.reader = reader;
@@ -57,12 +57,12 @@ final class Reception<T> {
     private final Predicate<OverlayException> skipsUndecodable;
     private final PartialMessages partials;
     private final int lostLimit;
-    private final Map<StreamId, Reading> readings = new HashMap<>();
+    private final Map<StreamId, StreamState> readings = new HashMap<>();
     /** The lost streams, which may resume; oldest first. */
     private final LinkedHashSet<StreamId> lost = new LinkedHashSet<>();
 
     private final ArrayDeque<Delivery<T>> pending = new ArrayDeque<>();
-    private @Nullable Reading current;
+    private @Nullable StreamState current;
     private String topic = "";
     private Map<PublisherId, Long> processed = Map.of();
     private Optional<Instant> since = Optional.empty();
@@ -89,7 +89,10 @@ final class Reception<T> {
         this.lostLimit = settings.lostLimit();
     }
 
-    /** Sets the messages that are not delivered: those up to these numbers and, of other publishers, those before a time. */
+    /**
+     * Sets the messages that are not delivered: those up to each publisher's entry in {@code numbers} and, for publishers
+     * without an entry, those published before the given time.
+     */
     void skip(Map<PublisherId, Long> numbers, Optional<Instant> before) {
         processed = numbers;
         since = before;
@@ -162,7 +165,7 @@ final class Reception<T> {
     }
 
     /** Returns null if the message is skipped, or the stream's input is exhausted. */
-    private @Nullable Delivery<T> read(Reading reading) {
+    private @Nullable Delivery<T> read(StreamState reading) {
         MessageReader reader = reading.reader;
         int before = reader.position();
         try {
@@ -181,8 +184,8 @@ final class Reception<T> {
         return null;
     }
 
-    /** Skips a message from before the start time. Such a message also shows that a preceding gap does not matter. */
-    private @Nullable Delivery<T> messageIfSinceStart(Reading reading, MessageReader reader) {
+    /** Skips a message from before the start time. A preceding gap is then also before the start time, and is not reported. */
+    private @Nullable Delivery<T> messageIfSinceStart(StreamState reading, MessageReader reader) {
         if (instant(reader.micros()).isBefore(since.orElseThrow())) {
             reading.missingTo = 0;
             return null;
@@ -192,7 +195,7 @@ final class Reception<T> {
         return pending.poll();
     }
 
-    private void endSkipping(Reading reading) {
+    private void endSkipping(StreamState reading) {
         if (reading.skippingEarly && reading.missingTo > 0) {
             pending.add(new Delivery.Gap<>(
                     reading.publisher, reading.missingFrom, reading.missingTo, Delivery.Gap.Reason.RELEASED));
@@ -200,7 +203,7 @@ final class Reception<T> {
         reading.skippingEarly = false;
     }
 
-    private @Nullable Delivery<T> message(Reading reading, MessageReader reader) {
+    private @Nullable Delivery<T> message(StreamState reading, MessageReader reader) {
         ByteBuffer body = reader.body();
         try {
             Headers headers = reader.hasHeaders() ? HeaderBlock.decode(body) : Headers.NONE;
@@ -232,11 +235,11 @@ final class Reception<T> {
         }
     }
 
-    private Delivery<T> missing(Reading reading, long number, Delivery.Gap.Reason reason) {
+    private Delivery<T> missing(StreamState reading, long number, Delivery.Gap.Reason reason) {
         return new Delivery.Gap<>(reading.publisher, number, number, reason);
     }
 
-    private OverlayException error(Reading reading, long number, String what, Exception cause) {
+    private OverlayException error(StreamState reading, long number, String what, Exception cause) {
         return new OverlayException(
                 "message " + number + " of publisher " + reading.publisher + " on topic " + reading.stream.topic() + " "
                         + what + ": " + cause.getMessage() + "; check that all members use the same codec",
@@ -254,8 +257,8 @@ final class Reception<T> {
 
     void started(StreamId stream, StreamPosition at, long fromNumber) {
         topic = stream.topic();
-        Reading known = readings.get(stream);
-        Reading reading = known == null ? new Reading(stream, new MessageReader(partials)) : known;
+        StreamState known = readings.get(stream);
+        StreamState reading = known == null ? new StreamState(stream, new MessageReader(partials)) : known;
         readings.put(stream, reading);
         reading.ended = false;
         lost.remove(stream);
@@ -271,7 +274,7 @@ final class Reception<T> {
     /** @param bytes a heap buffer, of which the reception takes ownership */
     void delivered(StreamId stream, ByteBuf bytes) {
         topic = stream.topic();
-        Reading reading = readings.get(stream);
+        StreamState reading = readings.get(stream);
         if (reading == null || reading.ended) {
             consumedBytes += bytes.readableBytes();
             bytes.release();
@@ -283,7 +286,7 @@ final class Reception<T> {
 
     void gap(StreamId stream, StreamPosition resume, GapReason reason) {
         topic = stream.topic();
-        Reading reading = readings.get(stream);
+        StreamState reading = readings.get(stream);
         if (reading != null) {
             resumeAt(
                     reading,
@@ -293,7 +296,7 @@ final class Reception<T> {
         }
     }
 
-    private void resumeAt(Reading reading, StreamPosition at, long wantedFrom, Delivery.Gap.Reason reason) {
+    private void resumeAt(StreamState reading, StreamPosition at, long wantedFrom, Delivery.Gap.Reason reason) {
         if (at.number() >= wantedFrom && reading.skippingEarly) {
             reading.missingFrom = reading.missingTo == 0 ? wantedFrom : reading.missingFrom;
             reading.missingTo = at.number();
@@ -305,7 +308,7 @@ final class Reception<T> {
 
     void ended(StreamId stream, EndCause cause) {
         topic = stream.topic();
-        Reading reading = readings.get(stream);
+        StreamState reading = readings.get(stream);
         if (reading == null || reading.ended) {
             return;
         }

@@ -10,10 +10,10 @@ import java.util.stream.Stream;
 
 /**
  * The reserved header that lists a message's recipients: member names and labels, separated by commas. Each member
- * compares them with its own when it reads the message, so a label selects the members that have it at that time.
+ * compares them with its own name and labels when it reads the message, so a label selects the members that have it at that time.
  */
 final class RecipientHeader {
-    /** The control character keeps it apart from the names that applications use. */
+    /** The control character keeps this name distinct from the header names that applications use. */
     private static final String HEADER = "\0to";
 
     private RecipientHeader() {}
@@ -41,7 +41,7 @@ final class RecipientHeader {
         return headers.text(HEADER).isPresent();
     }
 
-    /** Returns the headers without this one; empty if the message is addressed to other members. */
+    /** Returns the headers without the recipient header; empty if the message is addressed to other members. */
     static Optional<Headers> open(Headers headers, RecipientResolver resolver) {
         if (Stream.of(headers.text(HEADER).orElseThrow().split(",", -1)).noneMatch(resolver::isThisMember)) {
             return Optional.empty();

@@ -38,7 +38,8 @@ final class SubscriberSurvey {
     void start(QueryService queries) {
         queries.leaveUnsigned(QUERY);
         Questions<String, String> started = queries.reserved(QUERY, TopicCodec.text(), TopicCodec.text());
-        var unused = started.answerLater(query -> CompletableFuture.completedStage(Long.toString(covered(query))));
+        var unused =
+                started.answerLater(query -> CompletableFuture.completedStage(Long.toString(lastCoveredNumber(query))));
         questions = started;
     }
 
@@ -50,7 +51,7 @@ final class SubscriberSurvey {
         subscriptions.remove(subscription);
     }
 
-    /** Records a delivery, because its subscription may end before the publisher asks. */
+    /** Records a delivery, because the subscription may end before the publisher asks. */
     synchronized void delivered(PublisherId publisher, long number) {
         delivered.merge(publisher.toString(), number, Math::max);
         if (delivered.size() > PUBLISHERS_MAX) {
@@ -58,7 +59,7 @@ final class SubscriberSurvey {
         }
     }
 
-    private synchronized long covered(String query) {
+    private synchronized long lastCoveredNumber(String query) {
         String[] publisherAndTopic = query.split("\n", 2);
         return subscriptions.values().stream().anyMatch(key -> TopicFilter.selects(key, publisherAndTopic[1]))
                 ? Long.MAX_VALUE

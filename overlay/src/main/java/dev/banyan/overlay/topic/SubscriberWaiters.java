@@ -12,7 +12,7 @@ import org.apache.pekko.Done;
 
 /** Tracks the number of subscribing members for a publisher's {@code awaitSubscribers}. Any thread. */
 final class SubscriberWaiters {
-    private record Waiting(int count, CompletableFuture<Done> reached, Runnable timer) {}
+    private record Waiting(int count, CompletableFuture<Done> reached, Runnable cancelTimer) {}
 
     private final String topic;
     private final TopicRuntime.Timer timer;
@@ -57,23 +57,24 @@ final class SubscriberWaiters {
             Waiting next = all.next();
             if (next.count() <= count) {
                 all.remove();
-                next.timer().run();
+                next.cancelTimer().run();
                 callbacks.execute(() -> next.reached().complete(Done.getInstance()));
             }
         }
     }
 
-    /** Fails all waits, and later ones that are not satisfied. {@code why} is a clause for the error message. */
+    /** Fails all pending waits, and each later wait whose count is not already reached. {@code why} is a clause for the error message. */
     synchronized void ended(String why) {
         endReason = "and " + why;
         for (Waiting next : waiting) {
-            next.timer().run();
+            next.cancelTimer().run();
             OverlayException error = error(next.count(), endReason);
             callbacks.execute(() -> next.reached().completeExceptionally(error));
         }
         waiting.clear();
     }
 
+    /** Whether no member subscribes. */
     synchronized boolean isEmpty() {
         return members == 0;
     }

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * a time, except where noted.
  */
 final class SubscriptionReader<T> {
-    /** Credit is renewed after this fraction of the buffer, so that the sender never runs out of it. */
+    /** Credit is renewed this many times per consumed buffer, so that the sender never runs out of credit. */
     private static final int GRANTS_PER_BUFFER = 4;
 
     private static final long BACKLOG_BYTES_MAX = 64L << 20;
@@ -96,7 +96,10 @@ final class SubscriptionReader<T> {
         limiter = created;
     }
 
-    /** Publishers that closed before the retention have left no trace, so there can be no gap for them. */
+    /**
+     * Whether the start time precedes the retention period. Publishers that closed back then have left no trace, so an
+     * interruption is reported instead of their gaps.
+     */
     private boolean startsBeforeRetention(ListenOptions options) {
         return !options.resumes()
                 && options.startTime()
@@ -193,7 +196,7 @@ final class SubscriptionReader<T> {
         Objects.requireNonNull(incoming).drain();
     }
 
-    /** Takes the node's backlog into the inbox, because the node is about to discard it. Any thread. */
+    /** Takes the node's backlog into the inbox, because the node is about to discard that backlog. Any thread. */
     void takeBacklog() {
         Optional.ofNullable(incoming).ifPresent(open -> open.grant(grantedBytes + BACKLOG_BYTES_MAX));
     }
@@ -221,7 +224,10 @@ final class SubscriptionReader<T> {
         }
     }
 
-    /** Runs a task once a durable name is free and its position is on disk; at once without one. It receives the failure to save, if any. After {@link #close}. */
+    /**
+     * Runs a task once the durable name is free and its position is on disk, or at once if there is no durable name. The task
+     * receives the error from saving, or null. Call after {@link #close}.
+     */
     @SuppressWarnings("FutureReturnValueIgnored") // the task receives the failure
     void whenReleased(Consumer<@Nullable Throwable> task) {
         StoredSubscription named = durable;

@@ -23,7 +23,7 @@ record TopicRuntime(
     private static final int NANOS_PER_MICRO = 1_000;
 
     interface Timer {
-        /** Runs the task after the delay. The result cancels it, unless it has run. */
+        /** Runs the task after the delay. Running the returned object cancels the task, unless the task has already run. */
         Runnable after(Duration delay, Runnable task);
     }
 

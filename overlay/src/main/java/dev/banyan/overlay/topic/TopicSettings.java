@@ -45,7 +45,7 @@ public record TopicSettings(
     private static final int MIB = 1 << 20;
     private static final int GIB = 1 << 30;
     private static final Duration GATHER_MAX = Duration.ofMillis(100);
-    /** A message may fill this fraction of the window, so that others can follow while it is in flight. */
+    /** The window holds at least this many messages, so that others can follow while one is in flight. */
     static final int MESSAGES_PER_WINDOW = 4;
 
     /** The slowest reader that avoids demotion grants credit this often per {@code banyan.live.slow-grace}. */

@@ -60,7 +60,7 @@ public final class Topics {
                 durable);
     }
 
-    /** Call before the node leaves. Completes when it has left and the listeners have handled all received messages. */
+    /** Call before the node leaves. Completes when the node has left and the listeners have handled all received messages. */
     public CompletableFuture<?> finishListeners() {
         return CompletableFuture.allOf(wiring.listeners().stream()
                         .flatMap(listener -> listener.stopping().stream())

@@ -13,7 +13,7 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * Infers the {@link Bottleneck} of one recipient from samples. It follows the data upstream from the recipient to the first place where it waits,
+ * Infers the {@link Bottleneck} of one recipient from samples. It follows the data upstream from the recipient to the first place where data waits,
  * and needs no knowledge of the plan. Pure; not thread-safe.
  */
 final class BottleneckSearch {
@@ -23,11 +23,11 @@ final class BottleneckSearch {
     /** A supplier is ahead if its lead exceeds this many chunks plus {@link #LEAD_SECONDS} of reception. */
     private static final int LEAD_CHUNKS = 8;
 
-    /** Covers the time between two rounds of samples. */
+    /** Allows for the data that arrives between two rounds of samples. */
     private static final int LEAD_SECONDS = 3;
 
     /** Rates within this factor of each other count as equal. */
-    private static final double SIMILAR = 1.5;
+    private static final double SIMILAR_FACTOR = 1.5;
 
     private final String member;
     private final String source;
@@ -42,9 +42,9 @@ final class BottleneckSearch {
      */
     record Result(Bottleneck bottleneck, List<String> wanted) {}
 
-    /** A node, and its view of the link to the node under examination. */
+    /** A supplier of the node under examination, its sample, and its view of the link between the two. */
     private record Supply(String name, TransferSample sample, Peer link) {
-        /** If so, neither its uplink nor a limit explains the rate, because links share those equally. */
+        /** If so, neither the supplier's uplink nor a bandwidth limit explains the low rate, because all links share both equally. */
         boolean servesOthersFaster() {
             return sample.peers().stream()
                     .anyMatch(other ->
@@ -65,7 +65,7 @@ final class BottleneckSearch {
         return new Result(search.orCopiesCap(found), List.copyOf(search.wanted));
     }
 
-    /** Without its cap, the source would make up for the full uplink of a relay. */
+    /** Blames the source's cap on sent copies instead of a relay's saturated uplink: without the cap, the source would send the rest. */
     private Bottleneck orCopiesCap(Bottleneck found) {
         boolean isCapped = found.cause() == Cause.UPLINK
                 && !found.node().equals(source)
@@ -94,7 +94,7 @@ final class BottleneckSearch {
         if (!own.receiveLimit().isEmpty()) {
             return limit(node, own.receiveLimit());
         }
-        if (received(own) == 0 && sample(source).equals(TransferSample.NONE)) {
+        if (receiveRate(own) == 0 && sample(source).equals(TransferSample.NONE)) {
             return overload(node).orElseGet(() -> at(Cause.UNKNOWN, source));
         }
         return atSource(own).or(() -> overload(node)).orElseGet(() -> amongSuppliers(node, own));
@@ -111,11 +111,11 @@ final class BottleneckSearch {
     /** A node that receives as fast as the source sends is held back by the source, however many relays are in between. */
     private Optional<Bottleneck> atSource(TransferSample own) {
         TransferSample origin = sample(source);
-        if (origin.waitsFor().equals(TransferSample.INPUT) && !isAhead(origin, own) && backlogs(origin) == 0) {
+        if (origin.waitsFor().equals(TransferSample.INPUT) && !isAhead(origin, own) && backloggedLinks(origin) == 0) {
             return Optional.of(at(Cause.INPUT, source));
         }
         long sent = origin.sentBytesPerSecond();
-        if (sent == 0 || sent > SIMILAR * received(own) || received(own) > SIMILAR * sent) {
+        if (sent == 0 || sent > SIMILAR_FACTOR * receiveRate(own) || receiveRate(own) > SIMILAR_FACTOR * sent) {
             return Optional.empty();
         }
         return origin.peers().stream()
@@ -136,14 +136,14 @@ final class BottleneckSearch {
             // A few requested chunks fit into the network's buffers, and leave no backlog. The source is always ahead.
             boolean hasMore = peer.receivedBytesPerSecond() > 0
                     && isAhead(theirs, own)
-                    && (!peer.name().equals(source) || peer.receivedBytesPerSecond() == received(own));
+                    && (!peer.name().equals(source) || peer.receivedBytesPerSecond() == receiveRate(own));
             theirs.peers().stream()
                     .filter(link -> link.name().equals(node) && (link.backlogged() || hasMore))
                     .findFirst()
                     .ifPresent(link -> delayed.add(new Supply(peer.name(), theirs, link)));
         }
         String largest = peers.get(0).name();
-        if (received(own) > 0 && (delayed.isEmpty() || sample(largest).equals(TransferSample.NONE))) {
+        if (receiveRate(own) > 0 && (delayed.isEmpty() || sample(largest).equals(TransferSample.NONE))) {
             return examine(largest);
         }
         return delayed.isEmpty() ? unknown() : explain(node, own, delayed);
@@ -156,7 +156,8 @@ final class BottleneckSearch {
         for (Supply supply : delayed) {
             Optional<Bottleneck> cause = atSupplier(supply);
             cause.ifPresent(causes::add);
-            if (cause.isEmpty() && supply.sample().peakSentBytesPerSecond() > 2 * (received(own) + own.chunkBytes())) {
+            if (cause.isEmpty()
+                    && supply.sample().peakSentBytesPerSecond() > 2 * (receiveRate(own) + own.chunkBytes())) {
                 withSpareCapacity++;
             }
         }
@@ -181,26 +182,29 @@ final class BottleneckSearch {
         return supply.link().backlogged() ? Optional.empty() : overload(supply.name());
     }
 
-    /** Whether most of its busy links, and at least two, are backlogged near its best rate. Far below it, only slow peers may be left. */
+    /**
+     * Whether most of a node's busy links, and at least two, are backlogged while it sends near its peak rate. At a much lower
+     * rate, the backlogs may be due to slow peers.
+     */
     private static boolean isUplinkFull(TransferSample sample) {
         long busy = sample.peers().stream()
                 .filter(peer -> peer.backlogged() || peer.sentBytesPerSecond() > 0)
                 .count();
-        return backlogs(sample) > Math.max(1, busy / 2)
+        return backloggedLinks(sample) > Math.max(1, busy / 2)
                 && sample.peers().stream().allMatch(peer -> peer.sendLimit().isEmpty())
                 && 2 * (sample.sentBytesPerSecond() + sample.chunkBytes()) >= sample.peakSentBytesPerSecond();
     }
 
-    private static long backlogs(TransferSample sample) {
+    private static long backloggedLinks(TransferSample sample) {
         return sample.peers().stream().filter(Peer::backlogged).count();
     }
 
     private static boolean isAhead(TransferSample supplier, TransferSample own) {
         return supplier.heldBytes() - own.heldBytes()
-                > (long) LEAD_CHUNKS * own.chunkBytes() + LEAD_SECONDS * received(own);
+                > (long) LEAD_CHUNKS * own.chunkBytes() + LEAD_SECONDS * receiveRate(own);
     }
 
-    private static long received(TransferSample sample) {
+    private static long receiveRate(TransferSample sample) {
         return sample.peers().stream().mapToLong(Peer::receivedBytesPerSecond).sum();
     }
 

@@ -23,7 +23,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** Collects the samples that a {@link BottleneckSearch} needs, and responds to such queries. Thread-safe; no method blocks. */
+/** Collects the samples that a {@link BottleneckSearch} needs, and responds to queries for samples. Thread-safe; no method blocks. */
 final class BottleneckSurvey {
     static final String TOPIC = QueryService.RESERVED + "transfer-sample";
 
@@ -32,7 +32,7 @@ final class BottleneckSurvey {
     /** A busy node needs seconds for its first sample, because it loads the codec. */
     private static final Duration ROUND_TIMEOUT = Duration.ofSeconds(6);
 
-    /** For all rounds; within the default timeout of an admin request. */
+    /** Covers all rounds. Shorter than the default timeout of an admin request. */
     private static final Duration TIMEOUT = Duration.ofSeconds(9);
 
     private final String self;

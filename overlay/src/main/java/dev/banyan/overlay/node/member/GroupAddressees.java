@@ -15,7 +15,7 @@ import java.util.function.UnaryOperator;
  *
  * @param self the name of this member
  * @param members the names of all known members
- * @param lost selects among the members that have failed
+ * @param lost returns the failed members that the given names and labels select
  */
 record GroupAddressees(
         String self,
@@ -45,7 +45,7 @@ record GroupAddressees(
         if (failed.isEmpty()) {
             return failed;
         }
-        // The list lags behind a member that has returned.
+        // A member that has just returned may still be listed as failed.
         Set<String> live = labels.known().keySet();
         Collection<String> present = members.get();
         return failed.stream()

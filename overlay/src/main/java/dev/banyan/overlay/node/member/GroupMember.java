@@ -156,12 +156,12 @@ public final class GroupMember implements Group {
         features.lifecycle.closeStreams();
     }
 
-    /** Reports the node's upload limit and its cross-site limit; 0 for no limit. */
+    /** Passes the node's upload limit and cross-site limit to the group's core; 0 for no limit. */
     public void applyLimits(long upBitsPerSecond, long crossSiteBitsPerSecond) {
         features.applyLimits(upBitsPerSecond, crossSiteBitsPerSecond);
     }
 
-    /** Empty if this node only relays. */
+    /** The directory for received files; empty if this node only relays. */
     public Optional<Path> receiveDirectory() {
         return features.receiveDirectory();
     }
@@ -176,24 +176,24 @@ public final class GroupMember implements Group {
         return features.labels.known().keySet();
     }
 
-    /** The link address of that incarnation of a member, according to the member table. */
+    /** The link address of the given incarnation of a member, according to the member table. */
     public Optional<String> linkAddressOf(NodeId member) {
         return features.members.linkAddressOf(member);
     }
 
-    /** How that incarnation of a member is connected, according to the member table. */
+    /** How the given incarnation of a member is connected, according to the member table. */
     public Connectivity connectivityOf(NodeId member) {
         return features.members.connectivityOf(member);
     }
 
-    /** The link address of a member, unless it only dials out or is behind NAT. */
+    /** The link address of a member, unless the member only dials out or is behind NAT. */
     public Optional<String> publicLinkAddressOf(NodeId member) {
         return linkAddressOf(member)
                 .filter(address ->
                         member.isDialable() && !connectivityOf(member).isBehindNat());
     }
 
-    /** The names of the members behind NAT in this node's site, including this node; empty unless it is behind NAT itself. */
+    /** The names of the members behind NAT in this node's site, including this node; empty unless this node is behind NAT. */
     public Set<String> natSite() {
         if (memberIds().stream()
                 .noneMatch(member -> member.name().equals(features.self)
@@ -350,7 +350,7 @@ public final class GroupMember implements Group {
         return features.deployments.get();
     }
 
-    /** This member's state in the deployments that it follows. */
+    /** This member's state in each deployment that it follows. */
     public List<NodeStatus.Deployment> deploymentSummary() {
         return features.deployments
                 .ifStarted()

@@ -28,7 +28,8 @@ final class InterruptionWatch implements SubscriberListener {
     /** On the monotonic clock, so that a jump of the wall clock does not hide an interruption. */
     private volatile OptionalLong lastNanos = OptionalLong.empty();
 
-    private volatile boolean lapsed;
+    /** Whether the subscription has ever been closed. The time until it is reopened counts as an interruption. */
+    private volatile boolean wasClosed;
 
     InterruptionWatch(LiveStreams streams) {
         this.streams = streams;
@@ -37,7 +38,7 @@ final class InterruptionWatch implements SubscriberListener {
     /** Returns the time of the last interruption since the first call; {@link Instant#EPOCH} if there was none. */
     Instant last() {
         if (watching.compareAndSet(false, true)) {
-            if (lapsed) {
+            if (wasClosed) {
                 interrupted();
             }
             streams.subscribe(TOPIC, StartAt.LATEST, SlowPolicy.DEMOTE, this).grant(Integer.MAX_VALUE);
@@ -53,7 +54,7 @@ final class InterruptionWatch implements SubscriberListener {
 
     @Override
     public void closed(String reason, boolean failure) {
-        lapsed = true;
+        wasClosed = true;
         watching.set(false);
     }
 

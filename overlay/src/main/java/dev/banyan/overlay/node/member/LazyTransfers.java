@@ -43,7 +43,7 @@ final class LazyTransfers implements TransferFeature {
         if (hasStarted()) {
             transfers().close(peerReason, localReason, keepPartial, done);
         } else {
-            // Runners start only on this event loop, so there is none to wait for.
+            // Transfers start only on this event loop, so no transfer is running yet.
             session.whenStarted(late -> late.transfers().close(peerReason, localReason, keepPartial, () -> {}));
             done.run();
         }

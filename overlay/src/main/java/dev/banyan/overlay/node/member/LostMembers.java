@@ -39,7 +39,7 @@ final class LostMembers {
                 .forEach(member -> lost.put(member.name(), member));
     }
 
-    /** Updates the list from the members of the cluster and the names of those in the group. */
+    /** Updates the list from the members of the cluster and the names of the group's members. */
     synchronized void observe(Instant now, List<ClusterView.Member> cluster, Collection<String> group) {
         inGroup.addAll(group);
         inGroup.retainAll(cluster.stream().map(ClusterView.Member::name).collect(Collectors.toSet()));
@@ -48,7 +48,7 @@ final class LostMembers {
                 .map(ClusterView.Member::name)
                 .filter(inGroup::contains)
                 .forEach(name -> add(name, now));
-        // Last: a restarted node is listed twice until its old incarnation is removed.
+        // Remove after adding, because a restarted node is listed twice until its old incarnation is removed.
         cluster.stream()
                 .filter(member -> member.reachable() && !member.status().equals("Down"))
                 .forEach(member -> lost.remove(member.name()));
@@ -58,8 +58,8 @@ final class LostMembers {
     /**
      * Updates the list from the member table, for the members that this node's cluster does not track.
      *
-     * @param vanished the names of those that have failed recently
-     * @param present the names of those that are in the group
+     * @param vanished the names of the members that have failed recently
+     * @param present the names of the members that are in the group
      */
     synchronized void observeTable(Instant now, Collection<String> vanished, Set<String> present) {
         vanished.forEach(name -> add(name, now));
@@ -91,7 +91,7 @@ final class LostMembers {
         return lost.keySet().stream().sorted().toList();
     }
 
-    /** By name. */
+    /** Sorted by name. */
     synchronized List<LostMember> all() {
         return lost.values().stream()
                 .sorted(Comparator.comparing(LostMember::name))

@@ -12,7 +12,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stores the {@link LostMembers} in the state directory, because the group cannot tell a restarted node about members that it has removed. A node
+ * Stores the {@link LostMembers} in the state directory, because the group cannot tell a restarted node about members that are already removed. A node
  * must also work with a full disk, so I/O errors are logged and not thrown. Blocking and thread-safe.
  */
 final class LostMembersFile {

@@ -25,31 +25,31 @@ final class MemberCountWait {
 
     private final String group;
     private final int wanted;
-    private final IntSupplier known;
-    private final Supplier<CompletionStage<Integer>> members;
-    private final BooleanSupplier left;
+    private final IntSupplier listedCount;
+    private final Supplier<CompletionStage<Integer>> countAtRoot;
+    private final BooleanSupplier hasLeft;
     private final Executor later = CompletableFuture.delayedExecutor(ASK_EVERY.toMillis(), TimeUnit.MILLISECONDS);
     private final CompletableFuture<Done> enough = new CompletableFuture<>();
     private volatile int present;
-    /** Only one poll runs at a time. */
+    /** The number of consecutive polls that did not ask the root. Needs no lock, because only one poll runs at a time. */
     private int skipped;
 
     /**
-     * @param known the length of this node's member list
-     * @param members queries the current number; may fail, for example while the root is being replaced
-     * @param left whether this node has left the group
+     * @param listedCount the length of this node's member list
+     * @param countAtRoot queries the current number of members; may fail, for example while the root is being replaced
+     * @param hasLeft whether this node has left the group
      */
     MemberCountWait(
             String group,
             int wanted,
-            IntSupplier known,
-            Supplier<CompletionStage<Integer>> members,
-            BooleanSupplier left) {
+            IntSupplier listedCount,
+            Supplier<CompletionStage<Integer>> countAtRoot,
+            BooleanSupplier hasLeft) {
         this.group = group;
         this.wanted = wanted;
-        this.known = known;
-        this.members = members;
-        this.left = left;
+        this.listedCount = listedCount;
+        this.countAtRoot = countAtRoot;
+        this.hasLeft = hasLeft;
     }
 
     /** Starts polling; call once. The result fails with an {@link OverlayException} on a timeout. */
@@ -58,7 +58,7 @@ final class MemberCountWait {
         return enough.orTimeout(atMost.toNanos(), TimeUnit.NANOSECONDS).exceptionally(failure -> {
             String found = "group " + group + " has " + present + " of " + wanted + " members";
             throw new OverlayException(
-                    left.getAsBoolean()
+                    hasLeft.getAsBoolean()
                             ? found + ", and this node has left it; join it again"
                             : "timed out after " + Durations.text(atMost) + ": " + found
                                     + "; check the logs of the missing nodes");
@@ -66,13 +66,13 @@ final class MemberCountWait {
     }
 
     private CompletionStage<Integer> count() {
-        int listed = known.getAsInt();
+        int listed = listedCount.getAsInt();
         if (listed + LAG_MEMBERS < wanted && skipped < SKIPPED_MAX) {
             skipped++;
             return CompletableFuture.completedStage(listed);
         }
         skipped = 0;
-        return members.get();
+        return countAtRoot.get();
     }
 
     private void ask() {
@@ -82,7 +82,7 @@ final class MemberCountWait {
             }
             if (failure == null && number >= wanted) {
                 enough.complete(Done.getInstance());
-            } else if (left.getAsBoolean()) {
+            } else if (hasLeft.getAsBoolean()) {
                 enough.cancel(false);
             } else if (!enough.isDone()) {
                 later.execute(this::ask);

@@ -36,7 +36,7 @@ import java.util.concurrent.CompletableFuture;
  * {@link Lazy} feature must not be loaded before its first use, so refer to its methods in lambdas and not by method references. Any thread.
  */
 final class MemberFeatures {
-    /** The query by which a member tells the others to sign the topics that it restricts. */
+    /** The query by which a member announces its restricted topics, so that the other members sign their messages on those topics. */
     private static final String SIGNED_TOPICS = QueryService.RESERVED + "signed-topics";
 
     private static final Duration ANNOUNCEMENT_TIMEOUT = Duration.ofSeconds(5);
@@ -92,7 +92,7 @@ final class MemberFeatures {
         this.storage = new Lazy<>(() -> services.transfers().get().storage(this::receiveDirectory));
         this.state = new StateBinding(this, name, valueBytesMax, new QuerySignatures(host.signatures(), name, self));
         SignedStreams streams = signedStreams(host);
-        // Before the sessions, which would have to be stopped if the store cannot be opened.
+        // Created before the sessions, which would have to be stopped if the store cannot be opened.
         this.durableTopics = new DurableTopics(new DurableTopics.Wiring(
                 self,
                 name,

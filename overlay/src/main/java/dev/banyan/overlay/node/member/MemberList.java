@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The members of a group: the live entries of the member table and, on a core node, the core nodes of its cluster. Neither source is complete.
- * The entry of a new member takes time to arrive, and the cluster omits a node as soon as any other fails to reach it, even while the tree does.
+ * The entry of a new member takes time to arrive, and the cluster omits a node as soon as any other node fails to reach it, even if the tree still reaches it.
  * The list is rebuilt when it is read after a change. Thread-safe.
  */
 final class MemberList {
@@ -90,12 +90,12 @@ final class MemberList {
                 .map(entry -> LabelText.decode(entry.value()));
     }
 
-    /** The link address of that incarnation of a member, according to the member table. */
+    /** The link address of the given incarnation of a member, according to the member table. */
     Optional<String> linkAddressOf(NodeId member) {
         return entryOf(member).map(MemberEntry::linkAddress);
     }
 
-    /** How that incarnation of a member is connected; {@link Connectivity#DIRECT} if its entry does not say. */
+    /** How the given incarnation of a member is connected; {@link Connectivity#DIRECT} if its entry does not say. */
     Connectivity connectivityOf(NodeId member) {
         return entryOf(member).map(MemberEntry::connectivity).orElse(Connectivity.DIRECT);
     }

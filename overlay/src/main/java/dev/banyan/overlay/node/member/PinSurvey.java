@@ -30,7 +30,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Changes and lists the {@link Pins} of members, and responds for this one. Any member may do so, as with a preload.
+ * Changes and lists the {@link Pins} of members, and responds to such queries. Any member may change pins, just as any member may preload.
  * Thread-safe; no method blocks.
  */
 public final class PinSurvey {
@@ -38,19 +38,19 @@ public final class PinSurvey {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(15);
 
-    /** These keep a query and a response within the default {@code banyan.state.value-limit}. */
+    /** The next three constants keep a query and a response within the default {@code banyan.state.value-limit}. */
     private static final int PAGE_ENTRIES = 128;
 
     private static final int LISTING_BYTES = 12_000;
     private static final int SUMMARY_BYTES = 80;
 
     /**
-     * The most sets that may be partly received. Beyond it, or beyond {@link Pins#ENTRIES_MAX} entries in total, the
-     * oldest is dropped, and its next page is refused.
+     * The most pins whose pages may be partly received. Beyond this number, or beyond {@link Pins#ENTRIES_MAX} entries in total, the
+     * oldest such pin is dropped, and its next page is refused.
      */
     private static final int ARRIVING_MAX = 16;
 
-    /** Consecutive entries of a set of {@code count}. */
+    /** Part of a pin that has {@code count} entries in total: consecutive entries, starting at {@code offset}. */
     record Page(String source, long id, int offset, int count, Pin part, boolean extend, boolean dryRun) {}
 
     /** A refusal is a value, because relays of the previous release drop the reason of a failed response. */
@@ -63,7 +63,7 @@ public final class PinSurvey {
     private final Questions<String, Listing> listing;
     private final Map<Long, Map<String, Long>> arriving = new LinkedHashMap<>();
 
-    /** @param own empty if this node has no cache; may block */
+    /** @param own returns this node's pins, or empty if this node has no cache; may block */
     PinSurvey(String self, QueryService queries, Supplier<Optional<Pins>> own) {
         this.self = self;
         this.own = own;
@@ -76,7 +76,7 @@ public final class PinSurvey {
     }
 
     /**
-     * Pins a set on the selected members other than this node, after all of them have confirmed that it fits. See {@link Pins#pin}.
+     * Pins files on the selected members other than this node, after all of them have confirmed that the files fit. See {@link Pins#pin}.
      *
      * @param to names and labels; empty for all members
      * @return the percentage of each member's cache that is pinned now. Fails with an {@link OverlayException} if a member refuses
@@ -136,17 +136,17 @@ public final class PinSurvey {
                 .toList();
     }
 
-    /** Removes a pin from the selected members, or from all. Each reports whether it had it; one that fails counts as silent. */
+    /** Removes a pin from the selected members, or from all. Each member reports whether it had the pin; a member that fails counts as silent. */
     public CompletionStage<GatheredAnswers<Boolean>> unpin(String name, List<String> to) {
         return ask(unpinning, name, to);
     }
 
-    /** Asks the selected members, or all, for the pins whose names have a prefix. */
+    /** Asks the selected members, or all, for the pins whose names start with {@code prefix}. */
     public CompletionStage<GatheredAnswers<Listing>> list(String prefix, List<String> to) {
         return ask(listing, prefix, to);
     }
 
-    /** Leaves only the members of earlier releases in {@link GatheredAnswers#without}. */
+    /** Counts members whose responder failed as silent, so that {@link GatheredAnswers#without} lists only members of earlier releases. */
     private static <Q, A> CompletionStage<GatheredAnswers<A>> ask(Questions<Q, A> questions, Q query, List<String> to) {
         return questions
                 .query(query, TIMEOUT, to)
@@ -161,7 +161,7 @@ public final class PinSurvey {
     }
 
     private synchronized Reply receive(Page page) {
-        // A member without a cache fails the transfer, which says so.
+        // A member without a cache does not refuse here: the subsequent transfer fails on it, and reports the reason.
         Optional<Pins> pins = own.get().filter(any -> !page.source().equals(self));
         if (pins.isEmpty()) {
             return new Reply("", 0);

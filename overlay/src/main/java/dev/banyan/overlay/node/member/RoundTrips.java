@@ -28,7 +28,7 @@ import java.util.function.Supplier;
 final class RoundTrips {
     private static final String TOPIC = QueryService.RESERVED + "coordinate";
     private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(1);
-    /** The query's own timer runs late on a starved node. After this much real time, only the measured times are returned. */
+    /** The query's own timer runs late on a node that is short of CPU time. After this much real time, only the measured times are returned. */
     private static final Duration REAL_TIME_MAX = Duration.ofMillis(1500);
 
     private final Questions<String, Coordinate> coordinates;
@@ -49,7 +49,7 @@ final class RoundTrips {
      */
     CompletionStage<SortedMap<String, RoundTrip>> to(List<NodeId> members) {
         try {
-            // Asked first, so that it does not queue behind the responses.
+            // Request the measured times first, so that this task does not queue behind the responses to the query.
             CompletableFuture<SortedMap<String, RoundTrip>> measured = askTree(tree -> to(members, Map.of(), tree));
             CompletableFuture<SortedMap<String, RoundTrip>> all = coordinates
                     .ask("", QUERY_TIMEOUT)

@@ -12,7 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.LongSupplier;
 
-/** The features that each session of a group has its own instance of. */
+/** The features that are created anew for each session of a group. */
 record SessionFeatures(
         GroupContext group,
         Lazy<SessionTransfers> parts,

@@ -19,7 +19,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-/** Signs the state of one session, verifies that of others on another thread, and tells the core when certificates change. On the event loop. */
+/** Signs the state of one session, verifies the state of other members on another thread, and tells the core when certificates change. On the event loop. */
 final class SessionSignatures implements StateSignatures {
     private final GroupContext group;
     private final MessageSignatures signatures;
@@ -59,9 +59,9 @@ final class SessionSignatures implements StateSignatures {
 
     @Override
     public void verify(List<Entry> signed) {
-        long before = changes.get();
+        long changesBefore = changes.get();
         offLoop(() -> seals.verify(signed), verdicts -> {
-            if (changes.get() != before) {
+            if (changes.get() != changesBefore) {
                 verify(signed);
                 return;
             }
@@ -93,7 +93,7 @@ final class SessionSignatures implements StateSignatures {
             return;
         }
         reviewing = true;
-        long before = changes.get();
+        long changesBefore = changes.get();
         List<X509Certificate> nowChain = signatures.tls().signer().chain();
         List<X509Certificate> nowTrusted = signatures.tls().trust().trusted();
         boolean isRenewed = !nowChain.equals(chain);
@@ -109,19 +109,19 @@ final class SessionSignatures implements StateSignatures {
                     () -> authors.stream()
                             .filter(author -> seals.isDistrusted(author, hasLostAuthority))
                             .collect(Collectors.toSet()),
-                    distrusted -> reviewed(distrusted, before));
+                    distrusted -> reviewed(distrusted, changesBefore));
         }));
     }
 
-    private void reviewed(Set<Author> distrusted, long before) {
+    private void reviewed(Set<Author> distrusted, long changesBefore) {
         group.tell((core, now) -> core.state(now, state -> state.trustChanged(now, distrusted)));
         reviewing = false;
-        if (changes.get() != before) {
+        if (changes.get() != changesBefore) {
             review();
         }
     }
 
-    /** A failure of the work fails the session. */
+    /** Runs {@code work} on a pool, and passes its result to {@code then} on the event loop. An exception fails the session. */
     private <T> void offLoop(Supplier<T> work, Consumer<T> then) {
         CompletableFuture<T> result = CompletableFuture.supplyAsync(work, Callbacks.POOL);
         var unused = result.whenComplete((value, failure) -> group.later(() -> then.accept(result.join())));

@@ -14,7 +14,7 @@ import java.util.List;
 
 /** The transfers of one session, and the features that build on them, each of which starts on its own first use. Any thread. */
 final class SessionTransfers {
-    /** The parts of the member, which outlive the session. */
+    /** The member's components that outlive the session. */
     record Wiring(MemberFeatures member, ReceiveStorage storage, Releases releases) {}
 
     private final GroupTransfers transfers;

@@ -42,7 +42,7 @@ final class StateBinding implements QueryService.Group {
         return questions;
     }
 
-    /** Executes the effects of one session's state core. */
+    /** Returns the object that executes the effects of one session's state core. */
     StateActions actions(GroupContext group, GroupFeatures.StateLinks links) {
         return new Actions(group, links);
     }

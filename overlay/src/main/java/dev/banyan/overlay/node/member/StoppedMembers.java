@@ -13,8 +13,8 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Remembers the members that a signal has stopped, as in a reboot. Such a member leaves the group like one that is retired, so it first writes a
- * value, which the others retain for {@code banyan.state.grace}. Thread-safe.
+ * Remembers the members that a signal has stopped, as in a reboot. Such a member leaves the group just like a retired member, so it first writes a
+ * marker to a state table, which the others retain for {@code banyan.state.grace}. Thread-safe.
  */
 final class StoppedMembers {
     /** Enough for a reboot. Machines that an autoscaler removes stop in the same way, and must not fail sends for long. */

@@ -13,16 +13,16 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Asks members for their disk usage, and responds for this one. The query is not signed, so it changes nothing. Thread-safe. */
+/** Asks members for their disk usage, and responds to such queries. The query is not signed, so it must not change anything. Thread-safe. */
 public final class StorageSurvey {
     static final String TOPIC = QueryService.RESERVED + "storage-usage";
 
-    /** A member walks all its files. */
+    /** Long, because each member scans all its files. */
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
     private static final int ENTRIES_MAX = 20;
 
-    /** Repeated queries keep a member measuring for at most a tenth of the time. */
+    /** A result is reused for this multiple of the time that measuring took, so repeated queries cause little load. */
     private static final int REUSE_FACTOR = 10;
 
     private final Questions<String, StorageUsage> questions;
@@ -34,10 +34,10 @@ public final class StorageSurvey {
     StorageSurvey(QueryService queries, Supplier<StorageUsage> usage) {
         this.usage = usage;
         this.questions = queries.reserved(TOPIC, TopicCodec.text(), TopicCodec.cbor(StorageUsage.class));
-        questions.answer(query -> own());
+        questions.answer(query -> ownUsage());
     }
 
-    private synchronized StorageUsage own() {
+    private synchronized StorageUsage ownUsage() {
         long startNanos = System.nanoTime();
         if (last == null || startNanos - expiryNanos >= 0) {
             last = usage.get().abbreviated(ENTRIES_MAX);

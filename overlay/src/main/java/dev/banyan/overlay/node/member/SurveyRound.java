@@ -28,7 +28,7 @@ final class SurveyRound<A> {
 
     private final Function<NodeId, CompletionStage<A>> askDirectly;
     private final TreeSet<String> missing;
-    /** The members that can be asked directly, and have not been queued for it. */
+    /** The members that can be asked directly, and have not been queued for a direct request. */
     private final Map<String, NodeId> reachable = new HashMap<>();
 
     private final ArrayDeque<NodeId> queued = new ArrayDeque<>();
@@ -40,7 +40,7 @@ final class SurveyRound<A> {
 
     /**
      * @param expected the names of the members that should respond; others may respond too
-     * @param reachable those of them that {@code askDirectly} can reach
+     * @param reachable the expected members that {@code askDirectly} can reach
      * @param askDirectly must not block
      */
     SurveyRound(
@@ -52,7 +52,7 @@ final class SurveyRound<A> {
         reachable.forEach(member -> this.reachable.put(member.name(), member));
     }
 
-    /** Completes on the thread of the last input, while that holds this object's lock. */
+    /** Completes on the thread that delivers the last input, while that thread holds this object's lock. */
     CompletableFuture<Result<A>> result() {
         return result;
     }
@@ -113,8 +113,9 @@ final class SurveyRound<A> {
                 });
             }
         }
-        // The tree may bring members that this node does not know yet, but it waits until the timeout for one that it
-        // cannot reach.
+        // Normally wait for the tree query, because members that this node does not know yet may respond. After a
+        // direct
+        // response, do not wait: the tree probably cannot reach that member, so the query would last until its timeout.
         boolean complete = missing.isEmpty() && (treeOver || respondedDirectly);
         if (complete || (treeOver && inFlight == 0)) {
             end();

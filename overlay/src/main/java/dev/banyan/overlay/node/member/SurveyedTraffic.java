@@ -6,7 +6,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The links of a transfer, with the sites that they lead to.
+ * The links of a transfer, with the sites of the members at their ends.
  *
  * @param sites by name, the sites of the live members and of the recipients that have failed
  */

@@ -41,7 +41,7 @@ import org.slf4j.LoggerFactory;
 final class Surveys {
     private static final Duration TIME_PER_MEMBER = Duration.ofMillis(8);
 
-    /** Keeps a survey within the default timeout of an admin request. */
+    /** The timeout grows only up to this number of members, which keeps a survey within the default timeout of an admin request. */
     private static final int MEMBERS_TIMED_MAX = 1000;
 
     /** The most members that a survey asks over the control channel. */
@@ -77,7 +77,7 @@ final class Surveys {
         this.queries = queries;
         this.members = members;
         this.session = session;
-        queries.respond(POSITION.topic(), () -> askTree(this::encodedPosition).thenApply(this::fitting));
+        queries.respond(POSITION.topic(), () -> askTree(this::encodedPosition).thenApply(this::requireFits));
         queries.respond(MEMBER_COUNT.topic(), () -> askTree(tree -> SurveyCodec.encode(countAtRoot(tree))));
         queries.respond(
                 LAST_CHANGE.topic(),
@@ -96,7 +96,7 @@ final class Surveys {
     }
 
     /**
-     * Asks a member for the last change of its position in the tree, with the reason. The response is empty if it never had a position, and fails
+     * Asks a member for the last change of its position in the tree, with the reason. The response is empty if the member never had a position, and fails
      * with an {@link OverlayException} on a timeout.
      *
      * @return empty if no member of that name is known
@@ -168,7 +168,7 @@ final class Surveys {
                 .toList();
     }
 
-    /** The timer is cancelled when {@code done} completes. */
+    /** Runs {@code task} after the delay, unless {@code done} completes first. */
     private static void unlessDone(CompletableFuture<?> done, Duration delay, Runnable task) {
         var unused = done.thenApply(result -> false)
                 .completeOnTimeout(true, delay.toNanos(), TimeUnit.NANOSECONDS)
@@ -199,8 +199,8 @@ final class Surveys {
                 Positions.of(host().self(), tree, host().links().counters()));
     }
 
-    /** A longer message would close the tree link. */
-    private byte[] fitting(byte[] position) {
+    /** Returns the encoded position, or throws if it is too long, because an oversized message would close the tree link. */
+    private byte[] requireFits(byte[] position) {
         if (position.length > host().settings().controlBytesMax() / 4 * 3) {
             throw new OverlayException(
                     "this node's list of children has " + position.length

@@ -6,7 +6,7 @@ import dev.banyan.overlay.TopicStats;
 final class TopicTotals {
     private TopicTotals() {}
 
-    /** The gauges of the current session, with the counters of both. */
+    /** Returns the gauges of {@code now}, and the sums of the counters of both arguments. */
     static TopicStats sum(TopicStats former, TopicStats now) {
         return new TopicStats(
                 now.topics(),

@@ -35,19 +35,19 @@ final class TrafficSurvey {
     static final String TOPIC = QueryService.RESERVED + "transfer-links";
     private static final Duration TIMEOUT_MIN = Duration.ofSeconds(2);
 
-    /** Within the default timeout of an admin request. */
+    /** Shorter than the default timeout of an admin request. */
     private static final Duration TIMEOUT_MAX = Duration.ofSeconds(8);
 
     private static final Duration TIME_PER_MEMBER = Duration.ofMillis(8);
 
-    /** A response lists this many senders and this many recipients, those with most bytes. */
+    /** A response lists at most this many senders and this many recipients, preferring those with the most bytes. */
     private static final int PEERS_MAX = 64;
 
-    /** A line of a response: the bytes, the sender, and whether that was in another site. */
-    private static final Pattern LINE = Pattern.compile("(\\d{1,15}) (\\S+) (true|false).*");
+    /** A line of a response: the bytes, the sender, and whether the sender was in another site. */
+    private static final Pattern RECEIVED_LINE = Pattern.compile("(\\d{1,15}) (\\S+) (true|false).*");
 
     /** A line of a response: the bytes, and the name, incarnation and site of a recipient in another site. */
-    private static final Pattern SENT = Pattern.compile("sent (\\d{1,15}) (\\S+) (\\S+) (.*)");
+    private static final Pattern SENT_LINE = Pattern.compile("sent (\\d{1,15}) (\\S+) (\\S+) (.*)");
 
     /** Begins the first line of a response. */
     private static final String INCARNATION = "incarnation ";
@@ -108,12 +108,12 @@ final class TrafficSurvey {
                 .thenComparing(TransferTraffic.Link::crossesSites));
         SortedMap<String, String> sites = new TreeMap<>(liveSites);
         answers.byMember().forEach((member, response) -> {
-            lines(response, LINE)
+            lines(response, RECEIVED_LINE)
                     .forEach(line -> bytes.merge(
                             new TransferTraffic.Link(line.group(2), member, 0, Boolean.parseBoolean(line.group(3))),
                             Long.parseLong(line.group(1)),
                             Long::sum));
-            lines(response, SENT)
+            lines(response, SENT_LINE)
                     .filter(line -> !hasResponded(answers, line.group(2), line.group(3)))
                     .forEach(line -> {
                         bytes.merge(

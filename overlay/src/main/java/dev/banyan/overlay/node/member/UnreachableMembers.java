@@ -55,7 +55,7 @@ public final class UnreachableMembers {
     }
 
     /**
-     * The sorted names of the failed members that these recipients would select, by their last labels. Includes those that
+     * The sorted names of the failed members that {@code recipients} would select, according to the last labels of those members. Includes those that
      * failed since the last poll and the {@link StoppedMembers}, and omits revoked ones, which will not return.
      */
     List<String> selectedBy(List<String> recipients, Function<String, List<Revocation>> revocations) {

@@ -14,7 +14,7 @@ import java.util.TreeSet;
 final class UnsignedMembers {
     private static final int REJECTED_MAX = 64;
 
-    /** Owners that the member table lacks because their entries were unsigned, oldest first. */
+    /** The members that are missing from the member table because their entries were unsigned, oldest first. */
     private final Set<String> rejected = new LinkedHashSet<>();
 
     /** Returns a name that a neighbour has claimed, in a form that is safe to log. */
@@ -35,7 +35,7 @@ final class UnsignedMembers {
         }
     }
 
-    /** Returns, sorted, the other members that have no signed entry, and the owners of rejected ones. */
+    /** Returns, sorted, the other members that have no signed entry, and the owners of rejected entries. */
     synchronized List<String> among(Collection<String> members, String self, Tables tables) {
         Set<String> unsigned = new TreeSet<>(members);
         unsigned.addAll(rejected);

@@ -20,7 +20,7 @@ import org.springframework.util.ClassUtils;
 
 /**
  * Skips the auto-configurations that would match only because Banyan depends on Netty and Jackson 2. The class path does not tell who added a
- * library, so any further module or related property counts as use by the application.
+ * library, so the application is assumed to use the library if it has a further module of it or sets a related property.
  */
 final class DependencyFilter
         implements AutoConfigurationImportFilter, Condition, BeanClassLoaderAware, BeanFactoryAware, EnvironmentAware {
@@ -41,7 +41,7 @@ final class DependencyFilter
             "netty-transport-native-epoll",
             "netty-transport-native-unix-common");
 
-    /** Spring Boot's support for Jackson 2 brings the first two. The build would relocate complete names. */
+    /** Spring Boot's support for Jackson 2 brings the first two. The package prefix is omitted, because shading would relocate complete class names. */
     private static final List<String> OTHER_JACKSON_2_MODULES = List.of(
             "datatype.jdk8.Jdk8Module",
             "module.paramnames.ParameterNamesModule",
@@ -54,7 +54,7 @@ final class DependencyFilter
     private @Nullable Environment environment;
     private @Nullable ConditionEvaluationReport report;
 
-    /** @param candidates null where another filter has rejected one */
+    /** @param candidates has null in place of each class that another filter has rejected */
     @Override
     public boolean[] match(@Nullable String[] candidates, AutoConfigurationMetadata metadata) {
         boolean[] matches = new boolean[candidates.length];
@@ -92,7 +92,7 @@ final class DependencyFilter
         };
     }
 
-    /** The web starter includes Jackson's modules, so an application that lacks them has excluded them. */
+    /** The web starter includes Jackson's modules, so a web application without those modules has excluded Jackson on purpose. */
     private boolean hasReplacedJackson() {
         return isPresent("org.springframework.web.servlet.DispatcherServlet")
                 && (isPresent("com.google.gson.Gson") || isPresent("jakarta.json.bind.Jsonb"));

@@ -1,4 +1,4 @@
-/** Keeps the library's dependencies from changing a Spring Boot application. Only Spring Boot loads it; the beans are in the starter. */
+/** Keeps the library's dependencies from changing a Spring Boot application. Only Spring Boot loads this package; the beans are in the starter. */
 @NullMarked
 package dev.banyan.overlay.node.spring;
 

@@ -15,7 +15,7 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** The clock of an edge node, which follows the {@link LoopProgress} of its event loops. Nodes that share the loop of their groups share its ticks. */
+/** The clock of an edge node, which follows the {@link LoopProgress} of its event loops. Nodes whose groups run on the same event loop share one ticker. */
 public final class LoopClock implements NodeClock {
     /** An idle loop ticks this many times less often. */
     private static final int IDLE_SLOWDOWN = 8;
@@ -34,7 +34,7 @@ public final class LoopClock implements NodeClock {
     private final Consumer<Duration> paused;
     private volatile @Nullable Following following;
 
-    /** The time that was lost while the clock followed the loop. */
+    /** The total time for which the clock was stopped while it followed the loop. Set by {@link #stop}. */
     private volatile long lostNanos;
 
     /**
@@ -105,7 +105,7 @@ public final class LoopClock implements NodeClock {
         return current == null || current.links().isIdle();
     }
 
-    /** Ticks on one loop for as long as it has clocks. */
+    /** Ticks on one loop for as long as any clock follows that loop. */
     private static final class Ticker {
         final Key key;
         final LoopProgress progress;
@@ -124,7 +124,7 @@ public final class LoopClock implements NodeClock {
             }
         }
 
-        /** Unless the nodes are idle, a tick also passes through a loop for files, since those carry mail and accept connections. */
+        /** Unless the nodes are idle, a tick also passes through a link event loop, because those loops carry mail and accept connections. */
         private void due() {
             boolean idle = !progress.isStarved() && clocks.stream().allMatch(LoopClock::isIdle);
             Optional<Following> any = clocks.stream().findFirst().map(clock -> clock.following);
@@ -134,7 +134,7 @@ public final class LoopClock implements NodeClock {
                     return;
                 }
             } catch (RejectedExecutionException e) {
-                // The node is stopping; the time must run on until it has.
+                // The node is stopping; the clock must keep running until the node has stopped.
             }
             tick(idle);
         }

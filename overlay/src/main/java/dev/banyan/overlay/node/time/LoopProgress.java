@@ -9,7 +9,7 @@ import java.util.function.LongSupplier;
  * <p>One thread at a time ticks; any thread reads. Arguments are in nanoseconds of a monotonic clock that never stops.
  */
 final class LoopProgress {
-    /** The clock runs until {@code stopsNanos}, and is behind by the time of the pauses. */
+    /** The clock runs until {@code stopsNanos}, and lags behind its source by the total length of the pauses. */
     private record State(long stopsNanos, RunningClock.Pauses pauses) {}
 
     private final long toleranceNanos;
@@ -36,7 +36,7 @@ final class LoopProgress {
         }
     }
 
-    @SuppressWarnings("ReferenceEquality") // asks whether a tick has replaced it
+    @SuppressWarnings("ReferenceEquality") // asks whether a tick has replaced the state
     private boolean isCurrent(State known) {
         return state == known;
     }

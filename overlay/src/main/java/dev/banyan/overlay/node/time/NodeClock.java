@@ -6,12 +6,12 @@ import java.util.function.LongSupplier;
 
 /** A node's monotonic time in nanoseconds, without the periods in which the node could not run. Any thread. */
 public interface NodeClock extends LongSupplier {
-    /** Starts watching for such periods. Call it once. */
+    /** Starts detecting the periods in which the node cannot run. Call it once. */
     void start(ScheduledExecutorService timer, LinkService links);
 
     void stop();
 
-    /** The periods that were left out since the start. */
+    /** The pauses that the clock has excluded since it started. */
     RunningClock.Pauses pauses();
 
     /** Whether the node is persistently short of CPU time, and should do less. */

@@ -16,13 +16,13 @@ public final class PauseLog {
     /** Shorter pauses are logged at DEBUG. With the default settings, neighbours do not notice them. */
     private static final Duration NOTICEABLE = Duration.ofSeconds(1);
 
-    /** Pauses that add up to this within one {@link #WINDOW} cause a warning. */
+    /** Pauses that add up to this duration within one {@link #WINDOW} cause a warning. */
     private static final Duration EXCESSIVE = Duration.ofSeconds(10);
 
     private static final Duration WINDOW = Duration.ofMinutes(1);
 
     private final WarningBackoff warnings = new WarningBackoff(Duration.ofMinutes(10));
-    private boolean hasBegun;
+    private boolean hasSeenPause;
     private long pauseEndNanos;
     private long windowStartNanos;
     private long windowPausedNanos;
@@ -33,15 +33,15 @@ public final class PauseLog {
      * @param nowNanos monotonic time, from the same source for all nodes
      */
     public synchronized void paused(long nowNanos, Duration pause) {
-        long newNanos = hasBegun ? Math.min(pause.toNanos(), nowNanos - pauseEndNanos) : pause.toNanos();
+        long newNanos = hasSeenPause ? Math.min(pause.toNanos(), nowNanos - pauseEndNanos) : pause.toNanos();
         if (newNanos <= 0) {
             return;
         }
-        if (!hasBegun || nowNanos - newNanos - windowStartNanos >= WINDOW.toNanos()) {
+        if (!hasSeenPause || nowNanos - newNanos - windowStartNanos >= WINDOW.toNanos()) {
             windowStartNanos = nowNanos - newNanos;
             windowPausedNanos = 0;
         }
-        hasBegun = true;
+        hasSeenPause = true;
         pauseEndNanos = nowNanos;
         windowPausedNanos += newNanos;
         if (windowPausedNanos >= EXCESSIVE.toNanos() && warnings.takeDue(nowNanos)) {

@@ -11,7 +11,7 @@ import java.util.function.LongSupplier;
 
 /**
  * Monotonic time in nanoseconds that excludes pauses of the process, such as garbage collections, suspension and CPU
- * starvation. A pause shows as an overdue tick. If it counted, all timeouts would expire at once on resumption, before
+ * starvation. A pause shows as an overdue tick. If the clock included the pause, all timeouts would expire at once on resumption, before
  * the responses that arrived meanwhile are read. The failure detectors of Pekko and Cassandra discount local pauses for
  * the same reason.
  *
@@ -27,7 +27,7 @@ public final class RunningClock implements NodeClock {
     /** The number of pauses, and their total length. */
     public record Pauses(int count, long nanos) {}
 
-    /** The last recorded read in the source's time, the time within which the next tick is due, and all earlier pauses. */
+    /** The source's time at the last recorded read, the current tick period, and all earlier pauses. */
     private record State(long readNanos, long periodNanos, Pauses pauses) {}
 
     private final LongSupplier source;

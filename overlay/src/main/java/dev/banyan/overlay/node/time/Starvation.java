@@ -12,12 +12,15 @@ final class Starvation {
     /** A node is starved while its ticks are this late on average. */
     private static final long STARVED_LAG_NANOS = Duration.ofMillis(80).toNanos();
 
-    /** With this cap and weight, a single pause does not count as starvation. */
+    /** Each lag is capped, and enters the moving average divided by {@link #LAG_WEIGHT}, so a single pause is not starvation. */
     private static final long LAG_CAP_NANOS = Duration.ofMillis(250).toNanos();
 
     private static final int LAG_WEIGHT = 4;
 
-    /** How long starvation outlasts its last evidence. It doubles whenever starvation returns soon, because doing less may be what ended it. */
+    /**
+     * How long a node still counts as starved after its mean lag has dropped. The time doubles after a quick relapse, because
+     * the lag may have dropped only because the node did less.
+     */
     private static final Backoff HOLD = Backoff.of(Duration.ofSeconds(5), Duration.ofSeconds(80));
 
     private volatile boolean starved;

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the authentic messages in the untrusted bytes of one stream. It holds messages until the signature of their
- * batch arrives, and identifies them by their digests, so an inserted message displaces none. Its memory grows with the
+ * batch arrives, and identifies them by their digests, so a message that a relay inserts displaces no authentic one. Its memory grows with the
  * bytes received, not with the length that a header claims. No clock, no IO; not thread-safe.
  */
 public final class BatchReader {
@@ -32,7 +32,7 @@ public final class BatchReader {
          */
         Optional<Refusal> refusal(BatchSignature signature, long micros);
 
-        /** The messages of an accepted batch: one run, unless some are missing. */
+        /** Receives the messages of an accepted batch, as runs of consecutive messages. There is one run unless some are missing. */
         void accepted(List<AuthenticMessages> runs);
 
         void rejected(int count, String reason);
@@ -41,7 +41,7 @@ public final class BatchReader {
     static final String UNSIGNED =
             "it is not signed; its publisher had not learned of banyan.topic.from, or a member has forged it";
 
-    /** Leaves room for as many inserted messages as a batch has. */
+    /** Leaves room for a full batch, and for as many messages again that a relay has inserted. */
     private static final int HELD_MAX = 2 * BatchSignature.MESSAGES_MAX;
 
     private static final byte[] NO_BYTES = {};
@@ -71,7 +71,7 @@ public final class BatchReader {
         this.owner = owner;
     }
 
-    /** Expects the next bytes after this message, as the sender counts. A jump discards the held messages. */
+    /** Expects the next bytes to follow message {@code after}, by the sender's count. If that is not the last message read, the held messages are discarded. */
     public void begin(long after) {
         if (after != number || malformed) {
             held.clear();

@@ -8,8 +8,8 @@ import dev.banyan.overlay.net.security.Proof;
 import java.nio.ByteBuffer;
 
 /**
- * A publisher's signature of consecutive messages. It lists their digests, so it verifies any of them without the others, and it includes the
- * certificates, so that it lasts as long as the messages.
+ * A publisher's signature of consecutive messages. It lists their digests, so each message can be verified without the others, and it includes the
+ * certificates, so that it can be verified for as long as the messages exist.
  *
  * @param last the number of the last message, which carries the signature
  * @param digests the SHA-256 of each message, in order

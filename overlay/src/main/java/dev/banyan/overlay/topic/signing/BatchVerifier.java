@@ -16,7 +16,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** Decides which batches of a group's restricted topics this node accepts, and counts the others. Thread-safe. */
+/** Decides which batches of a group's restricted topics this node accepts, and counts the rejected messages. Thread-safe. */
 public final class BatchVerifier {
     /** A publisher's clock may be ahead of the CA's, and a message may be in transit when its certificate expires. */
     private static final Duration EXPIRY_GRACE = Duration.ofDays(1);
@@ -28,7 +28,7 @@ public final class BatchVerifier {
     private final TopicRules publishers;
     private final MessageSignatures signatures;
     private final SigningDirectory directory;
-    private final Map<String, Boolean> matching = new ConcurrentHashMap<>();
+    private final Map<String, Boolean> signatureChecks = new ConcurrentHashMap<>();
 
     public BatchVerifier(
             String group, TopicRules publishers, MessageSignatures signatures, SigningDirectory directory) {
@@ -42,7 +42,7 @@ public final class BatchVerifier {
         return publishers.restricts(key);
     }
 
-    /** Whether the node that a stream names may publish on its topic. */
+    /** Whether a stream's stated publisher may publish on the stream's topic. */
     public boolean permits(StreamId stream) {
         return publishers.permits(stream.topic(), stream.publisher().name());
     }
@@ -78,7 +78,7 @@ public final class BatchVerifier {
     /**
      * Returns a reader for the stored messages of a stream. It also accepts a certificate from a former CA that the publisher has recorded.
      *
-     * @param storedAt supplies when a trusted store received the current bytes, or {@link Instant#MAX} for another store. Messages that it received before
+     * @param storedAt supplies when a trusted store received the current bytes, or {@link Instant#MAX} for an untrusted store. Messages stored before
      *     their publisher was revoked remain valid.
      */
     public BatchReader storedReader(StreamId stream, Supplier<Instant> storedAt, Consumer<AuthenticMessages> accepted) {
@@ -108,7 +108,7 @@ public final class BatchVerifier {
         if (!permits(stream)) {
             return Optional.of(Refusal.of(unlisted(stream)));
         }
-        if (!matches(stream, signature)) {
+        if (!isSignatureValid(stream, signature)) {
             return Optional.of(Refusal.of(MessageSignatures.Verdict.FORGED));
         }
         if (!trust.isAnchored(signature.proof().chain())
@@ -130,13 +130,13 @@ public final class BatchVerifier {
                 : Optional.empty();
     }
 
-    private boolean matches(StreamId stream, BatchSignature signature) {
+    private boolean isSignatureValid(StreamId stream, BatchSignature signature) {
         String node = stream.publisher().name();
         byte[] content = BatchSignature.content(stream, signature.last(), signature.digests());
-        if (matching.size() >= REMEMBERED_MAX) {
-            matching.clear();
+        if (signatureChecks.size() >= REMEMBERED_MAX) {
+            signatureChecks.clear();
         }
-        return matching.computeIfAbsent(
+        return signatureChecks.computeIfAbsent(
                 Sha256.hex(new FieldWriter()
                         .text(node)
                         .bytes(content)

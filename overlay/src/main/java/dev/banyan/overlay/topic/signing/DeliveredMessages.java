@@ -9,7 +9,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * The high-water marks of the messages that one subscription has delivered, by which it detects replay attacks. Only
- * authentic messages change them, so forged streams cannot evict any. Not thread-safe.
+ * authentic messages change them, so forged streams cannot evict a mark. Not thread-safe.
  */
 final class DeliveredMessages {
     private record Latest(long number, long micros) {}
@@ -31,7 +31,7 @@ final class DeliveredMessages {
         this.skewMicros = TimeUnit.MICROSECONDS.convert(clockSkew);
     }
 
-    /** Whether a message may have been delivered, or precedes one of its stream that was. */
+    /** Whether a message may have been delivered, or precedes a delivered message of its stream. */
     boolean covers(StreamId stream, long number, long micros) {
         Latest latest = streams.get(signedPart(stream));
         return latest == null
@@ -40,7 +40,7 @@ final class DeliveredMessages {
                 : number <= latest.number();
     }
 
-    /** @param nowMicros limits the times that are remembered, so that a clock that is ahead silences no publisher */
+    /** @param nowMicros caps the remembered publication times, so that a time in the future does not cause later messages to be rejected */
     void add(StreamId stream, AuthenticMessages messages, long nowMicros) {
         streams.put(signedPart(stream), new Latest(messages.last(), messages.micros()));
         if (streams.size() > entriesMax) {
@@ -55,7 +55,7 @@ final class DeliveredMessages {
         }
     }
 
-    /** Signatures do not cover the publisher's address, so a relay can present one stream under many. */
+    /** Signatures do not cover the publisher's address, so a relay can present one stream under many addresses. */
     private static StreamId signedPart(StreamId stream) {
         NodeId node = stream.publisher();
         return new StreamId(stream.topic(), NodeId.outbound(node.name(), node.incarnation()), stream.number());

@@ -5,7 +5,7 @@ import dev.banyan.overlay.net.security.MessageSignatures;
 /**
  * The reason for rejecting a batch.
  *
- * @param isForgery whether somebody other than the publisher may have made its signature, so that the real one can still follow
+ * @param isForgery whether somebody other than the publisher may have made the signature, in which case the real signature can still follow
  */
 record Refusal(String reason, boolean isForgery) {
     static Refusal of(String reason) {

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * BatchSignature} in the last one. Other messages do not have it.
  */
 public final class SignatureHeader {
-    /** The control character keeps it apart from the names that applications use. */
+    /** The control character keeps this name distinct from the header names that applications use. */
     public static final String NAME = "\0sig";
 
     private static final ByteBuffer PREFIX = ByteBuffer.wrap(("\0\4" + NAME).getBytes(StandardCharsets.US_ASCII));
@@ -38,7 +38,7 @@ public final class SignatureHeader {
     /**
      * Adds a message to a digest, omitting this header.
      *
-     * @param message exactly one, in the {@link MessageFormat}; is consumed
+     * @param message exactly one message in the {@link MessageFormat}; the buffer is consumed
      * @return the value of this header; null if the message has none
      */
     static @Nullable ByteBuffer digest(ByteBuffer message, MessageDigest digest) {
@@ -60,8 +60,8 @@ public final class SignatureHeader {
     }
 
     /**
-     * Completes the digest of a message. It includes whether the message has this header, or a relay could strip it from a message that a store then
-     * confirms and its readers reject.
+     * Completes the digest of a message. The digest covers whether the message has this header. Otherwise a relay could strip the header,
+     * and a store would confirm a message that its readers reject.
      */
     static byte[] finish(MessageDigest digest, boolean hasHeader) {
         digest.update((byte) (hasHeader ? 1 : 0));

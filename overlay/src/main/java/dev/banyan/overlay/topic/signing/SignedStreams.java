@@ -21,7 +21,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** The live streams of a group on a node with certificates. It signs the topics that any node restricts, and verifies those that this node does. Any thread. */
+/** The live streams of a group on a node with certificates. It signs the topics that any node restricts, and verifies those that this node restricts. Any thread. */
 public final class SignedStreams implements LiveStreams {
     /**
      * The dependencies and limits.
@@ -41,7 +41,7 @@ public final class SignedStreams implements LiveStreams {
             long heldBytesMax,
             int endedMax) {}
 
-    /** The protocol bounds how many messages a blocking subscription receives in part, so only forged ones reach this. */
+    /** The protocol bounds the incomplete messages of a blocking subscription, so only forged messages can reach this limit. */
     private static final long BLOCKING_HELD_BYTES_MAX = 3L * MessageFormat.BODY_BYTES_MAX;
 
     private final LiveStreams streams;

@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Keeps two kinds of durable records. A <em>declaration</em> lists the topics that a node restricts, so that publishers
  * sign them without a setting. A publisher's list of certificates keeps its stored messages valid after their CA is
- * gone. Neither grants a permission. Thread-safe.
+ * gone. Neither kind of record grants a permission. Thread-safe.
  */
 public final class SigningDirectory {
     /** The node's durable records. */
@@ -45,20 +45,20 @@ public final class SigningDirectory {
     private static final String CERTIFICATES = "topic-certificates";
     private static final int VERSION = 1;
 
-    /** Beyond this, all topics are signed. */
+    /** With more patterns than this, all topics are signed. */
     private static final int PATTERNS_MAX = 256;
 
     /** Per publisher; limited by the size of a record. */
     private static final int CERTIFICATES_MAX = 200;
 
-    /** A node accepts records from a limited number of authors, most of which must remain for deployments. */
+    /** A node accepts records from a limited number of authors, and most of that quota must remain for deployments. */
     private static final int PUBLISHERS_MAX = 1024;
 
-    /** The maximum time for which a node's first message waits for the records. It is then signed as a precaution. */
+    /** The maximum time for which a node's first message waits for the records. After that, the message is signed as a precaution. */
     private static final Duration RECORDS_WAIT = Duration.ofSeconds(1);
 
     /** The jitter before a node replaces a withdrawn declaration, so that one replacement serves most nodes. */
-    private static final Duration TAKEOVER_SPREAD = Duration.ofSeconds(2);
+    private static final Duration TAKEOVER_JITTER = Duration.ofSeconds(2);
 
     private final String self;
     private final List<TopicFilter> restricted;
@@ -106,7 +106,7 @@ public final class SigningDirectory {
             if (introduced.ifStarted().filter(CompletableFuture::isDone).isPresent()
                     && !undeclared().isEmpty()
                     && reviewing.compareAndSet(false, true)) {
-                long delayMillis = ThreadLocalRandom.current().nextLong(TAKEOVER_SPREAD.toMillis());
+                long delayMillis = ThreadLocalRandom.current().nextLong(TAKEOVER_JITTER.toMillis());
                 CompletableFuture.delayedExecutor(delayMillis, TimeUnit.MILLISECONDS, ListenerThreads.POOL)
                         .execute(() -> {
                             reviewing.set(false);
@@ -143,7 +143,7 @@ public final class SigningDirectory {
     }
 
     /**
-     * Completes when this node's patterns are declared. If any is new to the cluster, the result has them all, encoded
+     * Completes when this node's patterns are declared. If any is new to the cluster, the result has all of this node's patterns, encoded
      * for {@link #require(byte[])}.
      */
     CompletableFuture<Optional<byte[]>> introduced() {
@@ -152,7 +152,7 @@ public final class SigningDirectory {
                 .thenApply(isNew -> isNew ? Optional.of(encodePatterns(restricted)) : Optional.empty());
     }
 
-    /** Signs the topics that a member has {@linkplain #introduced introduced}, ahead of its record. */
+    /** Requires signatures for the topics that a member has {@linkplain #introduced introduced}, before the member's record arrives. */
     public void require(byte[] patterns) {
         require(patternsIn(patterns));
     }
@@ -168,7 +168,7 @@ public final class SigningDirectory {
         }
     }
 
-    /** Completes when {@link #requiresSignature} may be asked. */
+    /** Completes when {@link #requiresSignature} may be called. */
     CompletableFuture<?> settled() {
         return settled.get();
     }
@@ -197,7 +197,7 @@ public final class SigningDirectory {
                 .toList();
     }
 
-    /** Whether a node has recorded a certificate while its CA was trusted. A CA that succeeds it endorses that record. */
+    /** Whether a node has recorded a certificate while its CA was trusted. The successor of that CA endorses the record. */
     boolean hasRecorded(String node, X509Certificate certificate) {
         return certificates
                 .getOrDefault(CertificateNames.normalized(node), List.of())
@@ -206,7 +206,8 @@ public final class SigningDirectory {
 
     /** Records a certificate with which this node has signed messages that are stored. */
     synchronized void record(X509Certificate certificate) {
-        // Until the records are received, this one could replace a longer one from an earlier machine of the same name.
+        // Until the records are received, the new record could replace a longer record from an earlier machine of the
+        // same name.
         if (!records.received().isDone() || hasRecorded(self, certificate)) {
             return;
         }

@@ -23,11 +23,11 @@ import java.util.List;
  * over meanwhile.
  */
 final class SigningStream implements OutgoingStream {
-    /** The time between a batch of several messages and the next one, unless that is half full. Isolated messages are not delayed. */
+    /** The pause after a batch of several messages, unless the next batch is already half full. Isolated messages are not delayed. */
     private static final Duration PAUSE = Duration.ofMillis(1);
 
-    /** The signed bytes between two offsets of the log, after which the log is {@code added} bytes ahead of the publisher. */
-    private record Span(long from, long to, long added) {}
+    /** A range of signed bytes in the log. At its end, the log's offset exceeds the publisher's offset by {@code signatureBytes} bytes. */
+    private record Span(long from, long to, long signatureBytes) {}
 
     private final SignedStreams.Wiring wiring;
     private final SigningDirectory directory;
@@ -45,7 +45,7 @@ final class SigningStream implements OutgoingStream {
     private int queuedBytes;
 
     /** The last queued message for which a receipt is wanted; 0 for none. */
-    private long asked;
+    private long receiptNumber;
 
     private boolean closing;
     private boolean failed;
@@ -56,8 +56,8 @@ final class SigningStream implements OutgoingStream {
     private boolean paused;
     private long number;
     private long end;
-    private long added;
-    private long addedWritten;
+    private long signatureBytes;
+    private long writtenSignatureBytes;
 
     SigningStream(LiveStreams streams, String topic, PublisherListener listener, SignedStreams.Wiring wiring) {
         this.wiring = wiring;
@@ -80,7 +80,7 @@ final class SigningStream implements OutgoingStream {
         } else if (!busy
                 && directory.settled().isDone()
                 && !directory.requiresSignature(stream().topic())) {
-            pass(messages);
+            writeUnsigned(messages);
         } else {
             queued.add(messages);
             queuedBytes += messages.readableBytes();
@@ -93,8 +93,8 @@ final class SigningStream implements OutgoingStream {
         }
     }
 
-    /** Counts the messages, because the topic may require signatures later. */
-    private void pass(ByteBuf messages) {
+    /** Writes messages unsigned. They are still counted, because the topic may require signatures later. */
+    private void writeUnsigned(ByteBuf messages) {
         for (int at = messages.readerIndex(); at < messages.writerIndex(); number++) {
             at += MessageFormat.HEADER_BYTES + MessageFormat.bodyBytes(messages.getInt(at));
         }
@@ -108,7 +108,7 @@ final class SigningStream implements OutgoingStream {
             return;
         }
         if (busy) {
-            asked = message;
+            receiptNumber = message;
         } else {
             stream.askReceipt(message, end);
         }
@@ -143,7 +143,7 @@ final class SigningStream implements OutgoingStream {
                 if (count > 1 && !closing && queuedBytes < BatchSignature.BYTES_MAX / 2) {
                     paused = true;
                     stream.after(PAUSE, this::resume);
-                } else if (!queued.isEmpty() || asked > 0) {
+                } else if (!queued.isEmpty() || receiptNumber > 0) {
                     ListenerThreads.POOL.execute(this::drain);
                 } else {
                     busy = false;
@@ -155,7 +155,7 @@ final class SigningStream implements OutgoingStream {
         }
     }
 
-    /** Returns the number of messages that it has signed. */
+    /** Returns the number of messages that were signed. */
     private int passQueued() {
         List<ByteBuf> taken;
         long receipt;
@@ -163,15 +163,15 @@ final class SigningStream implements OutgoingStream {
             taken = List.copyOf(queued);
             queued.clear();
             queuedBytes = 0;
-            receipt = asked;
-            asked = 0;
+            receipt = receiptNumber;
+            receiptNumber = 0;
         }
         int count = 0;
         if (!taken.isEmpty() && directory.requiresSignature(stream().topic())) {
             count = sign(taken);
         } else {
             synchronized (this) {
-                taken.forEach(this::pass);
+                taken.forEach(this::writeUnsigned);
             }
         }
         synchronized (this) {
@@ -190,9 +190,9 @@ final class SigningStream implements OutgoingStream {
             new BatchWriter(stream(), this::signBatch).write(number, messages, batches::add);
             long bytes = batches.stream().mapToLong(ByteBuf::readableBytes).sum();
             synchronized (this) {
-                added +=
+                signatureBytes +=
                         bytes - taken.stream().mapToLong(ByteBuf::readableBytes).sum();
-                unwritten.add(new Span(end, end + bytes, added));
+                unwritten.add(new Span(end, end + bytes, signatureBytes));
                 end += bytes;
                 number += messages.size();
             }
@@ -233,21 +233,21 @@ final class SigningStream implements OutgoingStream {
         queued.forEach(ByteBuf::release);
         queued.clear();
         queuedBytes = 0;
-        asked = 0;
+        receiptNumber = 0;
         boolean isFirst = !failed;
         failed = true;
         return isFirst;
     }
 
-    /** Converts an offset of the log. Messages count as written only together with their signature. */
+    /** Converts an offset of the log to the publisher's offset, which excludes signatures. Messages count as written only together with their signature. */
     private synchronized long unsignedOffset(long offset) {
         while (!unwritten.isEmpty() && unwritten.element().to() <= offset) {
-            addedWritten = unwritten.remove().added();
+            writtenSignatureBytes = unwritten.remove().signatureBytes();
         }
         return Math.min(
                         offset,
                         unwritten.isEmpty() ? offset : unwritten.element().from())
-                - addedWritten;
+                - writtenSignatureBytes;
     }
 
     private final class Events implements PublisherListener {

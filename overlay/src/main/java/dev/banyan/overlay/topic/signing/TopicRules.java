@@ -9,7 +9,7 @@ import java.util.List;
 
 /**
  * A setting that lists nodes by topic pattern, such as {@code { "config.>" = [build-1] }}. A topic without a matching pattern is unrestricted. A pattern
- * overrides those that match all of its topics. If several patterns remain, a node must be listed by each.
+ * overrides any wider pattern that matches all of its topics. If several patterns remain, a node must be listed by each.
  */
 public record TopicRules(List<Rule> rules) {
     public static final TopicRules NONE = new TopicRules(List.of());
@@ -49,7 +49,7 @@ public record TopicRules(List<Rule> rules) {
                 && rules.stream().anyMatch(rule -> rule.pattern().overlaps(key));
     }
 
-    /** Whether one rule applies to every topic of a key. */
+    /** Whether one rule applies to every topic that matches {@code key}, a topic name or an encoded pattern. */
     public boolean restrictsAll(String key) {
         return rules.stream().anyMatch(rule -> rule.pattern().covers(key));
     }

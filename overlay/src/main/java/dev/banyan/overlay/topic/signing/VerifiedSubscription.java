@@ -117,7 +117,7 @@ final class VerifiedSubscription implements SubscriberListener, IncomingStreams 
 
     @Override
     public void grant(long bytes) {
-        // At once, because a stopping node discards its backlog right after granting credit for it.
+        // Grant at once, because a stopping node discards its backlog right after granting credit for it.
         incoming.grant(bytes);
         later(() -> {
             grantedBytes = Math.max(grantedBytes, bytes);
@@ -213,7 +213,7 @@ final class VerifiedSubscription implements SubscriberListener, IncomingStreams 
         }
     }
 
-    /** A batch is sent in one piece, so messages after which the stream pauses are unsigned, unless it pauses for lack of credit. */
+    /** Rejects held messages as unsigned if the stream pauses although it has credit, because a batch is sent in one piece. */
     private void watchUnmarked(Reading reading) {
         if (!reading.isWatched && reading.reader.holdsUnmarked()) {
             reading.isWatched = true;
@@ -231,6 +231,7 @@ final class VerifiedSubscription implements SubscriberListener, IncomingStreams 
         }
     }
 
+    /** Runs an operation on the reader of a stream, updates {@link #heldBytes}, and reports dropped messages. */
     private void change(Reading reading, Runnable change) {
         heldBytes -= reading.reader.heldBytes();
         change.run();
@@ -407,7 +408,7 @@ final class VerifiedSubscription implements SubscriberListener, IncomingStreams 
             }
         }
 
-        /** The forged bytes occupy the offsets of real ones, which the node would drop as duplicates. */
+        /** Receives the stream again. Forged bytes occupy the offsets of the real bytes, which the node would otherwise drop as duplicates. */
         private void retry() {
             isRetrying = true;
             CompletableFuture.delayedExecutor(
@@ -422,7 +423,7 @@ final class VerifiedSubscription implements SubscriberListener, IncomingStreams 
                     });
         }
 
-        /** A lost publisher may return, and complete its batch. */
+        /** Keeps the held messages of a lost publisher, because it may return and complete its batch. */
         void ended(EndCause cause) {
             if (cause == EndCause.CLOSED) {
                 reader.dropAll(BatchReader.UNSIGNED);

@@ -15,10 +15,10 @@ final class Bookmark {
     /** Whether messages from before the start time are still being skipped. */
     boolean early;
 
-    /** Whether a restricted stream has been reported as lost to this {@linkplain ReadPosition#rivalOf rival}. */
+    /** Whether this stream is a {@linkplain ReadPosition#rivalOf rival} that has displaced a restricted stream, and that loss has been reported. */
     boolean hasDisplaced;
 
-    /** The latest run of skipped messages, which counts as processed once its predecessor does. */
+    /** The latest run of skipped messages, which counts as processed once the message before it is processed. */
     private long skippedFrom;
 
     private long skippedTo;

@@ -6,13 +6,13 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** Cuts one stream at message boundaries. Its memory grows with the bytes received, not with a header's claim. */
+/** Cuts one stream at message boundaries. Its memory grows with the bytes received, not with the length that a header claims. */
 final class ChunkCutter {
     private byte[] held = {};
     private int heldBytes;
     private long number;
 
-    /** @param number of the message that precedes the first bytes */
+    /** @param number the number of the message that precedes the first bytes */
     ChunkCutter(long number) {
         this.number = number;
     }
@@ -22,7 +22,7 @@ final class ChunkCutter {
         return number;
     }
 
-    /** The bytes of the incomplete message. */
+    /** The number of buffered bytes of the incomplete message. */
     int heldBytes() {
         return heldBytes;
     }

@@ -22,7 +22,7 @@ final class ChunkDeleter {
         return deletions;
     }
 
-    /** Deletes the messages up to a number from a stream's first chunk. Returns the size of that chunk; 0 if it has none of them. */
+    /** Deletes the messages up to a number from a stream's first chunk. Returns the size of that chunk; 0 if it contains no such message. */
     long deleteHead(long stream, long upTo) throws SQLException {
         List<Head> found = sql.query(
                 "SELECT id, first, last, micros, length(content) FROM chunks WHERE stream = ? ORDER BY last LIMIT 1",
@@ -53,7 +53,7 @@ final class ChunkDeleter {
             freed = head.bytes() - rest.bytes().length;
         }
         if (last > upTo) {
-            forget(stream, upTo + 1, last);
+            markMissing(stream, upTo + 1, last);
         }
         sql.update(
                 "UPDATE streams SET messages = messages - ?, bytes = bytes - ?, expired = max(expired, ?), expired_micros = max(expired_micros, ?) WHERE id = ?",
@@ -75,7 +75,7 @@ final class ChunkDeleter {
     }
 
     /** Marks the rest of a corrupt chunk as missing, so that {@link StoreRepair} copies it again. */
-    private void forget(long stream, long from, long to) throws SQLException {
+    private void markMissing(long stream, long from, long to) throws SQLException {
         NumberRanges synced = sql.query(
                         "SELECT synced FROM streams WHERE id = ?", row -> NumberRanges.decode(row.getBytes(1)), stream)
                 .get(0);

@@ -8,12 +8,12 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Raises the clocks of the stores above the stamp of a message before it is acknowledged. Whichever store receives a later message first then gives it a higher
- * stamp. The publishers of a node share it, with one request per store outstanding.
+ * Raises the clocks of the stores above the stamp of a message before the message is acknowledged. A later message then gets a higher
+ * stamp, whichever store receives it first. A node's publishers share one fence, with at most one outstanding request per store.
  */
 final class ClockFence {
 
-    /** A store that is silent for longer delays no acknowledgement until it responds again. */
+    /** Acknowledgements stop waiting for a store that has been silent for this long, until the store responds again. */
     static final Duration WAIT_MAX = Duration.ofSeconds(1);
 
     private static final Duration REPEAT = Duration.ofMillis(100);

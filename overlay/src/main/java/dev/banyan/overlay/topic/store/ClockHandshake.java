@@ -41,8 +41,8 @@ final class ClockHandshake {
     }
 
     /**
-     * An offline store cannot be asked for its clock, so the time at which the parent lost it stands in. A clock that is behind would otherwise stamp new
-     * messages as if they preceded that store's purges, which delete them when it returns.
+     * An offline store cannot be asked for its clock, so the time at which the parent lost contact with it is used instead. A clock that is behind would otherwise stamp new
+     * messages as if they preceded that store's purges, which would delete those messages when the store returns.
      */
     void introducedByParent(List<KnownStore> known) {
         if (!completed) {

@@ -22,7 +22,7 @@ final class CursorIssuer {
     private final Set<MergedStream> uncovered = new HashSet<>();
 
     /** The digest of the stores that the initial cursor covers; empty without an initial cursor. */
-    private OptionalInt accounted;
+    private OptionalInt coveredStoresDigest;
 
     private long issuedStamp;
 
@@ -30,14 +30,14 @@ final class CursorIssuer {
         this.context = context;
         this.position = position;
         this.request = request;
-        this.accounted = request.cursor().filter(cursor -> position.floorStamp > 0).stream()
+        this.coveredStoresDigest = request.cursor().filter(cursor -> position.floorStamp > 0).stream()
                 .mapToInt(ReplayCursor::stores)
                 .findFirst();
         this.issuedStamp = position.floorStamp;
     }
 
     boolean isResumed() {
-        return accounted.isPresent();
+        return coveredStoresDigest.isPresent();
     }
 
     /** Notes a live message, and returns whether the stores should be listed now. */
@@ -52,21 +52,21 @@ final class CursorIssuer {
         if (request.options().tracksCursor() && stamp > issuedStamp) {
             List<KnownStore> stores = context.awaitedStores(position.key);
             int digest = ReplayCursor.digest(stores);
-            if (stores.stream().allMatch(KnownStore::keepsOrder) && accounted.orElse(digest) == digest) {
+            if (stores.stream().allMatch(KnownStore::keepsOrder) && coveredStoresDigest.orElse(digest) == digest) {
                 issuedStamp = stamp;
                 request.listener().cursorMoved(new ReplayCursor(stamp, digest, position.sinceMicros).text());
             }
         }
     }
 
-    /** Notes the end of a listing. Returns false if the stores have changed: a new one may hold messages that the resumed cursor has skipped. */
+    /** Notes the end of a listing. Returns false if the stores have changed: a new store may hold messages that the resumed cursor has skipped. */
     boolean passEnded() {
         uncovered.clear();
         int digest = ReplayCursor.digest(context.awaitedStores(position.key));
-        if (accounted.orElse(digest) == digest) {
+        if (coveredStoresDigest.orElse(digest) == digest) {
             return true;
         }
-        accounted = OptionalInt.of(digest);
+        coveredStoresDigest = OptionalInt.of(digest);
         return false;
     }
 }

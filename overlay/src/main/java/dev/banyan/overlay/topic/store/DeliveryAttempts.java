@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Counts how often the unprocessed messages of a durable name have been delivered. The file is written for every
- * message, so it is not synced. That survives a crash of the process; losing it only causes further deliveries. Any
+ * message, so it is not synced. An unsynced file survives a process crash, and its loss only causes further deliveries. Any
  * thread.
  */
 public final class DeliveryAttempts {
@@ -61,7 +61,7 @@ public final class DeliveryAttempts {
         }
     }
 
-    /** Records an attempt unless the limit is reached, and then returns the number of earlier attempts. */
+    /** Records an attempt unless the limit is reached. In both cases, returns the number of earlier attempts. */
     public CompletableFuture<Integer> begin(PublisherId publisher, long number, int limit) {
         return CompletableFuture.supplyAsync(
                 () -> {

@@ -118,7 +118,7 @@ final class DurableNames {
         NameRules.current().violation(name + SUFFIX).ifPresent(rule -> {
             throw new OverlayException("the durable name " + name + " cannot have a file: " + rule);
         });
-        // Some file systems would give both the same file.
+        // Some file systems would map names that differ only in case to the same file.
         if (known == null
                 && Stream.concat(positions.keySet().stream(), inUse.stream()).anyMatch(name::equalsIgnoreCase)) {
             throw new OverlayException("the durable name " + name + " differs from another one only in case" + remedy);
@@ -154,7 +154,7 @@ final class DurableNames {
             afterWrites(() -> saved.complete(null));
             return;
         }
-        // Even if it is unchanged, because a write in progress may yet fail.
+        // Save even an unchanged position, because a write in progress may yet fail.
         save(name, position, () -> saved.complete(null), cause -> {
             position.dirty = true;
             saved.completeExceptionally(
@@ -185,7 +185,7 @@ final class DurableNames {
         });
     }
 
-    /** Returns whether further ticks are needed: a source may acknowledge after its subscription has ended. */
+    /** Returns whether further ticks are needed: the consumer of a Pekko source may acknowledge after its subscription has ended. */
     boolean tick() {
         long began = host.nanos();
         if (!saving && began - nextSaveNanos >= 0 && positions.values().stream().anyMatch(position -> position.dirty)) {

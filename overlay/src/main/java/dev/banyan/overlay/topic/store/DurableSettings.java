@@ -15,7 +15,7 @@ import java.util.stream.Collectors;
  * @param maxBytes the size limit of the store; {@link RetentionRule#UNLIMITED} by default
  * @param storeWait how long a subscription waits for a store that is offline
  * @param outageMax how long a store can be down and still obtain all messages from the memory of other nodes
- * @param retention the rules, of which the first match applies to a topic
+ * @param retention the retention rules; the first rule that matches a topic applies
  */
 public record DurableSettings(
         List<String> patterns,
@@ -74,7 +74,7 @@ public record DurableSettings(
             } catch (IllegalArgumentException e) {
                 throw topic.bad(RETENTION, "'" + text + "' is not a rule: " + e.getMessage());
             }
-            // Either mistake would silently delete messages that the rule was meant to keep.
+            // Each of the two mistakes checked below would silently delete messages that the rule was meant to keep.
             String key = rule.pattern().key();
             if (!stored.isEmpty() && !KnownStore.covers(stored, key, false)) {
                 throw topic.bad(RETENTION, "'" + text + "' matches no topic of " + topic.full("durable"));

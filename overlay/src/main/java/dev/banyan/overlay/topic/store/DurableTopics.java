@@ -79,12 +79,12 @@ public final class DurableTopics implements PacketListener {
             LongSupplier nanoClock,
             BooleanSupplier awaitsContact) {}
 
-    /** An overloaded parent is asked this many times. Until then, a topic without a known store may yet have one. */
+    /** How often a parent that does not respond is asked for its stores. Until it responds, the known stores may be incomplete. */
     private static final int DISCOVERY_ATTEMPTS = 15;
 
     private final Wiring wiring;
 
-    /** The parent whose list of stores is outstanding. */
+    /** The parent that has been asked for its list of stores, and has not responded yet. */
     private final AtomicReference<@Nullable String> discovery = new AtomicReference<>();
 
     private final Lazy<StoreService> service;
@@ -127,7 +127,7 @@ public final class DurableTopics implements PacketListener {
         return service.ifStarted().isEmpty();
     }
 
-    /** Runs a task on the loop, and returns the result that the task is to complete. */
+    /** Runs a task on the loop. The task must complete the future that it receives, which is also returned. */
     private <T> CompletionStage<T> onLoop(BiConsumer<StoreService, CompletableFuture<T>> task) {
         StoreService started = service.get();
         CompletableFuture<T> result = new CompletableFuture<>();
@@ -214,7 +214,7 @@ public final class DurableTopics implements PacketListener {
         return new StoredAcks(service.get().context, StreamKey.of(stream), copies, timeout, callbacks);
     }
 
-    /** As {@link #acknowledgements}, for the messages of any publisher from {@code first} to the number {@code last}.  */
+    /** As {@link #acknowledgements}, for any publisher's messages, from the message of receipt {@code first} up to number {@code last}. */
     public CompletionStage<Integer> awaitStored(Receipt first, long last, int copies, Duration timeout) {
         CompletableFuture<Integer> stored = new CompletableFuture<>();
         acknowledgements(new StreamKey(first.topic(), first.publisher()).toStreamId(), copies, timeout, Runnable::run)
@@ -264,7 +264,7 @@ public final class DurableTopics implements PacketListener {
                         .toList();
     }
 
-    /** Returns a test for whether a known node stores the topic, which is cheap enough for every batch. For one thread at a time. */
+    /** Returns a test for whether a known node stores the topic. The test is cheap enough to run for every batch. For one thread at a time. */
     public BooleanSupplier presence(String topic) {
         Lazy<BooleanSupplier> known = new Lazy<>(() -> service.get().catalog.presence(topic));
         return () -> !isUnused() && known.get().getAsBoolean();
@@ -284,7 +284,7 @@ public final class DurableTopics implements PacketListener {
         return service.get().survey.ask(members);
     }
 
-    /** Deletes the stored messages of a topic, or of the key of a pattern, on all stores. The result completes on the loop. */
+    /** Deletes the stored messages that match {@code key}, a topic name or an encoded pattern, on all stores. The result completes on the loop. */
     public CompletionStage<PurgeResult> purge(String key) {
         StoreContext context = service.get().context;
         CompletableFuture<PurgeResult> result = new CompletableFuture<>();
@@ -305,7 +305,7 @@ public final class DurableTopics implements PacketListener {
         return onLoop((started, saved) -> started.names.flush(name, saved));
     }
 
-    /** Returns the state of this node's store and names. Does not block. */
+    /** Returns the state of this node's store and durable names. Does not block. */
     public DurableStatus status() {
         return service.ifStarted()
                 .map(started ->

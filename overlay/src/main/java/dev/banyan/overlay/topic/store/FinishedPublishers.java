@@ -7,7 +7,7 @@ import java.util.Map;
 
 /** The closed publishers that a subscription has processed. A node numbers its publishers consecutively, so each takes about one bit. */
 final class FinishedPublishers {
-    /** Beyond this, the block that has been unchanged for longest is forgotten. */
+    /** With more blocks than this, the block that has been unchanged for longest is forgotten. */
     static final int BLOCKS_MAX = 65_536;
 
     /** A bitmap of 64 publishers. Bit i stands for the number {@code first.number() + i}. */

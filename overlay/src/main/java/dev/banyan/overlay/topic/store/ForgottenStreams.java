@@ -9,7 +9,7 @@ import java.util.Map;
  */
 final class ForgottenStreams {
 
-    /** Beyond this, the earliest topics are merged into the record that stands for all topics. */
+    /** With more topics than this, the oldest entries are merged into the record that stands for all topics. */
     private static final int TOPICS_MAX = 4096;
 
     /** The highest revision, and the latest publication time, among forgotten streams. */
@@ -23,7 +23,7 @@ final class ForgottenStreams {
         this.counters = new StoreCounters(sql);
     }
 
-    /** Deletes the rows of the streams without messages up to a revision, except those whose messages are still to be copied. In the caller's transaction. */
+    /** Deletes the rows of empty streams whose revision is at most {@code revision}, except those whose messages are still to be copied. In the caller's transaction. */
     void forgetUpTo(long revision) throws SQLException {
         String forgotten = " FROM streams WHERE messages = 0 AND revision BETWEEN 1 AND ?";
         sql.update(

@@ -14,7 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 
 /**
- * Obtains from a topic's stores the right to publish the messages of an idempotency key, or learns that they exist. It asks the stores one at a time in the
+ * Obtains from a topic's stores the right to publish the messages of an idempotency key, or learns that those messages exist. It asks the stores one at a time in the
  * order of their names, so that two claimants cannot block each other, and renews a granted claim until the request has ended. On the loop.
  */
 final class KeyClaimant implements StoreContext.Activity {
@@ -27,7 +27,7 @@ final class KeyClaimant implements StoreContext.Activity {
         /** The reasons for which stores have given no verdict. */
         final List<String> obstacles = new ArrayList<>();
 
-        int failing;
+        int failingCount;
         boolean isGranted;
         boolean isTakenOver;
     }
@@ -118,7 +118,7 @@ final class KeyClaimant implements StoreContext.Activity {
         });
     }
 
-    /** Returns whether the round continues. */
+    /** Records a store's verdict, and returns whether the round continues. */
     private boolean add(Round round, KnownStore store, KeyState state) {
         switch (state.verdict()) {
             case PUBLISHED -> {
@@ -132,7 +132,7 @@ final class KeyClaimant implements StoreContext.Activity {
             }
             case STARTING -> round.obstacles.add(store.node() + " is starting");
             case FAILING -> {
-                round.failing++;
+                round.failingCount++;
                 round.obstacles.add(store.node() + " cannot write: " + state.detail());
             }
             case TAKEN_OVER -> round.isTakenOver = true;
@@ -141,11 +141,11 @@ final class KeyClaimant implements StoreContext.Activity {
         return true;
     }
 
-    /** A takeover needs every store's verdict, because a silent one may have the previous holder's messages. */
+    /** A takeover needs every store's verdict, because a silent store may have the previous holder's messages. */
     private void end(Round round, int storeCount) {
         if (round.isTakenOver ? round.obstacles.isEmpty() : round.isGranted) {
             grant();
-        } else if (round.failing == storeCount) {
+        } else if (round.failingCount == storeCount) {
             fail(String.join(", ", round.obstacles));
         } else {
             retry(String.join(", ", round.obstacles));

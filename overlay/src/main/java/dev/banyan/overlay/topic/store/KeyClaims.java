@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Decides on one store which node may publish the messages of an idempotency key. A claim covers the time until {@link MessageKeys} has them. Claims are kept
+ * Decides on one store which node may publish the messages of an idempotency key. A claim covers the time until {@link MessageKeys} has indexed the messages. Claims are kept
  * only in memory, because their holders renew them. No clock, no IO; one thread at a time.
  */
 final class KeyClaims {
@@ -20,10 +20,10 @@ final class KeyClaims {
     /** After a restart, the time for holders to renew their claims, and for the store to obtain the messages that it has missed. */
     static final Duration RECOVERY = Duration.ofSeconds(5);
 
-    /** A lapsed claim still shows that an offline store may have the messages. */
+    /** How long a lapsed claim is remembered. It shows that an offline store may have the messages. */
     private static final Duration REMEMBERED = Duration.ofMinutes(15);
 
-    /** Beyond this many, lapsed claims are forgotten early. */
+    /** With more claims than this, lapsed claims are forgotten early. */
     private static final int LAPSED_MAX = 20_000;
 
     static final int CLAIMS_MAX = 100_000;
@@ -46,7 +46,7 @@ final class KeyClaims {
      *
      * @param stored the key's messages that the store has
      * @param hasRunBefore whether the store may have granted claims before its start
-     * @param failure why the store cannot write; empty if it can. The key's messages may be among those that it has yet to write
+     * @param failure why the store cannot write; empty if it can. The key's messages may be among the unwritten ones
      */
     KeyState claim(
             long nowNanos,
@@ -64,8 +64,8 @@ final class KeyClaims {
         if (!failure.isEmpty()) {
             return KeyState.of(Verdict.FAILING, failure);
         }
-        boolean isOfAnother = last != null && !last.node().equals(request.node());
-        if (last != null && isOfAnother && !request.isRenewal() && !hasLasted(last, LEASE, nowNanos)) {
+        boolean isHeldByOther = last != null && !last.node().equals(request.node());
+        if (last != null && isHeldByOther && !request.isRenewal() && !isOlderThan(last, LEASE, nowNanos)) {
             return KeyState.of(Verdict.HELD, last.node());
         }
         if (stored.isPresent() && !request.isRenewal()) {
@@ -74,7 +74,7 @@ final class KeyClaims {
         if (claims.remove(key) == null && claims.size() >= CLAIMS_MAX) {
             return KeyState.of(Verdict.FAILING, "it has " + CLAIMS_MAX + " keyed requests in progress");
         }
-        boolean isTakenOver = isOfAnother || (last != null && last.isTakenOver());
+        boolean isTakenOver = isHeldByOther || (last != null && last.isTakenOver());
         claims.put(key, new Claim(request.node(), nowNanos, isTakenOver));
         if (hasRunBefore && nowNanos - startedNanos < RECOVERY.toNanos()) {
             return KeyState.of(Verdict.STARTING, "");
@@ -85,12 +85,12 @@ final class KeyClaims {
     private void forgetOld(long nowNanos) {
         Iterator<Claim> oldest = claims.values().iterator();
         while (oldest.hasNext()
-                && hasLasted(oldest.next(), claims.size() > LAPSED_MAX ? LEASE : REMEMBERED, nowNanos)) {
+                && isOlderThan(oldest.next(), claims.size() > LAPSED_MAX ? LEASE : REMEMBERED, nowNanos)) {
             oldest.remove();
         }
     }
 
-    private static boolean hasLasted(Claim claim, Duration time, long nowNanos) {
+    private static boolean isOlderThan(Claim claim, Duration time, long nowNanos) {
         return nowNanos - claim.renewedNanos() >= time.toNanos();
     }
 }

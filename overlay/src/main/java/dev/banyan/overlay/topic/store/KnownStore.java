@@ -13,7 +13,7 @@ import java.util.Set;
  * @param address identifies the current run of the store; has the form of an internal topic
  * @param patterns empty if the node no longer stores anything
  * @param offlineSinceMillis 0 while it is online
- * @param protocol the version of {@link StoreMessage} that it speaks. Nodes of 0.3.0 require it; a saved entry can have 0
+ * @param protocol the version of {@link StoreMessage} that the store speaks. Nodes of 0.3.0 require this field. It is 0 in entries saved before protocol version 1
  * @param rules see {@link DurableSettings#rulesDigest}
  */
 record KnownStore(
@@ -80,17 +80,17 @@ record KnownStore(
                 : this;
     }
 
-    /** Whether it stores a topic, or some topic that matches the key of a pattern. */
+    /** Whether it stores any topic that matches {@code key}, a topic name or an encoded pattern. */
     boolean storesAnyOf(String key) {
         return covers(patterns, key, false);
     }
 
-    /** Whether it stores a topic, or every topic that matches the key of a pattern. */
+    /** Whether it stores every topic that matches {@code key}, a topic name or an encoded pattern. */
     boolean storesAllOf(String key) {
         return covers(patterns, key, true);
     }
 
-    /** Whether one of the patterns matches every topic of a key or, if {@code all} is false, at least one. */
+    /** Whether one of the patterns matches every topic of a key or, if {@code all} is false, at least one topic of the key. */
     static boolean covers(List<String> patterns, String key, boolean all) {
         return patterns.stream()
                 .map(TopicFilter::new)

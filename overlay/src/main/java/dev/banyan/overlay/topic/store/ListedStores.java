@@ -51,7 +51,7 @@ record ListedStores(TopicRules rules) {
         return rule.pattern().overlaps(key) && rule.nodes().contains(node);
     }
 
-    /** Whether a store must sign its response. Clocks and lists of purges concern all topics. */
+    /** Whether a store must sign its response. Requests for clocks and for lists of purges count as concerning all topics. */
     boolean mustSign(String node, StoreMessage request) {
         return !rules.isEmpty() && keysOf(request).stream().anyMatch(key -> lists(key, node));
     }
@@ -83,7 +83,7 @@ record ListedStores(TopicRules rules) {
         return request instanceof StoreMessage.FindNumbers find ? find.streams() : List.of();
     }
 
-    /** Removes from a response, which {@linkplain StoreMessage#answers answers} the request, all that concerns topics for which the node is not listed. */
+    /** Removes from a response all data about topics for which the node is not listed. The response must {@linkplain StoreMessage#answers answer} the request. */
     StoreMessage confine(String node, StoreMessage request, StoreMessage response) {
         if (rules.isEmpty() || rules.permits(ALL_TOPICS, node)) {
             return response;
@@ -114,7 +114,7 @@ record ListedStores(TopicRules rules) {
                 .toList();
     }
 
-    /** Changes with the topics for which a node is listed; 0 without rules. */
+    /** Returns a hash of the topic patterns for which a node is listed; 0 without rules. */
     int digestFor(String node) {
         return rules.rules().stream()
                 .mapToInt(rule -> (rule.pattern().text() + " " + rule.nodes().contains(node)).hashCode())

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Puts the backlog of one subscription into the stored order. It reads the {@link StoreLog} of all stores in rounds, and merges the marks by their stamps. The
- * first mark that covers a message gives it its turn. A round begins when the previous one has been delivered.
+ * first mark that covers a message determines the message's turn. A round begins when the messages of the previous round have been delivered.
  */
 final class LogReader {
 
@@ -48,7 +48,7 @@ final class LogReader {
     // Each stream has a bookmark, which bounds these collections.
     private final Set<MergedStream> awaitingFindNumbers = new LinkedHashSet<>();
     private final Set<MergedStream> awaitingFindStamps = new LinkedHashSet<>();
-    /** The streams that lack only one message, whose stamp {@link #findStamps} has found. */
+    /** The streams that lack only one message, each with the stamp that {@link #findStamps} has found for that message. */
     private final List<Placement> singles = new ArrayList<>();
 
     private final List<Placement> round = new ArrayList<>();
@@ -192,7 +192,7 @@ final class LogReader {
         });
     }
 
-    /** A stream that lacks only one message needs no scan of the log, which matters for old last values. */
+    /** A stream that lacks only one message needs no scan of the log, which saves much work if the last message of a topic is old. */
     private void findStamps() {
         List<MergedStream> batch = batchOf(awaitingFindStamps);
         List<StoreMessage.Read> reads = batch.stream()
@@ -237,7 +237,7 @@ final class LogReader {
         });
     }
 
-    /** Later marks are left for the next round, because another store may have earlier ones on its next page. */
+    /** Marks after {@code upTo} are left for the next round, because another store may have earlier marks on its next page. */
     private void collect(StoreMessage.LogPage page, long upTo) {
         Map<Integer, Optional<MergedStream>> streams = new HashMap<>();
         for (StoreMessage.Mark mark : page.marks()) {

@@ -46,7 +46,7 @@ final class LossNotices {
         return deferred;
     }
 
-    /** Reports an interruption of live delivery, or defers that. Returns {@link #isDeferred}. */
+    /** Reports an interruption of live delivery, or defers the report. Returns {@link #isDeferred}. */
     boolean liveInterrupted() {
         if (output.acknowledges || !context.catalog.isFullyStored(position.key)) {
             send();
@@ -89,10 +89,10 @@ final class LossNotices {
                         && context.host.listed().storesAllOf(store, position.key));
     }
 
-    /** A store that is gone is a loss, unless another one has stored the same topics all along. */
+    /** Reports a store that is gone as a loss, unless another store has stored the same topics all along. */
     private void reportLostStores(boolean replaying, boolean complete) {
         List<KnownStore> stores = context.catalog.of(position.key);
-        // After its replay, a subscription without a name reports each lapse of live delivery itself.
+        // After its replay, a subscription without a durable name reports each lapse of live delivery itself.
         boolean lost = position.forgetStoresExcept(stores) && !isCovered() && (replaying || !output.acknowledges);
         if (lost || (!absenceChecked && wentUnrecorded(stores))) {
             send(!lost && complete);
@@ -100,7 +100,7 @@ final class LossNotices {
         absenceChecked = true;
     }
 
-    /** Whether there may have been a time, while the name was not in use, at which no store recorded its topics. */
+    /** Whether there may have been a time, while the durable name was not in use, at which no store recorded its topics. */
     private boolean wentUnrecorded(List<KnownStore> stores) {
         return stores.stream().anyMatch(store -> position.outagesOf(store.id()).orElse(0) > 0)
                 && stores.stream()

@@ -9,9 +9,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.BiFunction;
 
-/** The lags of this node's durable names, for its metrics. Only the stores know them, so they are measured on request, one name at a time. */
+/** The lags of this node's durable names, for its metrics. Only the stores know the lags, so they are measured on request, one name at a time. */
 final class MeasuredLags {
-    /** Between the end of one measurement of all names and the start of the next. */
+    /** The time between the end of one measurement of all names and the start of the next. */
     static final Duration PAUSE = Duration.ofMinutes(1);
 
     private final StoreHost host;

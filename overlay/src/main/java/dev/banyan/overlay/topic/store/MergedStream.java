@@ -115,7 +115,7 @@ final class MergedStream {
         return buffer.isEmpty() ? bookmark.known : buffer.firstKey() - 1;
     }
 
-    /** Drops the buffered messages that a store has removed, but that live delivery has still supplied. */
+    /** Drops the buffered messages that live delivery has supplied although a store has removed them. */
     void remove(Removed messages) {
         purged = Math.max(purged, messages.purged());
         removed = Math.max(removed, messages.upTo());
@@ -126,7 +126,7 @@ final class MergedStream {
         }
     }
 
-    /** Reports the purged messages as missing. Returns false if the next one is not among them. */
+    /** Reports the purged messages as missing. Returns false if the next message is not purged. */
     boolean skipPurged() {
         long upTo = Math.min(purged, bookmark.known);
         if (upTo <= sent) {
@@ -161,7 +161,7 @@ final class MergedStream {
             if (wanted > chunk.first()) {
                 skipTo(wanted - 1);
             }
-            // From here on, the publisher's clock may go back without effect.
+            // After the first wanted message, skipping ends, even if the publisher's clock goes back.
             bookmark.early = wanted > chunk.last() || wanted > sent + 1;
         }
     }
@@ -172,7 +172,10 @@ final class MergedStream {
         output.pinnedBytes += buffered.pinned() ? bytes : 0;
     }
 
-    /** Drops the oldest chunks that a store can supply again. The newest ones let the stream return to live delivery. Returns whether it dropped any. */
+    /**
+     * Drops the oldest chunks that a store can supply again. The newest chunks are kept, so that the stream can return to live
+     * delivery. Returns whether any chunk was dropped.
+     */
     boolean shrinkTo(long limitBytes) {
         long before = output.bufferedBytes;
         for (Iterator<Buffered> oldest = buffer.values().iterator();
@@ -192,7 +195,7 @@ final class MergedStream {
         return first != null && send(first.getValue().chunk(), upTo);
     }
 
-    /** Sends the messages of a chunk up to a number. Returns false if a hole precedes it. */
+    /** Sends the messages of a chunk up to a number. Returns false if a hole precedes the chunk. */
     boolean send(Chunk chunk, long upTo) {
         skipEarly(chunk);
         if (chunk.first() > sent + 1 || sent < purged) {

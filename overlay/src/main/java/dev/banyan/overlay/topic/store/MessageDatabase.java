@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
 final class MessageDatabase implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(MessageDatabase.class);
 
-    /** Counted for each chunk against the size limit, for its rows and index entries. */
+    /** The overhead of a chunk's rows and index entries, which counts against the size limit. */
     static final int ROW_BYTES = 256;
 
     private static final int RESPONSE_BYTES = 256 << 10;
@@ -138,7 +138,7 @@ final class MessageDatabase implements AutoCloseable {
                         : 0);
     }
 
-    /** Records that the store is running. A long time without a successful call counts as an outage, and so does a jump of the clock, which can hide one. */
+    /** Records that the store is running. A long time without a successful call counts as an outage, and so does a jump of the clock, which can hide an outage. */
     void heartbeat(long nowMillis, boolean interrupted) throws SQLException {
         if (interrupted || Math.abs(nowMillis - counters.get("alive")) >= HEARTBEAT_MILLIS) {
             sql.transaction(() -> {
@@ -226,7 +226,7 @@ final class MessageDatabase implements AutoCloseable {
 
     StoreMessage.Found findStamps(StoreMessage.FindStamps request) throws SQLException {
         List<Long> stamps = new ArrayList<>();
-        for (StoreMessage.Read read : limited(request.reads())) {
+        for (StoreMessage.Read read : truncateToBatch(request.reads())) {
             StreamRow row = StreamRow.find(sql, read.stream()).orElse(null);
             stamps.add(row == null ? 0 : log.stampOf(row.id(), Math.max(read.from(), tooEarly(row, read) + 1)));
         }
@@ -235,21 +235,23 @@ final class MessageDatabase implements AutoCloseable {
 
     StoreMessage.Found findNumbers(StoreMessage.FindNumbers request) throws SQLException {
         List<Long> numbers = new ArrayList<>();
-        for (StreamKey stream : limited(request.streams())) {
+        for (StreamKey stream : truncateToBatch(request.streams())) {
             StreamRow row = StreamRow.find(sql, stream).orElse(null);
             numbers.add(row == null ? 0 : log.lastAt(row.id(), request.stamp()));
         }
         return new StoreMessage.Found(numbers);
     }
 
-    private static <T> List<T> limited(List<T> items) {
+    private static <T> List<T> truncateToBatch(List<T> items) {
         return items.subList(0, Math.min(items.size(), StoreMessage.BATCH_MAX));
     }
 
     StoreMessage.Contents read(StoreMessage.ReadMany request) throws SQLException {
         List<StoreMessage.Content> contents = new ArrayList<>();
         long room = RESPONSE_BYTES;
-        for (Iterator<StoreMessage.Read> reads = limited(request.reads()).iterator(); room > 0 && reads.hasNext(); ) {
+        for (Iterator<StoreMessage.Read> reads =
+                        truncateToBatch(request.reads()).iterator();
+                room > 0 && reads.hasNext(); ) {
             StoreMessage.Content content = read(reads.next(), room);
             contents.add(content);
             room -= content.chunks().stream().mapToLong(Chunk::accountedBytes).sum();
@@ -274,7 +276,7 @@ final class MessageDatabase implements AutoCloseable {
                 removed(row).ifAny());
     }
 
-    /** Includes the surplus that is still stored. */
+    /** Returns the removed prefix of a stream, including surplus messages that are not deleted yet. */
     private Removed removed(StreamRow row) throws SQLException {
         long hidden = surplus.hiddenUpTo(row.summary().stream().topic(), row.id());
         return new Removed(row.removed().purged(), Math.max(row.removed().surplus(), hidden));
@@ -346,7 +348,7 @@ final class MessageDatabase implements AutoCloseable {
                 key.topic());
     }
 
-    /** Returns the revision up to which a peer's streams have been copied. It is reset if the peer is erased or this node's patterns change. */
+    /** Returns the revision up to which a peer's streams have been copied. The revision is reset if the peer is erased or this node's patterns change. */
     long copiedFrom(KnownStore peer) throws SQLException {
         return sql.number("SELECT revision FROM peers WHERE node = ? AND scope = ?", peer.node(), scope(peer));
     }

@@ -41,7 +41,7 @@ final class MessageKeys {
         this.sql = sql;
     }
 
-    /** Adds the keys of a well-formed chunk, in the caller's transaction. A key keeps its first publication. */
+    /** Adds the keys of a well-formed chunk, in the caller's transaction. If a key was published more than once, its first publication is kept. */
     void add(StreamKey stream, Chunk chunk, long storedMillis) throws SQLException {
         Map<String, Publication> found = new LinkedHashMap<>();
         ByteBuffer messages = ByteBuffer.wrap(chunk.bytes());
@@ -73,7 +73,7 @@ final class MessageKeys {
         }
     }
 
-    /** Returns the header's value; null if it is absent or malformed. Decodes no other header, because this runs for every message that has some. */
+    /** Returns the header's value; null if it is absent or malformed. Decodes no other header, because this runs for every message with headers. */
     private static @Nullable Matcher valueIn(ByteBuffer body) {
         int count = body.remaining() < Short.BYTES ? 0 : Short.toUnsignedInt(body.getShort());
         for (; count > 0 && body.remaining() >= Short.BYTES; count--) {

@@ -9,7 +9,7 @@ import java.util.List;
 record NumberRanges(List<Range> ranges) {
     static final NumberRanges NONE = new NumberRanges(List.of());
 
-    /** Beyond this, the lowest range is forgotten. */
+    /** With more ranges than this, the lowest range is forgotten. */
     static final int RANGES_MAX = 256;
 
     /** Both ends are inclusive. */
@@ -61,7 +61,10 @@ record NumberRanges(List<Range> ranges) {
         return new NumberRanges(List.copyOf(result.subList(Math.max(0, result.size() - RANGES_MAX), result.size())));
     }
 
-    /** Returns the parts of a range that the set lacks. A full set omits those below its ranges, or stores would copy them forever. */
+    /**
+     * Returns the parts of a range that the set lacks. A set with {@link #RANGES_MAX} ranges omits the numbers below its first
+     * range; otherwise stores would copy those messages forever.
+     */
     List<Range> missing(long from, long to) {
         List<Range> missing = new ArrayList<>();
         long next = ranges.size() == RANGES_MAX ? Math.max(from, ranges.get(0).from()) : from;

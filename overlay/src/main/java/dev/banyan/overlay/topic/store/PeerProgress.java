@@ -3,11 +3,11 @@ package dev.banyan.overlay.topic.store;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The stamps up to which a store has copied the marks of the other stores of its topics. Beyond them, the order of its
+ * The stamps up to which a store has copied the marks of the other stores of its topics. After these stamps, the order of its
  * messages can still change.
  *
- * @param online for the responsive stores
- * @param all for all stores; 0 if one is offline
+ * @param online the stamp reached for all responsive stores
+ * @param all the stamp reached for all stores; 0 if any store is offline
  */
 record PeerProgress(long online, long all) {
     static final PeerProgress NONE = new PeerProgress(0, 0);

@@ -2,7 +2,7 @@ package dev.banyan.overlay.topic.store;
 
 /**
  * A request to delete the messages of some topics whose stamp in the {@link StoreLog} is at most {@code stamp}. Its
- * effect does not depend on when a store learns of it. It replaces an earlier one with the same key.
+ * effect does not depend on when a store learns of it. It replaces an earlier purge with the same key.
  *
  * @param key a topic name, or the key of a pattern
  * @param author the node on which it was requested

@@ -20,9 +20,9 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Purges the topics of a key on all stores, and waits up to {@link #WAIT} for the online ones to finish. */
+/** Purges the topics of a key on all stores, and waits up to {@link #WAIT} for the online stores to finish. */
 final class PurgeCoordinator implements StoreContext.Activity {
-    /** Below the timeout of a request to the admin API. */
+    /** Shorter than the timeout of a request to the admin API. */
     private static final Duration WAIT = Duration.ofSeconds(8);
 
     private static final Duration CLOCK_WAIT = Duration.ofSeconds(3);
@@ -57,7 +57,7 @@ final class PurgeCoordinator implements StoreContext.Activity {
                 .toList();
     }
 
-    /** The stores to ask: all reachable ones or, for a restricted topic, only its own. */
+    /** The stores to ask: all reachable stores or, for a restricted topic, only the stores of that topic. */
     private List<KnownStore> participants() {
         List<KnownStore> stores = reachable(context);
         return context.host.permissions().stores().restricts(key)
@@ -134,7 +134,7 @@ final class PurgeCoordinator implements StoreContext.Activity {
             }
         }
         List<KnownStore> stores = context.catalog.of(key);
-        // A node that has just joined may take an online store for offline, or not know it.
+        // A node that has just joined may mistake an online store for an offline one, or not know it.
         boolean late = context.host.hasElapsed(CLOCK_WAIT, startedNanos);
         if (!late && (!context.hasDiscovered(startedNanos - CLOCK_WAIT.toNanos()) || clocks.size() < asked.size())) {
             return;
@@ -158,7 +158,7 @@ final class PurgeCoordinator implements StoreContext.Activity {
                 .max();
     }
 
-    /** Keeps an unlisted store of a wide pattern from moving the stamp into the future of the listed ones. */
+    /** Caps the purge's stamp, so that an unlisted store that matches a wide pattern cannot move it far past the listed stores' clocks. */
     private long limit(long stamp) {
         long limit = latestClock(node -> context.host.listed().lists(key, node)).stream()
                 .map(listed -> listed + TimeUnit.MICROSECONDS.convert(StoreClock.UNSIGNED_LEAD))
@@ -181,11 +181,11 @@ final class PurgeCoordinator implements StoreContext.Activity {
                 .collect(Collectors.joining("; "));
     }
 
-    private void apply(Purge order) {
+    private void apply(Purge request) {
         List<KnownStore> stores = participants();
         Map<String, StoreMessage> outcomes = new HashMap<>(progress);
         outcomes.putAll(ahead);
-        PurgeResult now = resultOf(context, order, outcomes);
+        PurgeResult now = resultOf(context, request, outcomes);
         List<KnownStore> own = context.catalog.of(key);
         List<KnownStore> refusing = own.stream()
                 .filter(store -> refusal(progress.get(store.node()), key) != null)
@@ -213,7 +213,7 @@ final class PurgeCoordinator implements StoreContext.Activity {
             boolean localWaits = context.host.signatures().canSign() && !othersDecided;
             stores.stream()
                     .filter(store -> !(localWaits && isLocal(store)) && asked.add(store.address()))
-                    .forEach(store -> ask(store, order));
+                    .forEach(store -> ask(store, request));
         }
     }
 
@@ -221,8 +221,8 @@ final class PurgeCoordinator implements StoreContext.Activity {
         return store.node().equals(context.host.node());
     }
 
-    private void ask(KnownStore store, Purge order) {
-        context.client.ask(store, new StoreMessage.ApplyPurges(List.of(order)), response -> {
+    private void ask(KnownStore store, Purge request) {
+        context.client.ask(store, new StoreMessage.ApplyPurges(List.of(request)), response -> {
             asked.remove(store.address());
             progress.put(store.node(), response);
         });

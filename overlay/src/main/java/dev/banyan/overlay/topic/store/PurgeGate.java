@@ -32,7 +32,7 @@ final class PurgeGate {
         this.clock = clock;
     }
 
-    /** Creates a purge of this node. It is signed whenever possible, because the node does not know the stores' settings. */
+    /** Creates a purge with this node as its author. It is signed whenever possible, because the node does not know the stores' settings. */
     static Purge create(StoreHost host, String key, long stamp) {
         Purge purge = new Purge(key, stamp, host.node(), host.millis(), "");
         if (!host.signatures().canSign()) {
@@ -87,7 +87,7 @@ final class PurgeGate {
         return reason;
     }
 
-    /** A store that merely announces itself has no right, because any member can do that. */
+    /** A store that merely announces itself has no right to purge, because any member can announce itself as a store. */
     private boolean isPermittedByDefault(Purge purge) {
         TopicRules stores = host.permissions().stores();
         return purge.author().equals(host.node())
@@ -95,7 +95,7 @@ final class PurgeGate {
                 || (stores.restrictsAll(purge.key()) && stores.permits(purge.key(), purge.author()));
     }
 
-    /** A store may copy a purge after its certificate has expired, but it must cover no message from after that time. */
+    /** A store may copy a purge after the author's certificate has expired, but the purge must not cover messages from after the expiry. */
     private Optional<String> checkSignature(Purge purge) {
         byte[] proof;
         try {
@@ -123,7 +123,7 @@ final class PurgeGate {
         return TimeUnit.MICROSECONDS.toMillis(purge.stamp() - (clock.trusted() - clock.wallMicros()));
     }
 
-    /** Raises the clock above the stamp, without which the purge would cover future messages. Returns a refusal if that is too far. */
+    /** Raises the clock above the stamp; otherwise the purge would cover future messages. Returns a refusal if the stamp is too far ahead. */
     private Optional<String> raiseClockAbove(Purge purge) {
         boolean isOwn = KnownStore.covers(host.settings().patterns(), purge.key(), false);
         clock.observe(purge.stamp(), isOwn ? host.permissions().clockSkew() : Duration.ZERO);

@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Copies the purges of all other stores to this one. It includes stores of other topics, because they may be the only ones that were online at the time. The
- * requests also keep all clocks in step, on which the meaning of a {@link Purge} depends.
+ * Copies the purges of all other stores to this one. It includes stores of other topics, because they may be the only ones that were online at the time of a purge. The
+ * requests also keep the stores' clocks in step, which is needed because a {@link Purge} selects messages by stamp.
  */
 final class PurgeSync {
     private static final Duration INTERVAL = Duration.ofSeconds(1);

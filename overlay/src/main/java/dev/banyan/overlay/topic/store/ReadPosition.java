@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 final class ReadPosition {
     static final int VERSION = 1;
 
-    /** Beyond this, processed streams are forgotten even if they may continue. */
+    /** With more bookmarks than this, processed streams are forgotten even if they may continue. */
     static final int BOOKMARKS_MAX = 200_000;
 
     private static final int CURSORS_MAX = 1024;
@@ -43,7 +43,7 @@ final class ReadPosition {
 
     record SavedStart(PublisherId publisher, long done) {}
 
-    /** The content of a durable subscriber's file. In those of release 0.2.0, {@code listedStamp} is absent and reads as 0. */
+    /** The content of a durable subscriber's file. In files of release 0.2.0, {@code listedStamp} is absent and reads as 0. */
     record Saved(
             int version,
             String key,
@@ -73,7 +73,7 @@ final class ReadPosition {
     /** Whether the application has yet to process a notice of interruption. */
     boolean owesNotice;
 
-    /** Whether it has changed since it was saved. */
+    /** Whether this position has changed since it was saved. */
     boolean dirty;
 
     /** Whether this node restricts a topic, or any topic of a pattern's key. */
@@ -94,7 +94,7 @@ final class ReadPosition {
         this.unstoredSinceMicros = sinceMicros;
     }
 
-    /** Returns the position after a cursor, which replaces the start time of this one for stored topics. */
+    /** Returns the position after a cursor, whose start time replaces this position's start time for stored topics. */
     ReadPosition after(ReplayCursor cursor) {
         ReadPosition position = new ReadPosition(key, cursor.sinceMicros(), starts);
         position.unstoredSinceMicros = sinceMicros;
@@ -153,7 +153,7 @@ final class ReadPosition {
         return bookmarks.get(publisher);
     }
 
-    /** Returns the bookmark of a stream, and makes it the most recent one. A new one starts after {@code unwanted}. */
+    /** Returns the bookmark of a stream, and makes it the most recent one. A new bookmark starts after {@code unwanted}. */
     Bookmark bookmark(StreamKey stream, long unwanted) {
         Bookmark bookmark = bookmarks.remove(stream.publisher());
         if (bookmark == null) {
@@ -257,7 +257,7 @@ final class ReadPosition {
         return confirmed != null && confirmed.equals(epochs.get(store));
     }
 
-    /** The number of a store's outages in the same period; empty if it was not listed at both ends. */
+    /** The number of a store's outages between the last {@link #confirmEpochs} and its latest listing; empty if either epoch is unknown. */
     OptionalLong outagesOf(long store) {
         StoreEpoch confirmed = cursor(store).epoch();
         StoreEpoch latest = epochs.get(store);

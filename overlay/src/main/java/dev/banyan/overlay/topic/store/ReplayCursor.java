@@ -7,8 +7,8 @@ import java.util.function.Consumer;
 /**
  * A point in the stored order, which is valid on every node.
  *
- * @param stamp all messages up to it are delivered or unwanted
- * @param stores a digest of the stores that were asked; another one may hold further messages from before the stamp
+ * @param stamp all messages up to this stamp are delivered or unwanted
+ * @param stores a digest of the stores that were asked; any other store may hold further messages from before the stamp
  * @param sinceMicros the start time that the application has requested, or {@link StoreMessage#ANY_TIME}
  */
 record ReplayCursor(long stamp, int stores, long sinceMicros) {
@@ -35,7 +35,10 @@ record ReplayCursor(long stamp, int stores, long sinceMicros) {
         }
     }
 
-    /** Rewinds a cursor from the future to the beginning: it comes from other stores, and says nothing about these. */
+    /**
+     * Returns this cursor or, if it is later than {@code now}, a cursor at the beginning: a future cursor comes from different
+     * stores, and says nothing about the current ones.
+     */
     ReplayCursor atMost(ReplayCursor now) {
         return stamp <= now.stamp ? this : new ReplayCursor(1, stores, sinceMicros);
     }
@@ -60,7 +63,7 @@ record ReplayCursor(long stamp, int stores, long sinceMicros) {
             context.askAll(stores.size() > 1 ? stores : List.of(), new StoreMessage.RaiseClock(latest), raised -> {
                 long stamp = latest;
                 for (int i = 0; i < raised.size(); i++) {
-                    // A listed store may decline to follow; see StoreClock.of.
+                    // A listed store may refuse to raise its clock that far; see StoreClock.of.
                     long reached = Math.max(microsOf(clocks.get(i)), microsOf(raised.get(i)));
                     if (reached > 0
                             && context.host.listed().lists(key, stores.get(i).node())) {

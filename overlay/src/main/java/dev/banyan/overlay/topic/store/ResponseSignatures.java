@@ -32,7 +32,7 @@ final class ResponseSignatures {
 
     /**
      * @param self this node's announcement
-     * @param clock of this node's store
+     * @param clock the clock of this node's store; null if it has no store
      */
     ResponseSignatures(StoreHost host, Supplier<Optional<KnownStore>> self, @Nullable StoreClock clock) {
         this.host = host;
@@ -96,7 +96,7 @@ final class ResponseSignatures {
     @Nullable
     StoreMessage open(KnownStore store, SignedResponse signed) {
         if (clock != null) {
-            // One clock orders all topics, so a store that is listed for only some of them has limited influence.
+            // One clock orders all topics, so a store that is listed for only some topics has limited influence.
             if (host.settings().keys().stream()
                     .allMatch(key -> host.permissions().stores().permits(key, store.node()))) {
                 clock.trust(signed.clock());

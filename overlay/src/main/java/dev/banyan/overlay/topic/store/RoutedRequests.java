@@ -10,7 +10,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serves the requests that reach this node's store as packets. Reads are queued until their responses fit in memory, so a fleet that returns at
+ * Serves the requests that reach this node's store as packets. Reads are queued until their responses fit in memory, so a fleet that reconnects at
  * once costs the store one small entry per request. A caller repeats its request while it waits, and receives {@link Segment#PENDING}.
  */
 final class RoutedRequests {
@@ -20,7 +20,7 @@ final class RoutedRequests {
     /** No read starts while responses of this total size are being sent. */
     static final int SENDING_BYTES_MAX = 16 << 20;
 
-    /** A longer response holds one large message. These have a budget of their own, so that their slow readers delay no others. */
+    /** A response above this size holds one large message. Such responses have a separate budget, so that their slow readers delay no other callers. */
     private static final int LARGE_BYTES = 1 << 20;
 
     /** Keeps one slow caller from taking the whole budget. */
@@ -86,7 +86,7 @@ final class RoutedRequests {
         } else if (answered != null && answered.from.equals(from)) {
             sender.signal(from, Segment.PENDING, call);
         } else {
-            // If a response is being sent, its path has broken.
+            // If a response is already being sent, the request came by another path, so the old path has broken.
             sender.cancel(call);
             admit(new Request(call, message, bytes, from, host.nanos()));
         }

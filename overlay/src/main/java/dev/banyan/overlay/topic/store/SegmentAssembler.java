@@ -13,7 +13,7 @@ final class SegmentAssembler {
     private record Key(Destination.Path from, long call) {}
 
     private record Partial(ByteArrayOutputStream bytes, long activeNanos) {
-        /** Includes the entry and its path, so that empty segments are bounded too. */
+        /** Includes the overhead of the map entry and its path, so that empty segments are bounded too. */
         long size() {
             return bytes.size() + ENTRY_BYTES;
         }

@@ -12,7 +12,7 @@ import java.util.Map;
 
 /**
  * Sends requests and responses as packets. A message that needs several packets is sent in bursts, each after the
- * previous one has arrived, and one at a time per destination. Bursts adapt to the speed of the path, which keeps the
+ * previous burst has arrived. Only one such message at a time is sent to a destination. Bursts adapt to the speed of the path, which keeps the
  * queues of relays short. Nothing is retransmitted: the caller repeats its call.
  */
 final class SegmentSender {
@@ -20,19 +20,19 @@ final class SegmentSender {
     private static final int FIRST_BURST_BYTES = 32 << 10;
     private static final int BURST_BYTES_MAX = 1 << 20;
 
-    /** Divided among the destinations, down to one segment each. */
+    /** The limit on bytes in flight. It is divided among the destinations, but each gets at least one segment. */
     static final int IN_FLIGHT_BYTES = 4 << 20;
 
-    /** A burst that arrives sooner doubles the next one. */
+    /** If a burst arrives within this time, the next burst is twice as large. */
     private static final Duration FAST = Duration.ofMillis(500);
 
-    /** A burst that takes longer halves the next one. */
+    /** If a burst takes longer than this, the next burst is half as large. */
     private static final Duration SLOW = Duration.ofSeconds(1);
 
     /** The timeout of a burst. All messages for its destination are then dropped. */
     static final Duration LOST = Duration.ofSeconds(15);
 
-    private static final int REMEMBERED_MAX = 1024;
+    private static final int BURST_LIMITS_MAX = 1024;
 
     private static final class Message {
         final Destination to;
@@ -70,7 +70,7 @@ final class SegmentSender {
     }
 
     /**
-     * Sends a request or response, in place of any earlier one of the call. The callers bound what waits here.
+     * Sends a request or response, replacing any earlier message of the same call. The callers must bound the queued bytes.
      *
      * @param done runs when the bytes are no longer held, possibly at once
      */
@@ -148,7 +148,7 @@ final class SegmentSender {
 
     private void limitBursts(Destination to, int bytes) {
         burstLimits.put(to, Math.min(BURST_BYTES_MAX, bytes));
-        if (burstLimits.size() > REMEMBERED_MAX) {
+        if (burstLimits.size() > BURST_LIMITS_MAX) {
             burstLimits.remove(burstLimits.keySet().iterator().next());
         }
     }

@@ -223,7 +223,7 @@ final class Sqlite implements AutoCloseable {
         }
     }
 
-    /** The driver finalizes a statement that fails, so only one that succeeds returns to the cache. */
+    /** The driver finalizes a statement that fails, so only a statement that succeeds returns to the cache. */
     private PreparedStatement take(String sql, Object... arguments) throws SQLException {
         PreparedStatement cached = prepared.remove(sql);
         PreparedStatement statement = cached == null ? connection.prepareStatement(sql) : cached;
@@ -233,7 +233,7 @@ final class Sqlite implements AutoCloseable {
         return statement;
     }
 
-    /** Returns the database file. It stays open with the connection, because closing any descriptor of a file releases the process's locks on it. */
+    /** Returns the database file. It stays open for as long as the connection, because closing any descriptor of a file releases the process's locks on it. */
     RandomAccessFile rawFile() throws SQLException, IOException {
         if (rawFile == null) {
             File path = new File(

@@ -7,7 +7,10 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
-/** Moves a new position past all that is stored, except perhaps the newest message of each topic. It uses numbers, so a slow clock cannot hide a new message. */
+/**
+ * Moves a new position past all that is stored, except perhaps the newest message of each topic. It compares message
+ * numbers rather than times, so a slow clock cannot hide a new message.
+ */
 final class StartBaseline implements StoreListing.Owner {
     private final StoreContext context;
     private final ReadPosition position;
@@ -79,7 +82,7 @@ final class StartBaseline implements StoreListing.Owner {
         return one.stamp() != 0 && (other.stamp() == 0 || one.stamp() < other.stamp()) ? one : other;
     }
 
-    /** A message without a stamp leaves no better criterion than the publishers' clocks. */
+    /** Compares stamps or, if either message has no stamp, the publishers' clocks. */
     private static boolean isNewer(StreamSummary one, StreamSummary other) {
         return Math.min(one.stamp(), other.stamp()) == 0 ? one.micros() > other.micros() : one.stamp() > other.stamp();
     }

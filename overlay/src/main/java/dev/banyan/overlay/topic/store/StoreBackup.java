@@ -16,11 +16,11 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Copies the database of a running store to a new file, which gets its name once it is verified. Any thread. */
+/** Copies the database of a running store to a new file, which gets its final name once it is verified. Any thread. */
 final class StoreBackup {
     private static final Logger LOG = LoggerFactory.getLogger(StoreBackup.class);
 
-    /** The store ID in a backup. Each store that is restored from it takes a new one. */
+    /** The store ID in a backup. Each store that is restored from it gets a new ID. */
     static final long NO_ID = 0;
 
     private final StoreHost host;
@@ -56,7 +56,7 @@ final class StoreBackup {
             AtomicFile.at(partial).withPermissions("rw-------").write(new byte[0]);
             try (FileChannel copy = FileChannel.open(partial, StandardOpenOption.WRITE)) {
                 source.backup(partial, () -> {
-                    // A single sync at the end would stall the store for the sum of these syncs.
+                    // A single sync at the end would stall the store for as long as all these syncs together.
                     copy.force(false);
                     disk.runPending();
                 });

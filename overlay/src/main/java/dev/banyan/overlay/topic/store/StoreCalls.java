@@ -41,7 +41,7 @@ final class StoreCalls implements StoreClient {
     /** The memory limit for reassembling requests. */
     private static final int PARTIAL_REQUEST_BYTES_MAX = 16 << 20;
 
-    /** The memory limit for reassembling responses, of which each store sends one at a time. */
+    /** The memory limit for reassembling responses. Each store sends one at a time. */
     private static final long PARTIAL_RESPONSE_BYTES_MAX = 2L * MessageFormat.BODY_BYTES_MAX;
 
     /**
@@ -135,7 +135,7 @@ final class StoreCalls implements StoreClient {
         this.requests = local == null ? null : new RoutedRequests(host, sender, this::serve);
     }
 
-    /** Whether a request can have a large response. Such requests are queued, so a store must not delay one to wait for an event. */
+    /** Whether a request can have a large response. Such requests are queued, so a store must not delay such a request to wait for an event. */
     static boolean isRead(StoreMessage request) {
         StoreMessage plain = unwrap(request);
         return !(plain instanceof StoreMessage.Confirm
@@ -258,7 +258,8 @@ final class StoreCalls implements StoreClient {
         if (requests != null && request.replyTo().equals(address)) {
             requests.received(from, request.id(), request.message(), bytes.length);
         } else {
-            // The revisions that the caller knows may be those of an erased store.
+            // Refuse a request for an earlier run of the store, because the caller's revisions may be those of an
+            // erased store.
             byte[] refusal = new Envelope(
                             request.id(),
                             "",
@@ -287,7 +288,7 @@ final class StoreCalls implements StoreClient {
         }
     }
 
-    /** A response that is rejected leaves the call open for the real one. */
+    /** A response that is rejected leaves the call open for the authentic response. */
     private void answered(Call call, StoreMessage received) {
         if (call.to().equals(address)) {
             return;

@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The storing nodes of a group. One that is offline is remembered, also across restarts, until all its messages have expired. Any thread. */
+/** The storing nodes of a group. A store that is offline is remembered, also across restarts, until all its messages have expired. Any thread. */
 final class StoreCatalog {
     private static final Logger LOG = LoggerFactory.getLogger(StoreCatalog.class);
     private static final String FILE = "stores.json";
@@ -75,7 +75,7 @@ final class StoreCatalog {
                 .toList();
     }
 
-    /** Returns a test for whether a topic has a store, online or not. For one thread at a time; nearly free while there is none. */
+    /** Returns a test for whether a topic has a store, online or not. For one thread at a time; nearly free while the topic has no store. */
     BooleanSupplier presence(String topic) {
         return new BooleanSupplier() {
             private List<KnownStore> unrelated = List.of();
@@ -92,7 +92,7 @@ final class StoreCatalog {
         };
     }
 
-    /** Subscriptions keep their positions by store ID, so a store with the ID of a listed one could move its position. */
+    /** Subscriptions keep their positions by store ID, so a store that claims the ID of a listed store could move the position kept for that store. */
     private boolean isImpostor(KnownStore store, String key, List<KnownStore> all) {
         return !listed.rules().permits(key, store.node())
                 && all.stream()
@@ -146,7 +146,7 @@ final class StoreCatalog {
                 all());
     }
 
-    /** Adds the unknown stores of an {@link #export}, as offline. Returns all of its stores, as the exporter sees them. */
+    /** Adds the unknown stores of an {@link #export}, as offline. Returns all stores of the export, as the exporter sees them. */
     synchronized List<KnownStore> learn(byte[] exported) throws IOException {
         if (exported.length == 0) {
             return List.of();

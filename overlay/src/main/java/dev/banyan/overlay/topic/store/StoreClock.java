@@ -15,7 +15,10 @@ final class StoreClock {
     /** Bounds what a peer can claim, so that the clock cannot overflow. */
     private static final long LEAD_MICROS_MAX = TimeUnit.DAYS.toMicros(1000 * 365L);
 
-    /** Covers the delay of the signed exchanges, so that publishers can still raise the clock to that of another store. */
+    /**
+     * How far an unsigned claim may exceed the trusted time. It allows for the delay of signed exchanges, so that publishers
+     * can still raise this clock to another store's time.
+     */
     static final Duration UNSIGNED_LEAD = Duration.ofSeconds(1);
 
     /** A time that advances with the monotonic clock. */
@@ -56,7 +59,7 @@ final class StoreClock {
 
     /**
      * Returns the clock of a node's store. Any member can claim a time, and a store whose clock is ahead of the others' can reorder messages and widen a purge. So a
-     * store of restricted topics follows claims only a little beyond its {@link #trusted} time; further if it must keep in step with unlisted stores.
+     * store of restricted topics follows claims only a little beyond its {@link #trusted} time. It follows them further if it must keep in step with unlisted stores.
      */
     static StoreClock of(StoreHost host) {
         TopicRules stores = host.permissions().stores();
@@ -90,7 +93,7 @@ final class StoreClock {
         return trusted.micros();
     }
 
-    /** Makes all later results of {@link #next} exceed a time that some member claims, within the limit of {@link #of}. */
+    /** Makes all later results of {@link #next} exceed a time that some member claims, within the limit described at {@link #of}. */
     void observe(long micros) {
         observe(micros, Duration.ZERO);
     }

@@ -76,7 +76,7 @@ final class StoreContext {
                 && !awaitedStores(key).stream().allMatch(KnownStore::online);
     }
 
-    /** Whether a store is online, and has not failed for {@link #ORDER_WAIT}. Any thread. */
+    /** Whether a store is online, and has not been failing continuously for {@link #ORDER_WAIT}. Any thread. */
     boolean isResponsive(KnownStore store) {
         return store.online() && !failures.hasFailedFor(store, ORDER_WAIT);
     }
@@ -102,7 +102,7 @@ final class StoreContext {
                 + (host.permissions().stores().restricts(key) ? " and " + ListedStores.SETTING : "");
     }
 
-    /** The end of an error about missing stores, which names those that this node ignores; empty if there are none. */
+    /** A suffix for an error message about missing stores, naming the stores that this node ignores; empty if there are none. */
     String unlistedStoresOf(String key) {
         List<KnownStore> usable = catalog.of(key);
         String names = catalog.all().stream()
@@ -112,7 +112,7 @@ final class StoreContext {
         return names.isEmpty() ? "" : "; " + ListedStores.SETTING + " on this node does not list " + names;
     }
 
-    /** Sends one request to several stores at once. The responses are in their order. */
+    /** Sends one request to several stores at once. The responses are in the order of {@code stores}. */
     void askAll(List<KnownStore> stores, StoreMessage request, Consumer<List<StoreMessage>> done) {
         Map<Integer, StoreMessage> responses = new TreeMap<>();
         for (int i = 0; i < stores.size(); i++) {

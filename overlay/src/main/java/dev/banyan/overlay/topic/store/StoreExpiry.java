@@ -143,7 +143,7 @@ final class StoreExpiry {
         return deleteOldest(unruled >= largestWeight ? 0 : largest, Long.MAX_VALUE);
     }
 
-    /** Before version 3, the index of ages is that of the chunks. */
+    /** Before schema version 3, only the chunks are indexed by age, not the streams. */
     private long deleteOldestUnmigrated() throws SQLException {
         for (int offset = 0; ; offset += ROWS_MAX) {
             List<Map.Entry<Long, String>> oldest = sql.query(
@@ -200,7 +200,7 @@ final class StoreExpiry {
         return before - counters.get("bytes");
     }
 
-    /** Visits the topics in turn, because one whose surplus is too recent must not hold up the others. Returns whether more may be due. */
+    /** Visits the topics in turn, because a topic whose surplus is too recent must not hold up the others. Returns whether more may be due. */
     private boolean trimSome(long stampMax) throws SQLException {
         long left = TRANSACTION_BYTES;
         List<String> topics = surplus.topics(trimmedTopic, ROWS_MAX);

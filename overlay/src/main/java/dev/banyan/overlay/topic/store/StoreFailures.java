@@ -18,7 +18,7 @@ final class StoreFailures implements StoreClient {
     private final StoreHost host;
     private final StoreClient client;
 
-    /** One entry for each recent address and type of request at most. */
+    /** At most one entry for each combination of a recent address and a request type. */
     private final Map<Kind, Period> failing = new ConcurrentHashMap<>();
 
     StoreFailures(StoreHost host, StoreClient client) {

@@ -21,7 +21,7 @@ final class StoreFile {
     private static final Logger LOG = LoggerFactory.getLogger(StoreFile.class);
     private static final Duration RETRY = Duration.ofSeconds(5);
 
-    /** The pause after a slow attempt, such as a migration that did not fit, is this many times as long. */
+    /** The pause after a slow attempt, such as a migration that did not fit, is this many times as long as the attempt. */
     private static final int RETRY_FACTOR = 3;
 
     /** A disk that damages every file must not keep the other stores busy refilling it. */
@@ -35,7 +35,7 @@ final class StoreFile {
     private final StoreHost host;
     private final Path file;
 
-    /** Only the latest is kept. */
+    /** The path to which a damaged file is moved. Only the latest damaged file is kept. */
     private final Path damagedCopy;
 
     private final BooleanSupplier isOnlyCopy;
@@ -70,7 +70,7 @@ final class StoreFile {
         return id;
     }
 
-    /** Continues across a replacement of the database. Any thread. */
+    /** The clock, which keeps running across a replacement of the database. Any thread. */
     StoreClock clock() {
         return clock;
     }
@@ -181,7 +181,8 @@ final class StoreFile {
             }
             MessageDatabase database = new MessageDatabase(sql, host.settings(), clock);
             if (database.id() == StoreBackup.NO_ID) {
-                // A backup lacks the later messages, so it needs another ID than the store that subscribers have read.
+                // A backup lacks the later messages, so its ID must differ from that of the store that subscribers have
+                // read.
                 if (isOnlyCopy.getAsBoolean()) {
                     database.recordUnknownLoss(host.millis());
                 }
@@ -242,7 +243,7 @@ final class StoreFile {
                         : "unreadable messages will be copied from the other stores");
     }
 
-    /** Runs even if there are other stores: one that is offline, full or behind lacks some messages and purges. */
+    /** Runs even if there are other stores: a store that is offline, full or behind lacks some messages and purges. */
     private void salvage(Open into) throws SQLException {
         StoreCounters counters = new StoreCounters(into.sql());
         counters.set(SALVAGING, 1);

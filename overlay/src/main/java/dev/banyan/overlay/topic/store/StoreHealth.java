@@ -41,7 +41,7 @@ final class StoreHealth {
         otherFailure = "";
     }
 
-    /** The cause; empty if the store works. */
+    /** The cause of the current failure; empty if the store works. */
     synchronized String current() {
         return writeFailure.isEmpty() ? otherFailure : writeFailure;
     }

@@ -56,6 +56,7 @@ final class StoreListing {
         this.hurriedNanos = endedNanos;
     }
 
+    /** Requests a pass without a pause, and resets the backoff. */
     void hurry() {
         pause = Duration.ZERO;
         hurriedNanos = context.host.nanos();
@@ -117,7 +118,7 @@ final class StoreListing {
             asking = true;
             stale = false;
             position.startListing(store);
-            // With the log, messages are read in their order instead.
+            // Inline the content only if no store's log can be read; otherwise messages are read in the stored order.
             boolean inline =
                     withContent && context.responsiveStores(position.key).isEmpty();
             context.client.ask(store, position.nextPage(store.id(), inline), response -> received(store, response));

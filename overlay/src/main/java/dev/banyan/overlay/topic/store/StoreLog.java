@@ -28,7 +28,7 @@ final class StoreLog {
         this.sql = sql;
     }
 
-    /** Adds a mark, unless an earlier one covers it, and deletes those that it makes redundant. In the caller's transaction. */
+    /** Adds a mark, unless an earlier one covers it, and deletes the marks that the new mark makes redundant. In the caller's transaction. */
     void add(long stream, String topic, long last, long stamp) throws SQLException {
         long known = stampOf(stream, last);
         if (known != 0 && known <= stamp) {
@@ -68,7 +68,7 @@ final class StoreLog {
                 stamp);
     }
 
-    /** Returns the first marks after a stamp. If the keys match many topics, the marks of other topics are among them. */
+    /** Returns the first marks after a stamp. If the keys match many topics, the result also includes marks of other topics. */
     List<Row> after(List<String> keys, long stamp, int limit) throws SQLException {
         Sqlite.RowReader<Row> reader = row -> new Row(row.getLong(1), row.getLong(2), row.getLong(3));
         Optional<String> topics = topicIds(keys);

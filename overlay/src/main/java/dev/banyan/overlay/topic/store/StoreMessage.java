@@ -102,7 +102,7 @@ sealed interface StoreMessage {
             });
         }
 
-        /** Selects the streams to list. The end of a stream may be newer than its time says, if the store has missed it. */
+        /** Selects the streams to list. A stream whose last messages the store has missed is selected regardless of its time, because those messages may be newer. */
         Predicate<StreamSummary> filter() {
             List<TopicFilter> patterns = keys.stream()
                     .flatMap(key -> Stream.ofNullable(TopicFilter.ofKey(key)))
@@ -123,7 +123,7 @@ sealed interface StoreMessage {
      * @param revision where the next page starts
      * @param forgottenRevision the highest revision among the expired streams that the store can no longer list
      * @param forgottenMicros their latest publication time
-     * @param clock the store's own later marks and revisions exceed it; 0 from a store that keeps no order
+     * @param clock the store's clock, which its own later marks and revisions exceed; 0 from a store that keeps no order
      * @param unwritten whether the store holds messages that it has failed to write so far
      */
     record Page(
@@ -234,7 +234,7 @@ sealed interface StoreMessage {
      * Answers {@link ReadLog}.
      *
      * @param marks in the order of their stamps
-     * @param upTo where the next page starts; the store's clock if there are no more
+     * @param upTo where the next page starts; the store's clock if there are no more pages
      */
     record LogPage(List<StreamSummary> streams, List<Mark> marks, long upTo, boolean more) implements StoreMessage {
         /** Returns the page with only the streams that pass a test, and their marks. */
@@ -349,7 +349,7 @@ sealed interface StoreMessage {
     /**
      * Answers {@link ApplyPurges}.
      *
-     * @param completeUpTo those of the purges with at most this stamp have left no message in the store's files
+     * @param completeUpTo the purges with at most this stamp are complete: none of their messages remains in the store's files
      * @param unmatched the keys of the purges that match no topic known to the store
      * @param refused by key, why the store has not applied a purge
      */

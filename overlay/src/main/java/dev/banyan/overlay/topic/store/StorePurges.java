@@ -10,11 +10,11 @@ import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The purges that a store knows. Applying one only hides messages; {@link StoreExpiry} deletes them. Blocks; one thread at a time. */
+/** The purges that a store knows. Applying a purge only hides messages; {@link StoreExpiry} deletes them. Blocks; one thread at a time. */
 final class StorePurges {
     private static final Logger LOG = LoggerFactory.getLogger(StorePurges.class);
 
-    /** Beyond this, the purge that the store learned first is forgotten. */
+    /** With more purges than this, the purge that the store learned first is forgotten. */
     static final int PURGES_MAX = 10_000;
 
     private static final int PAGE_PURGES_MAX = 256;
@@ -49,7 +49,7 @@ final class StorePurges {
         return sql.number("SELECT stamp FROM purges WHERE key = ?", (Object) encode(key));
     }
 
-    /** Whether no known purge replaces this one. */
+    /** Whether a purge is valid, and later than any known purge with the same key. */
     boolean isNew(Purge purge) throws SQLException {
         return purge.isValid() && purge.stamp() > stampOf(purge.key());
     }
@@ -127,7 +127,7 @@ final class StorePurges {
         }
     }
 
-    /** The new revision notifies subscriptions, which could otherwise get the messages from other nodes' memory. */
+    /** Marks the messages up to {@code last} as purged. The new revision notifies subscriptions, which could otherwise get the messages from other nodes' memory. */
     private void purgeUpTo(long stream, long last) throws SQLException {
         if (last > sql.number("SELECT purged FROM streams WHERE id = ?", stream)) {
             long revision = clock.next();

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Writes the live messages of one pattern to the store. Publishers wait for a slow disk, but not for one that fails. */
+/** Writes the live messages of one pattern to the store. Publishers wait for a slow disk, but not for a failing disk. */
 final class StoreRecorder implements ChunkFeed.Receiver {
     private static final Logger LOG = LoggerFactory.getLogger(StoreRecorder.class);
     private static final int WINDOW_BYTES = 4 << 20;
@@ -27,7 +27,7 @@ final class StoreRecorder implements ChunkFeed.Receiver {
     private @Nullable ChunkFeed feed;
     private long unsyncedBytes;
     private String lastFailure = "";
-    private boolean left;
+    private boolean hasLeftGroup;
 
     /** @param admission runs each write, in order; see {@link ClockHandshake#submit} */
     StoreRecorder(StoreHost host, TopicStore store, BiConsumer<StreamKey, Runnable> admission, TopicFilter pattern) {
@@ -39,7 +39,7 @@ final class StoreRecorder implements ChunkFeed.Receiver {
 
     /** Subscribes, also after a failure, but not after the node has left its group. */
     void tick() {
-        if (feed == null && !left) {
+        if (feed == null && !hasLeftGroup) {
             feed = new ChunkFeed(
                     host,
                     listener -> host.streams().subscribe(pattern.key(), new StartAt(1), SlowPolicy.BLOCK, listener),
@@ -90,7 +90,7 @@ final class StoreRecorder implements ChunkFeed.Receiver {
         store.interrupted();
     }
 
-    /** The store may have forgotten a stream whose messages have expired. */
+    /** Messages beyond the age limit are rejected, because the store may have forgotten their stream and could not detect a replay. */
     @Override
     public OptionalLong oldestMicros(String topic) {
         Duration age = host.settings().rule(host.settings().ruleOf(topic)).maxAge();
@@ -103,7 +103,7 @@ final class StoreRecorder implements ChunkFeed.Receiver {
             store.interrupted();
         }
         feed = null;
-        left = !failure;
+        hasLeftGroup = !failure;
         if (failure && !reason.equals(lastFailure)) {
             lastFailure = reason;
             LOG.warn("the store has lost its subscription to {}: {}; subscribing again", pattern.text(), reason);

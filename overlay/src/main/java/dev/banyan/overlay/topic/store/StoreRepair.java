@@ -9,7 +9,10 @@ import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Copies from one other store the marks, and then the messages, that this one lacks. The revision advances only when a whole page is synced, so a failure repeats the page. */
+/**
+ * Copies from one other store the marks, and then the messages, that this store lacks. The revision advances only when a
+ * whole page is synced, so a failure repeats the page.
+ */
 final class StoreRepair {
     private static final Duration INTERVAL = Duration.ofSeconds(1);
 

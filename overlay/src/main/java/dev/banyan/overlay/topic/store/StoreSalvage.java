@@ -23,7 +23,7 @@ final class StoreSalvage implements AutoCloseable {
     private long after;
     private boolean ended;
 
-    /** The streams whose last chunk is unread. Their ends are written last, or all messages of a stream would get one stamp. */
+    /** The streams whose last chunk is unread. Their ends are written last; otherwise all messages of a stream would get one stamp. */
     private final Map<StreamKey, StoreUpdate> unfinished = new HashMap<>();
 
     private final List<UnwrittenUpdates.Arrival> marks = new ArrayList<>();
@@ -32,7 +32,7 @@ final class StoreSalvage implements AutoCloseable {
         this.sql = Sqlite.damaged(file);
     }
 
-    /** Returns the next chunks; none at the end. */
+    /** Returns the next chunks; an empty list at the end. */
     List<StoreUpdate> next() {
         List<StoreUpdate> batch = new ArrayList<>();
         long bytes = 0;
@@ -69,7 +69,7 @@ final class StoreSalvage implements AutoCloseable {
         return batch;
     }
 
-    /** Returns the purges that can be read, which a store that is offline has yet to learn. */
+    /** Returns the readable purges. They must be kept, because an offline store may not have learned them yet. */
     List<Purge> purges() {
         List<Purge> purges = new ArrayList<>();
         try {
@@ -80,7 +80,7 @@ final class StoreSalvage implements AutoCloseable {
         return purges;
     }
 
-    /** Returns the marks of the last result of {@link #next}. Without them, its messages would follow the later ones of other stores. */
+    /** Returns the marks of the last result of {@link #next}. Without the marks, the salvaged messages would be ordered after later messages of other stores. */
     List<UnwrittenUpdates.Arrival> takeMarks() {
         List<UnwrittenUpdates.Arrival> taken = List.copyOf(marks);
         marks.clear();
@@ -102,7 +102,7 @@ final class StoreSalvage implements AutoCloseable {
         }
     }
 
-    /** A purge deletes its messages some time after it is recorded. */
+    /** Returns a stream's last purged number. Purged messages may still be in the file, because deletion follows some time after the purge. */
     private long purgedOf(long stream) {
         try {
             return sql.number("SELECT purged FROM streams WHERE id = ?", stream);
@@ -133,7 +133,7 @@ final class StoreSalvage implements AutoCloseable {
         return new StoreUpdate(end.stream(), List.of(chunk), chunk.last(), isLast && end.closed(), chunk.micros());
     }
 
-    /** The unique index of the streams is a second copy of their keys. */
+    /** Reads the keys of the streams from their unique index, which is a second copy if the table is unreadable. */
     private Map<Long, StreamKey> index() {
         if (indexed == null) {
             Map<Long, StreamKey> keys = new HashMap<>();

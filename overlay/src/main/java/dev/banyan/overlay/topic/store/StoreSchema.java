@@ -23,12 +23,12 @@ final class StoreSchema {
     CREATE INDEX ages ON chunks (stored);
     """;
 
-    /** Version 2 adds the checksums, because SQLite has none. The chunks of version 1 stay without. */
+    /** Version 2 adds the checksums, because SQLite has none. The chunks of version 1 get no checksum. */
     private static final String ADD_CHECKSUMS = "ALTER TABLE chunks ADD COLUMN checksum INTEGER;";
 
     /**
      * Version 3 adds the {@link StoreLog}. Existing chunks are marked in the order in which they were stored. Of the expired messages of a stream, the last mark
-     * remains, which places their gap. So does the last purged one, from which other stores learn what a purge covers.
+     * remains, which places their gap. So does the mark of the last purged message, from which other stores learn what a purge covers.
      */
     private static final String ADD_ORDER = """
     CREATE TABLE topics (id INTEGER PRIMARY KEY, name TEXT UNIQUE);
@@ -66,8 +66,8 @@ final class StoreSchema {
     """;
 
     /**
-     * Version 3 also adds what {@link StoreExpiry} and {@link StorePurges} need. Of a stream's first stored message, {@code head} is the number, {@code oldest}
-     * the time of storing, and {@code head_stamp} the stamp. The messages up to {@code purged} and {@code trimmed} are never stored again.
+     * Version 3 also adds what {@link StoreExpiry} and {@link StorePurges} need. {@code head} is the number of a stream's first stored message, {@code oldest}
+     * the time at which it was stored, and {@code head_stamp} its stamp. The messages up to {@code purged} and {@code trimmed} are never stored again.
      */
     private static final String ADD_RETENTION = """
     DROP INDEX ages;

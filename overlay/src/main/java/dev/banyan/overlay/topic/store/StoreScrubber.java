@@ -5,18 +5,18 @@ import java.util.concurrent.TimeUnit;
 
 /** Erases the remains of deleted messages in the file and its log, and returns free pages to the file system. Blocks; one thread at a time. */
 final class StoreScrubber {
-    /** The counter that purges raise, and that is 0 once they have left nothing in the file or its log. */
+    /** The name of a counter that each purge increments. It is reset to 0 once no purged data remains in the file or its log. */
     static final String UNSCRUBBED = "unscrubbed";
 
     private static final int FREE_PAGES_MAX = 1024;
 
-    /** The space that one transaction frees. Its log must fit on a nearly full disk. */
+    /** The space that one transaction frees. The transaction's log must fit on a nearly full disk. */
     private static final int SHRINK_BYTES = 1 << 20;
 
     /** The log holds earlier versions of pages until it is truncated. */
     private static final long TRUNCATE_INTERVAL_MILLIS = TimeUnit.SECONDS.toMillis(10);
 
-    /** Between the passes over the file that follow expiry. A purge starts one at once. */
+    /** The minimum time between the passes over the file that erase expired messages. A purge starts a pass at once. */
     private static final long PASS_INTERVAL_MILLIS = TimeUnit.HOURS.toMillis(1);
 
     private final Sqlite sql;
@@ -61,7 +61,8 @@ final class StoreScrubber {
             continuePass();
             return page != 0;
         }
-        // Not during a pass, because it moves pages into the part that is done.
+        // Never shrink during a pass, because shrinking moves pages into the part of the file that the pass has
+        // finished.
         if (sql.number("PRAGMA freelist_count") > FREE_PAGES_MAX && sql.number("PRAGMA auto_vacuum") != 0) {
             sql.shrink(SHRINK_BYTES);
             sql.checkpoint();

@@ -9,7 +9,7 @@ import java.util.function.Consumer;
 final class StoreSearch {
     /** Whether messages that were not found can still appear. Ordered by how long to wait. */
     enum Outlook {
-        /** Every store is past them. */
+        /** No awaited store can supply the messages any more. */
         GONE,
         /** Some store has not received them yet. */
         IN_FLIGHT,

@@ -83,7 +83,7 @@ final class StoreService {
         this.store = settings.patterns().isEmpty() ? null : open(host, StoreVolume.of(wiring.budget()), catalog);
         String address = TopicFilter.INTERNAL_PREFIX
                 + Long.toHexString(ThreadLocalRandom.current().nextLong());
-        // A node that has stopped storing announces that, or the others would wait for it.
+        // A node that has stopped storing announces this; otherwise the other nodes would wait for it.
         boolean advertises = store != null
                 || catalog.all().stream().anyMatch(known -> known.node().equals(wiring.node()));
         this.self = advertises
@@ -180,11 +180,11 @@ final class StoreService {
         }));
     }
 
-    /** Returns the known stores for a child, which has sent its own. */
+    /** Returns the known stores for a child, which has sent its own list. */
     CompletableFuture<byte[]> exchange(byte[] childStores, int bytesMax) {
         return CompletableFuture.supplyAsync(
                 () -> {
-                    // A child's list can be stale, so only a node that has just started without one takes it.
+                    // A child's list can be stale, so only a node that has just started without a list accepts it.
                     if (knewNoStores
                             && childStores.length > 0
                             && !host.hasElapsed(host.settings().storeWait(), joinedNanos)) {
@@ -276,7 +276,7 @@ final class StoreService {
         own.copiedMarks(peerProgress());
     }
 
-    /** A subscription that reads a new database under the former ID would later report that store as lost. */
+    /** Announces a changed store ID. A subscription that reads a new database under the former ID would later report that store as lost. */
     private void announceId(long id) {
         if (self.orElseThrow().id() != id) {
             self = self.map(known -> known.withId(id));

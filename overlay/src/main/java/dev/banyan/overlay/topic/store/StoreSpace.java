@@ -22,13 +22,13 @@ final class StoreSpace {
 
     private static final long STEP_BYTES_MIN = 64 << 10;
 
-    /** Half of a migration's fixed space, which is 19 pages for its tables and indexes, and 43 pages of log. */
+    /** Half of the space that any migration needs. That space is 19 pages for its tables and indexes, and 43 pages of log. */
     private static final long MIGRATION_BASE_BYTES = 512 << 10;
 
     /** The space that a migration adds for each chunk and each stream. */
     private static final int MIGRATION_ROW_BYTES = 72;
 
-    /** Streams with long names take more. */
+    /** The upper limit of that estimate, which is raised after a failure because streams with long names take more space. */
     private static final int MIGRATION_ROW_BYTES_MAX = 8 * MIGRATION_ROW_BYTES;
 
     private static final Duration RECLAIM_PAUSE = Duration.ofSeconds(10);

@@ -52,7 +52,7 @@ final class StoreWriter {
         });
     }
 
-    /** A new row has revision 0, so that a stream of which only marks are known is not listed. */
+    /** A new row has revision 0, so that a stream is not listed while only its marks are known. */
     private StreamRow findOrCreate(StreamKey key) throws SQLException {
         Optional<StreamRow> known = StreamRow.find(sql, key);
         if (known.isPresent()) {
@@ -100,7 +100,7 @@ final class StoreWriter {
                     bytes += part.accountedBytes();
                 }
             }
-            // A later message disproves an end, which relays can forge.
+            // A later message reopens a closed stream, because relays can forge a stream's end.
             closed = update.last() > last ? update.closed() : closed || update.closed();
             last = Math.max(last, update.last());
             micros = Math.max(micros, update.micros());

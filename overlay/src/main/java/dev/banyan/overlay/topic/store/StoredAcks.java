@@ -19,7 +19,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Waits until enough stores have synced the messages of one publisher, and the others have passed the {@link ClockFence}. One request per store is outstanding,
+ * Waits until enough stores have synced the messages of one publisher, and the other stores have passed the {@link ClockFence}. One request per store is outstanding,
  * and its response covers all messages.
  */
 public final class StoredAcks implements StoreContext.Activity {
@@ -28,7 +28,7 @@ public final class StoredAcks implements StoreContext.Activity {
     /**
      * The results for a range of messages, which wait for the fence.
      *
-     * @param stamp at least that of the messages; 0 if they have none
+     * @param stamp at least the stamp of the messages; 0 if they have no stamp
      */
     private record Decided(long from, long to, long stamp, List<Runnable> results) {}
 
@@ -40,7 +40,7 @@ public final class StoredAcks implements StoreContext.Activity {
         /** Outlives {@link #failure}, so that a timeout can name it. */
         String lastFailure = "";
 
-        /** The cause of the last request's failure, until the next tick repeats it. */
+        /** The cause of the last request's failure, until the next tick repeats the request. */
         @Nullable
         String failure;
 
@@ -60,7 +60,7 @@ public final class StoredAcks implements StoreContext.Activity {
     private final Duration timeout;
     private final Executor callbacks;
 
-    /** The publisher bounds it by {@link #pending}. */
+    /** Bounded by the publisher, which checks {@link #pending}. */
     private final Queue<Waiting> queue = new ConcurrentLinkedQueue<>();
 
     private final AtomicInteger pending = new AtomicInteger();
@@ -85,7 +85,10 @@ public final class StoredAcks implements StoreContext.Activity {
         this.callbacks = callbacks;
     }
 
-    /** Completes {@code copies} with the number of stores that have synced a range of messages, once they are enough. Any thread, in the order of {@code to}. */
+    /**
+     * Completes {@code copies} with the number of stores that have synced a range of messages, once there are enough such
+     * stores. Any thread, in the order of {@code to}.
+     */
     public void await(long from, long to, CompletableFuture<Integer> copies) {
         await(from, to, context.host.nanos(), copies);
     }
@@ -180,7 +183,7 @@ public final class StoredAcks implements StoreContext.Activity {
         replicas.forEach(this::ask);
     }
 
-    /** Skips the stores that have the messages, because they give later ones a higher stamp anyway. */
+    /** Skips the stores that have the messages, because those stores give later messages a higher stamp anyway. */
     private boolean hasPassedFence(Decided messages) {
         // Requesting the newest stamp lets all waiting ranges share one request.
         long newest = Math.max(messages.stamp(), decided.getLast().stamp());

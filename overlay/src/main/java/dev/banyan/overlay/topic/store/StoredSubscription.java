@@ -18,9 +18,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** A subscription to stored topics. It finds the stores, claims its name, fixes its start, and runs a {@link StreamMerger}. */
+/** A subscription to stored topics. It finds the stores, claims its durable name, determines its start, and runs a {@link StreamMerger}. */
 public final class StoredSubscription implements IncomingStreams {
-    /** The wait for a name in use, because a cancelled subscription releases it only when its listener returns. */
+    /** How long to wait for a durable name that is in use, because a cancelled subscription releases the name only when its listener returns. */
     private static final Duration HANDOVER = Duration.ofSeconds(2);
 
     private final StoreContext context;
@@ -142,7 +142,7 @@ public final class StoredSubscription implements IncomingStreams {
         return names.attempts(request.options().durableName().orElseThrow());
     }
 
-    /** Completes when the subscription ends for another reason than {@link #drain}. Its stages must not block. */
+    /** Completes when the subscription ends for another reason than {@link #drain}. Dependent stages must not block. */
     public CompletionStage<Void> aborted() {
         return aborted;
     }
@@ -159,7 +159,7 @@ public final class StoredSubscription implements IncomingStreams {
         return Optional.ofNullable(initialCursor);
     }
 
-    /** A name is on disk before its subscription is ready, so that a crash cannot move its start. */
+    /** A durable name is on disk before its subscription is ready, so that a crash cannot move its start. */
     private void create(ReadPosition created) {
         baseline = null;
         request.options()
@@ -242,7 +242,10 @@ public final class StoredSubscription implements IncomingStreams {
         CompletableFuture<Void> unused = release();
     }
 
-    /** Cancels the subscription and releases its name. The result completes when its position is on disk, and fails if it cannot be saved. Any thread. */
+    /**
+     * Cancels the subscription and releases its durable name. The result completes when the position is on disk, and fails if
+     * the position cannot be saved. Any thread.
+     */
     public CompletableFuture<Void> release() {
         if (releasing.compareAndSet(false, true)) {
             later(() -> {

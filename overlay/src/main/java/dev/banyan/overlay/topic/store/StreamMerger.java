@@ -20,16 +20,16 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decides the order in which one subscription gets its streams. While it has a backlog, the {@link LogReader} decides, and live chunks wait in their buffers.
- * Once it has caught up, they are delivered as they arrive.
+ * Once the subscription has caught up, live chunks are delivered as they arrive.
  */
 final class StreamMerger implements StoreListing.Owner, LogReader.Owner, ChunkFeed.Receiver {
 
     private static final Duration RETRY = Duration.ofSeconds(1);
 
-    /** If more streams wait, new live ones are ignored until a listing finds them, and the listing pauses. */
+    /** If more streams than this wait for a turn, new live streams are ignored until a listing finds them, and the listing pauses. */
     private static final int BACKLOG_MAX = 4096;
 
-    /** With more turns, a subscription counts as having a backlog. */
+    /** With more turns than this, a subscription counts as having a backlog. */
     private static final int TURNS_MAX = 65_536;
 
     /** On restricted topics, this many closed streams keep their bookmarks, because their ends are not signed. */
@@ -49,7 +49,7 @@ final class StreamMerger implements StoreListing.Owner, LogReader.Owner, ChunkFe
     private final CursorIssuer cursors;
     private final Runnable advanced;
 
-    /** Each has a bookmark, which bounds this table and the sets. */
+    /** Each stream has a bookmark, so the limit on bookmarks bounds this table and the sets below. */
     private final Map<PublisherId, MergedStream> streams = new LinkedHashMap<>();
 
     /** The streams with messages that have no turn. */
@@ -74,7 +74,7 @@ final class StreamMerger implements StoreListing.Owner, LogReader.Owner, ChunkFe
     private boolean draining;
     private boolean cancelled;
 
-    /** @param start for the streams that exist already and have no bookmark */
+    /** @param start where to start in the streams that exist already and have no bookmark */
     StreamMerger(StoreContext context, ReadPosition position, ReplayRequest request, StartAt start, Runnable advanced) {
         this.context = context;
         this.position = position;
@@ -271,7 +271,7 @@ final class StreamMerger implements StoreListing.Owner, LogReader.Owner, ChunkFe
                 turns.repeat(stream);
             }
             if (stream.stored && stream.lost) {
-                // A store may have received more of it.
+                // A store may have received more of the stream.
                 listing.hurry();
             }
             placed(stream);
@@ -307,7 +307,7 @@ final class StreamMerger implements StoreListing.Owner, LogReader.Owner, ChunkFe
         listing.hurry();
     }
 
-    /** This is an interruption only if the stores do not list the messages either. A durable name defers all interruptions that way. */
+    /** Reports an interruption only if the stores do not list the messages either. With a durable name, every interruption is deferred like this. */
     @Override
     public void mayHaveMissed(StreamKey key, long last) {
         boolean isStored = !context.catalog.of(key.topic()).isEmpty();
@@ -450,7 +450,7 @@ final class StreamMerger implements StoreListing.Owner, LogReader.Owner, ChunkFe
         }
     }
 
-    /** As for live streams, a start number does not apply to an open publisher that has not reached it. */
+    /** As for live streams, a start number does not apply to an open publisher that has not reached that number. */
     private long unwanted(StreamSummary summary) {
         long before = firstPass && !start.isLatest() ? Math.max(0, start.number() - 1) : 0;
         return summary.closed() || summary.last() >= before ? before : 0;
@@ -523,7 +523,10 @@ final class StreamMerger implements StoreListing.Owner, LogReader.Owner, ChunkFe
         advanced.run();
     }
 
-    /** A pass runs ahead of delivery, so that notices precede the backlog and the log can be entered at the right place. Without a log, its pages are the order. */
+    /**
+     * A pass runs ahead of delivery, so that notices precede the backlog and the log can be entered at the right place.
+     * Without a log, the listing's pages define the order.
+     */
     private boolean mayList() {
         Set<MergedStream> stalled = turns.stalled();
         return stalled.size() < BACKLOG_MAX

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * @param synced the messages that the store has synced, including those that have expired since
  * @param last the highest number that is known to exist
  * @param micros the latest publication time; {@link #UNKNOWN_TIME} if the store has seen no message
- * @param stamp of the last message, see {@link StoreLog}; 0 from a store that keeps no order
+ * @param stamp the stamp of the last message, see {@link StoreLog}; 0 from a store that keeps no order
  * @param content all stored messages, if they are few and were requested
  * @param removed null if no message is removed
  */

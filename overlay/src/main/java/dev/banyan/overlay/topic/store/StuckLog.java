@@ -16,8 +16,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Checkpoints a write-ahead log on a full disk. SQLite cannot: it frees the log only after the database has grown by all its new pages, and deleting
- * needs more log. This class shrinks the log while the database grows. Every step is synced before the next relies on it, so {@link #finish} continues
+ * Checkpoints a write-ahead log on a full disk. SQLite cannot do that: it frees the log only after the database has grown by all its new pages, and deleting rows
+ * needs more log space. This class shrinks the log while the database grows. Every step is synced before the next relies on it, so {@link #finish} continues
  * after a crash. The layout is that of SQLite's "Database File Format", section 4.1. The database must be closed. Blocks.
  */
 final class StuckLog {
@@ -41,7 +41,7 @@ final class StuckLog {
         this.pageBytes = read(log, PAGE_SIZE_OFFSET, Integer.BYTES).getInt();
     }
 
-    /** SQLite would take the modified log for a torn one and discard it, so it gets another name. */
+    /** SQLite would mistake the modified log for a torn one and discard it, so the log gets another name. */
     private static Path detached(Path file) {
         return Path.of(file + "-checkpoint");
     }
@@ -88,7 +88,7 @@ final class StuckLog {
             }
             database.force(true);
             for (int frame : written) {
-                label(frame, UNUSED);
+                setPageNumber(frame, UNUSED);
             }
             log.force(true);
         }
@@ -103,7 +103,7 @@ final class StuckLog {
         database.force(true);
     }
 
-    /** Reduces the log to the last frame of each page, and returns their page numbers. */
+    /** Reduces the log to the last frame of each page, and returns the page number of each remaining frame. */
     private List<Integer> compact() throws IOException {
         int[] pages = new int[(int) ((log.size() - HEADER_BYTES) / (FRAME_HEADER_BYTES + pageBytes))];
         Set<Integer> seen = new HashSet<>();
@@ -112,7 +112,7 @@ final class StuckLog {
             if (page != UNUSED && seen.add(page)) {
                 pages[frame] = page;
             } else if (page != UNUSED) {
-                label(frame, UNUSED);
+                setPageNumber(frame, UNUSED);
             }
         }
         log.force(true);
@@ -130,7 +130,7 @@ final class StuckLog {
         }
         log.force(true);
         for (int frame = 0; frame < kept.size(); frame++) {
-            label(frame, kept.get(frame));
+            setPageNumber(frame, kept.get(frame));
         }
         log.force(true);
         log.truncate(position(kept.size()));
@@ -146,7 +146,7 @@ final class StuckLog {
         return read(log, position(frame) + FRAME_HEADER_BYTES, pageBytes);
     }
 
-    private void label(int frame, int page) throws IOException {
+    private void setPageNumber(int frame, int page) throws IOException {
         write(log, position(frame), ByteBuffer.allocate(Integer.BYTES).putInt(0, page));
     }
 

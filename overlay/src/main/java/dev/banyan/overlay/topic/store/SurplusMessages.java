@@ -10,7 +10,7 @@ import java.util.Map;
  * Finds the messages of a topic that precede its last {@link RetentionRule#maxMessages}, in the order of the {@link StoreLog}. Blocks; one thread at a time.
  */
 final class SurplusMessages {
-    /** The marks that one search reads. */
+    /** The maximum number of marks that one search reads. */
     private static final int MARKS_MAX = 4096;
 
     private record Mark(long stream, long last, long head, long streamLast) {}
@@ -28,7 +28,7 @@ final class SurplusMessages {
         this.settings = settings;
     }
 
-    /** Returns some topics that have a surplus, after a name. */
+    /** Returns up to {@code limit} topics that have a surplus and whose names sort after {@code after}. */
     List<String> topics(String after, int limit) throws SQLException {
         List<String> topics = new ArrayList<>();
         for (int rule = 1; rule <= settings.retention().size(); rule++) {

@@ -22,7 +22,7 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs this node's {@link MessageDatabase} off the loop. Updates that arrive during one sync share the next. Callbacks run on the loop. */
+/** Runs this node's {@link MessageDatabase} off the loop. Updates that arrive during one sync share the next sync. Callbacks run on the loop. */
 final class TopicStore {
     private static final Logger LOG = LoggerFactory.getLogger(TopicStore.class);
     private static final Duration CONFIRM_WAIT = Duration.ofSeconds(2);
@@ -85,7 +85,7 @@ final class TopicStore {
         return file.clock();
     }
 
-    /** A store whose file cannot be opened answers with failures until it can. Blocks. */
+    /** A store whose file cannot be opened answers with failures until the file can be opened. Blocks. */
     static TopicStore open(StoreHost host, StoreVolume volume, BooleanSupplier isOnlyCopy) {
         Path directory = host.directory()
                 .orElseThrow(() -> new OverlayException(
@@ -200,7 +200,8 @@ final class TopicStore {
             String cause = report(e, true);
             epochRun++;
             for (StoreUpdate update : updates) {
-                // Another kind of failure may be caused by the update, and would recur with every write.
+                // Keep the messages only after an SQLException. Any other failure may be due to the update, and would
+                // recur.
                 unwritten.add(
                         e instanceof SQLException
                                 ? update
@@ -313,7 +314,7 @@ final class TopicStore {
         }
     }
 
-    /** The messages of an unlisted publisher never arrive, so it need not wait for its timeout. */
+    /** The messages of an unlisted publisher never arrive, so report a failure instead of letting the publisher time out. */
     private FailedWrite failureOf(StoreMessage.Confirm request) {
         StreamKey stream = request.stream();
         String publisher = stream.publisher().node();
@@ -350,7 +351,7 @@ final class TopicStore {
         }
     }
 
-    /** Not during a backup, which needs the connection to stay open. */
+    /** Reopens or replaces an unusable database. Never runs during a backup, which needs the connection to stay open. */
     private void recover() {
         if (!recovering) {
             recovering = true;

@@ -17,6 +17,7 @@ import java.util.function.Consumer;
  */
 final class TurnQueue {
 
+    /** How long to wait for missing messages to reach a store before they are reported as lost. */
     static final Duration IN_FLIGHT_MAX = Duration.ofSeconds(30);
 
     private static final class Turn {
@@ -24,7 +25,7 @@ final class TurnQueue {
         final long from;
         final boolean stored;
 
-        /** Whether it was queued on the arrival of live chunks, in which case the stored order can replace it. */
+        /** Whether the turn was queued when live chunks arrived. Such a turn can be withdrawn in favour of the stored order. */
         final boolean live;
 
         /** Whether it is a further attempt for a stalled stream. */
@@ -124,7 +125,7 @@ final class TurnQueue {
         return turns.size();
     }
 
-    /** Whether a stored stream waits for its turn. Stalled ones do not count. */
+    /** Whether a stored stream waits for its turn. Stalled streams do not count. */
     boolean hasStoredTurns() {
         return storedTurns > 0;
     }
@@ -168,7 +169,7 @@ final class TurnQueue {
             } else if (output.sentBytes >= grantedBytes) {
                 return;
             } else if ((stream.bookmark.early || !stream.skipPurged()) && !sendHeld(turn)) {
-                fill(turn);
+                fillHole(turn);
             }
         }
     }
@@ -193,7 +194,7 @@ final class TurnQueue {
         end(turn);
     }
 
-    private void fill(Turn turn) {
+    private void fillHole(Turn turn) {
         MergedStream stream = turn.stream;
         if (stream.stored) {
             if (turn.prefetched || !prefetch(turn)) {

@@ -15,7 +15,7 @@ import java.util.Set;
  * at a time.
  */
 final class UnusedSpace {
-    /** The first pointer map. Each is followed by the pages whose types it lists. */
+    /** The first pointer map. Each pointer map is followed by the pages whose types it lists. */
     static final long FIRST_PAGE = 2;
 
     private static final int MAP_ENTRY_BYTES = 5;
@@ -90,7 +90,7 @@ final class UnusedSpace {
         return next > pageCount ? 0 : next;
     }
 
-    /** The free pages that list the other ones. */
+    /** The free pages that list the other free pages. */
     private Set<Long> freelistTrunks() throws IOException {
         Set<Long> trunks = new HashSet<>();
         long trunk = unsignedInt(read(1, FIRST_TRUNK_OFFSET + Integer.BYTES), FIRST_TRUNK_OFFSET);
@@ -102,7 +102,7 @@ final class UnusedSpace {
 
     /** Clears the gap between the cell pointers and the cells, and the freeblocks. A page that looks damaged is left for the salvage. */
     private void clearTreePage(long page, ByteBuffer content) throws IOException {
-        // A root page keeps the rows that it had as a leaf.
+        // Clear interior pages too, because a root page keeps the rows that it had as a leaf.
         boolean isInterior = INTERIOR_TYPES.contains((int) content.get(0));
         int headerBytes = isInterior ? INTERIOR_HEADER_BYTES : LEAF_HEADER_BYTES;
         int pointersEnd = headerBytes + Character.BYTES * content.getChar(3);

@@ -59,7 +59,7 @@ final class UnwrittenUpdates {
         return overflowed;
     }
 
-    /** Returns these updates, followed by newer ones. */
+    /** Returns these updates, followed by {@code newer}. */
     List<StoreUpdate> followedBy(List<StoreUpdate> newer) {
         return isEmpty()
                 ? newer

@@ -167,7 +167,8 @@ final class VerifyingClient implements StoreClient {
                     reached = chunk.last();
                 }
             }
-            // Otherwise every reader would wait for the signatures of messages that precede the restriction.
+            // Treat old held messages at the end of the stream as unsigned. Otherwise every reader would wait for the
+            // signatures of messages that were published before the topic was restricted.
             if (reached >= content.last()
                     && storedMillis > 0
                     && host.millis() - storedMillis
@@ -181,7 +182,7 @@ final class VerifyingClient implements StoreClient {
             return reached - reader.heldCount();
         }
 
-        /** Without authentic messages, it reports only the examined ones as missing, because later ones may be authentic. */
+        /** If no message is authentic, reports only the examined messages as missing, because later messages may be authentic. */
         StoreMessage.Content result() {
             StoreMessage.Content content = Objects.requireNonNull(first);
             return new StoreMessage.Content(

@@ -15,7 +15,7 @@
  *       a number existed at a stamp. The log is a store's sequence of marks, which defines the <em>stored order</em>.
  *       Classes that manage the database file also call SQLite's write-ahead log "the log".
  *   <dt>Revision, listing, pass <dd>A revision is the stamp of a store's last change to a stream. A listing returns the
- *       streams that changed after a revision, in pages. A pass lists each online store to its end.
+ *       streams that changed after a revision, in pages. A pass fetches all pages from each online store.
  *   <dt>Position, bookmark <dd>A position is the progress of a subscription, with a bookmark per unfinished stream. A
  *       <em>durable name</em> saves it on disk.
  *   <dt>Cursor <dd>A point in the stored order that the application keeps, and from which it can resume on any node.
