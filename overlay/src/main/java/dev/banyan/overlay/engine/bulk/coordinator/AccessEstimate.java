@@ -19,7 +19,7 @@ final class AccessEstimate {
      * exceeded this fraction of that rate. The fraction is below 1 because the highest measurement may be too high:
      * bytes count as sent while they only fill the send buffers.
      */
-    private static final double FULL_SHARE = 0.75;
+    private static final double SATURATED_RATE_SHARE = 0.75;
 
     private record Window(AccessRate rate, long nanos) {}
 
@@ -28,7 +28,7 @@ final class AccessEstimate {
     private long downNanos;
     private long upLimit;
 
-    void limited(long newUpLimit) {
+    void setUpLimit(long newUpLimit) {
         upLimit = newUpLimit;
     }
 
@@ -62,7 +62,7 @@ final class AccessEstimate {
         if (upLimit > 0) {
             return new AccessRate(down, upLimit, true);
         }
-        return full.up() > FULL_SHARE * up
+        return full.up() > SATURATED_RATE_SHARE * up
                 ? new AccessRate(down, up, true, full.onlyTo())
                 : new AccessRate(down, up, false);
     }

@@ -5,7 +5,7 @@ import dev.banyan.tree.protocol.NodeId;
 
 /**
  * Reports the members' download and upload rates, and their failed dials, to the root while transfers are active, as
- * input for its plans.
+ * input for the root's plans.
  */
 final class AccessReports {
     /** The smallest relative change of a rate that is reported. A smaller one would not change the plan. */
@@ -25,7 +25,7 @@ final class AccessReports {
 
     /** Sets this node's upload limit (0 for none), and reports its rates. */
     void limited(long upBitsPerSecond, long nowNanos) {
-        estimate.limited(upBitsPerSecond);
+        estimate.setUpLimit(upBitsPerSecond);
         reportOwnRates(nowNanos);
     }
 
@@ -36,8 +36,8 @@ final class AccessReports {
      * @param busy whether the transfer had to wait for a CPU during the window
      */
     void measured(TransferRecord transfer, AccessRate window, boolean busy, long nowNanos) {
-        boolean first = !transfer.begun;
-        transfer.begun = true;
+        boolean first = !transfer.firstWindowEnded;
+        transfer.firstWindowEnded = true;
         if (first || transfer.limit.bitsPerSecond() > 0) {
             return;
         }
@@ -86,16 +86,14 @@ final class AccessReports {
      */
     void reportOwnRates(long nowNanos) {
         AccessRate best = estimate.best(nowNanos);
-        boolean silent = reported.equals(AccessRate.UNKNOWN) && best.equals(AccessRate.UNKNOWN);
-        if (!silent && !transfers.view().isEmpty()) {
+        boolean staysUnknown = reported.equals(AccessRate.UNKNOWN) && best.equals(AccessRate.UNKNOWN);
+        if (!staysUnknown && !transfers.view().isEmpty()) {
             reported = best;
             report(neighbourhood.self, best, nowNanos);
         }
     }
 
-    /**
-     * Passes the outcome of a dial toward the root. A lost report of a failure is repeated after further failed dials.
-     */
+    /** Passes the outcome of a dial toward the root. A lost report of a failure is repeated after further failed dials. */
     void report(TransferMessage.Reachability report) {
         if (!roster.recordReport(report)) {
             neighbourhood.sendToParent(report);

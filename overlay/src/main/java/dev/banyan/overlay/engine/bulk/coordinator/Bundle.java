@@ -24,7 +24,7 @@ public record Bundle(String scope, List<Part> parts) {
     public static final int PARTS_MAX = 16;
 
     /**
-     * The maximum size of a bundle that this node requests. It bounds the bytes that are downloaded needlessly if the
+     * The maximum size of a bundle that this node requests. The limit bounds the bytes that are downloaded needlessly if the
      * client that wanted the blobs aborts.
      */
     public static final long BYTES_MAX = 2 << 20;

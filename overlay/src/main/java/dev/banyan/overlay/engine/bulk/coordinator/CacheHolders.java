@@ -32,17 +32,17 @@ final class CacheHolders {
         }
     }
 
-    /** Discards the holders, because a new lookup for the key begins. */
+    /** Discards the key's holders. Called when a new lookup for the key begins. */
     void forget(String key) {
         holders.remove(key);
     }
 
     /** Removes a member that has evicted the content. */
     void remove(TransferRecord transfer, NodeId member) {
-        of(transfer).ifPresent(bySite -> bySite.values().remove(member));
+        holdersBySite(transfer).ifPresent(bySite -> bySite.values().remove(member));
     }
 
-    private Optional<Map<Site, NodeId>> of(TransferRecord transfer) {
+    private Optional<Map<Site, NodeId>> holdersBySite(TransferRecord transfer) {
         return transfer.header.kind().cacheKey().map(holders::get);
     }
 
@@ -56,7 +56,7 @@ final class CacheHolders {
             NavigableMap<NodeId, RosterMember> participants,
             TransferRecord transfer,
             SortedMap<NodeId, RosterMember> roster) {
-        Map<Site, NodeId> bySite = of(transfer).orElse(null);
+        Map<Site, NodeId> bySite = holdersBySite(transfer).orElse(null);
         RosterMember source = participants.get(transfer.header.source());
         if (bySite == null || source == null) {
             return;

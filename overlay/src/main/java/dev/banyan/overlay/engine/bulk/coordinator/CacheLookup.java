@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the holder of some content that is nearest to its claimant.
+ * Finds the holder of some content that is nearest to the member that claims the content.
  *
  * <p>The query travels down the group's tree. Each member at once reports to its parent the first holder that it learns
  * of in each site. It sends its parent a <em>final response</em> when it and each of its children have finished
@@ -40,7 +40,7 @@ final class CacheLookup {
     private static final Duration NEARER_HOLDER_TIMEOUT = Duration.ofMillis(750);
 
     /**
-     * The time after which a lookup for a bundle returns a result without a holder. It may be downloaded only if every
+     * The time after which a lookup for a bundle returns a result without a holder. The bundle may be downloaded only if every
      * member has responded that it has none of the parts.
      */
     private static final Duration BUNDLE_TIMEOUT = Duration.ofSeconds(1);
@@ -63,7 +63,7 @@ final class CacheLookup {
     private record Holder(NodeId member, @Nullable NodeId via) {}
 
     private static final class Lookup {
-        /** 0 if this node has seen only a holder, and not the query. */
+        /** The lookup's sequence number; 0 if this node has seen only the report of a holder, and not the query. */
         final long number;
 
         final @Nullable NodeId askedBy;
@@ -88,7 +88,7 @@ final class CacheLookup {
 
         Optional<NodeId> nearest = Optional.empty();
         int distance = Integer.MAX_VALUE;
-        long choiceNanos = TreeProtocol.NEVER;
+        long chooseHolderNanos = TreeProtocol.NEVER;
 
         Lookup(long number, @Nullable NodeId askedBy) {
             this.number = number;
@@ -178,9 +178,7 @@ final class CacheLookup {
         return lookup != null && lookup.target != null && !lookup.reported;
     }
 
-    /**
-     * Makes the result that was returned for the key final: a holder that is reported later causes no second result.
-     */
+    /** Makes the result that was returned for the key final: a holder that is reported later causes no second result. */
     void ignoreLateHolders(String key) {
         Optional.ofNullable(lookups.get(key)).ifPresent(lookup -> lookup.target = null);
     }
@@ -241,7 +239,7 @@ final class CacheLookup {
             lookup.earlyResultNanos = TreeProtocol.NEVER;
             lookup.distance = target.distanceTo(site);
             long waitNanos = lookup.distance == 0 ? 0 : NEARER_HOLDER_TIMEOUT.toNanos();
-            lookup.choiceNanos = Math.min(lookup.choiceNanos, nowNanos + waitNanos);
+            lookup.chooseHolderNanos = Math.min(lookup.chooseHolderNanos, nowNanos + waitNanos);
             open.put(message.key(), lookup);
         }
         return true;
@@ -295,7 +293,7 @@ final class CacheLookup {
         boolean mayFindNearer = lookup.nearest.isPresent() && (lookup.reported || !overdue.isEmpty());
         return lookup.awaited.isEmpty() && !mayFindNearer
                 ? Long.MIN_VALUE
-                : lookup.awaited.values().stream().reduce(lookup.choiceNanos, Math::min);
+                : lookup.awaited.values().stream().reduce(lookup.chooseHolderNanos, Math::min);
     }
 
     long nextWakeNanos(long nowNanos) {

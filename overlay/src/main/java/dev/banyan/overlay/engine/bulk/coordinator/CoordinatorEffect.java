@@ -26,7 +26,7 @@ public sealed interface CoordinatorEffect {
      *
      * @param learntFrom the neighbour that announced the transfer; empty at the source
      * @param content the whole file, if the announcement carried it
-     * @param trace that neighbour's trace context, if the transfer is traced
+     * @param trace the announcing neighbour's trace context, if the transfer is traced
      */
     record Start(
             TransferHeader header, Optional<NodeId> learntFrom, Optional<InlineContent> content, Optional<String> trace)
@@ -69,7 +69,7 @@ public sealed interface CoordinatorEffect {
     }
 
     /**
-     * Runs a job that decides whether the transfer needs a new plan, and computes the plan. The shell runs it off the
+     * Runs a job that decides whether the transfer needs a new plan, and computes the plan. The shell runs the job off the
      * event loop and then calls {@link TransferCoordinator#planMade}.
      */
     record MakePlan(TransferId id, PlanJob job) implements CoordinatorEffect {
@@ -169,8 +169,9 @@ public sealed interface CoordinatorEffect {
     }
 
     /**
-     * Grants this node a lease, unless {@code mayDownloadParts} is false. The shell downloads the content from its
-     * origin, unless it is cached, and {@linkplain TransferCoordinator#send sends} it to the group as it arrives. The
+     * Grants this node a lease, unless {@code mayDownloadParts} is false. The shell downloads the content from the
+     * origin, unless the content is cached, and {@linkplain TransferCoordinator#send sends} the bytes to the group as
+     * they arrive. The
      * shell reports progress with {@link TransferCoordinator#fetching}.
      *
      * @param grant the epoch of the lease, for the transfer's header

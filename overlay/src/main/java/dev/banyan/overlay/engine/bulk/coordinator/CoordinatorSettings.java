@@ -24,7 +24,7 @@ import java.time.Duration;
  * @param redialMax maximum delay before a redial
  * @param planInterval minimum time between two plans of one transfer; positive
  * @param inlineMax maximum size in bytes of a file that is sent inside its announcement; 0..32768, 0 for never
- * @param inlineBytesPerSecond maximum bytes of such files per second on each tree link; 0..8388608
+ * @param inlineBytesPerSecond maximum bytes of inline files per second on each tree link; 0..8388608
  * @param leaveTimeout how long a leaving node waits for the sources of its transfers to acknowledge the results that it
  *     has reported; not negative
  */

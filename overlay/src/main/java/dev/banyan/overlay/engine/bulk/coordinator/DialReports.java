@@ -11,9 +11,7 @@ import java.util.Optional;
  * peers for display to operators.
  */
 final class DialReports {
-    /**
-     * A report is repeated after this many failed dials, because it may have been lost, or the root may have changed.
-     */
+    /** A report is repeated after this many failed dials, because it may have been lost, or the root may have changed. */
     private static final int FAILURES_PER_REPORT = 3;
 
     private static final int PEERS_MAX = 32;
@@ -47,6 +45,7 @@ final class DialReports {
         }
     }
 
+    /** Whether this node has reached no peer other than its tree neighbours during the transfer. */
     boolean isIsolated(TransferRecord transfer) {
         return neighbourhood.peers().containsAll(transfer.reachedPeers);
     }

@@ -40,28 +40,28 @@ final class FailedDials {
         if (PairReachability.isHiddenByNat(member, peer)) {
             return false;
         }
-        Map<NodeId, Long> own = failures.computeIfAbsent(member.id(), absent -> new LinkedHashMap<>());
-        boolean wasKnown = own.remove(peer.id()) != null;
+        Map<NodeId, Long> expiryByPeer = failures.computeIfAbsent(member.id(), absent -> new LinkedHashMap<>());
+        boolean wasKnown = expiryByPeer.remove(peer.id()) != null;
         if (!reachable) {
             boolean mayBeOutage = member.site().equals(peer.site()) && !isIsolated;
-            own.put(peer.id(), nowNanos + (mayBeOutage ? KEEP_INSIDE_SITE : KEEP).toNanos());
+            expiryByPeer.put(peer.id(), nowNanos + (mayBeOutage ? KEEP_INSIDE_SITE : KEEP).toNanos());
         }
         if (isIsolated) {
             isolated.add(member.id());
         } else {
             isolated.remove(member.id());
         }
-        if (own.size() > PairReachability.FAILURES_PER_MEMBER_MAX) {
-            own.remove(own.keySet().iterator().next());
+        if (expiryByPeer.size() > PairReachability.FAILURES_PER_MEMBER_MAX) {
+            expiryByPeer.remove(expiryByPeer.keySet().iterator().next());
         }
         return wasKnown == reachable;
     }
 
     void expire(long nowNanos) {
-        failures.values().forEach(own -> own.values().removeIf(endsNanos -> endsNanos <= nowNanos));
+        failures.values().forEach(expiryByPeer -> expiryByPeer.values().removeIf(endsNanos -> endsNanos <= nowNanos));
     }
 
-    /** Forgets the failed dials from and to members that have lost the tree, because that outage explains them. */
+    /** Forgets the failed dials from and to members that were disconnected from the tree, because that outage explains them. */
     void forget(Set<NodeId> members) {
         retain(node -> !members.contains(node));
     }
@@ -70,13 +70,14 @@ final class FailedDials {
     PairReachability among(Map<NodeId, RosterMember> roster) {
         retain(roster::containsKey);
         List<FailedDial> dials = new ArrayList<>();
-        failures.forEach((member, own) -> own.keySet().forEach(peer -> dials.add(new FailedDial(member, peer))));
+        failures.forEach((member, expiryByPeer) ->
+                expiryByPeer.keySet().forEach(peer -> dials.add(new FailedDial(member, peer))));
         return new PairReachability(roster, dials, isolated);
     }
 
     private void retain(Predicate<NodeId> members) {
-        failures.values().forEach(own -> own.keySet().removeIf(members.negate()));
-        failures.entrySet().removeIf(own -> own.getValue().isEmpty() || !members.test(own.getKey()));
+        failures.values().forEach(expiryByPeer -> expiryByPeer.keySet().removeIf(members.negate()));
+        failures.entrySet().removeIf(entry -> entry.getValue().isEmpty() || !members.test(entry.getKey()));
         isolated.retainAll(failures.keySet());
     }
 }

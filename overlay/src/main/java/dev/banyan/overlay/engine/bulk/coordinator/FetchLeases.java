@@ -43,7 +43,7 @@ final class FetchLeases {
     static final Duration STALL = Duration.ofSeconds(6);
     /**
      * If an offer of the content exists, a member sends a claim only after it has received no data for this long. The
-     * claim alone does not end the current lease: see {@link #STALL} and {@link #SLOW_GROUP}.
+     * claim alone does not end the current lease: see {@link #STALL} and {@link #SLOW_OFFER_TIMEOUT}.
      */
     private static final Duration QUIET = Duration.ofSeconds(2);
 
@@ -51,18 +51,18 @@ final class FetchLeases {
     private static final Duration REPEAT = Duration.ofMillis(250);
     /**
      * How long a claimant must wait for a lease of its own if an existing offer is likely to deliver the content
-     * ({@link #isInGroup}). The wait is long because slow links leave members without data for seconds, and the
+     * ({@link #isOfferLikelyToDeliver}). The wait is long because slow links leave members without data for seconds, and the
      * transfer under a new lease ends the existing transfer for all its recipients.
      */
-    private static final Duration SLOW_GROUP = Duration.ofSeconds(14);
+    private static final Duration SLOW_OFFER_TIMEOUT = Duration.ofSeconds(14);
     /**
-     * The timeout that replaces {@link #STALL} and {@link #SLOW_GROUP} while the root is short of CPU time, during a
+     * The timeout that replaces {@link #STALL} and {@link #SLOW_OFFER_TIMEOUT} while the root is short of CPU time, during a
      * repair of the tree, and for {@link #STALL} after a repair. The root cannot wait for repairs to end, because some
      * part of a large tree is always being repaired.
      */
-    private static final Duration REPAIRS_MAX = Duration.ofSeconds(20);
+    private static final Duration EXTENDED_TIMEOUT = Duration.ofSeconds(20);
 
-    /** The retention of a download after its last report. */
+    /** How long a download is remembered after its last progress report. */
     private static final Duration RETENTION = Duration.ofMinutes(1);
     /**
      * The maximum number of keys with a pending claim. Also the number of remembered downloads at which this node stops
@@ -72,7 +72,8 @@ final class FetchLeases {
 
     /**
      * The maximum number of consecutive leases granted to cache holders on behalf of one claimant. The claimant then
-     * gets the lease itself, so that a holder whose offers always fail cannot keep it from the origin server. If the
+     * gets the lease itself, so that a holder whose offers always fail cannot keep the claimant from using the origin
+     * server. If the
      * holder of the latest lease has not reported the content as complete, the limit is one lease instead.
      */
     static final int HOLDER_LEASES_MAX = 4;
@@ -96,10 +97,7 @@ final class FetchLeases {
         boolean mayFetch;
         /** Whether this is a preload: this node's download also goes to members that have not requested it. */
         boolean preloads;
-        /**
-         * When this node last showed that it obtains the content without chunks from its source, as with a patch or a
-         * probe.
-         */
+        /** When this node was last busy with its own download, a patch, or a probe of the origin. */
         long aliveNanos = NEVER_YET;
         /** The earliest time to join another member's transfer. */
         long joinNanos = NEVER_YET;
@@ -151,7 +149,7 @@ final class FetchLeases {
     private final Handovers handovers;
 
     private final TreeMap<String, Want> wants = new TreeMap<>();
-    private final TreeMap<String, Claim> leases = new TreeMap<>();
+    private final TreeMap<String, Claim> claims = new TreeMap<>();
     private final TreeMap<String, Fetch> fetches = new TreeMap<>();
     /** Maps the key of each part to the key of its leased bundle, for as long as {@link #fetches} has that bundle. */
     private final TreeMap<String, String> bundleOfPart = new TreeMap<>();
@@ -184,25 +182,25 @@ final class FetchLeases {
 
     /** Registers local demand for the content. With {@code mayFetch}, this node may be chosen to download it. */
     void want(String key, boolean mayFetch, long nowNanos) {
-        wanted(key, nowNanos).mayFetch |= mayFetch;
+        registerWant(key, nowNanos).mayFetch |= mayFetch;
     }
 
     void authorize(String key, long nowNanos) {
-        wanted(key, nowNanos).authorized = Optional.of(true);
+        registerWant(key, nowNanos).authorized = Optional.of(true);
     }
 
-    private Want wanted(String key, long nowNanos) {
+    private Want registerWant(String key, long nowNanos) {
         TransferRecord offer = transfers.fetched(key);
         if (offer != null && !offer.isSource && offer.results.hasFailedHere()) {
             // This node has failed to store the content and now only relays it. Leave the transfer, so that the next
             // call of update() joins it again and retries.
             lifecycle.release(offer);
         }
-        return wants.computeIfAbsent(OriginFetch.requireKey(key), wanted -> new Want(nowNanos));
+        return wants.computeIfAbsent(OriginFetch.requireKey(key), absent -> new Want(nowNanos));
     }
 
     void preload(String key, long nowNanos) {
-        Want want = wanted(key, nowNanos);
+        Want want = registerWant(key, nowNanos);
         want.mayFetch = true;
         want.preloads = true;
     }
@@ -224,7 +222,7 @@ final class FetchLeases {
     }
 
     /**
-     * Gives back a lease that this node cannot use, unless a local client still wants the content. To give it back,
+     * Gives back a lease that this node cannot use, unless a local client still wants the content. To return the lease,
      * this node reports the download as complete. The root treats a complete download without an offer as withdrawn,
      * and so can grant another lease without waiting for {@link #STALL}.
      */
@@ -266,7 +264,7 @@ final class FetchLeases {
         authority.update(nowNanos);
         cacheLookup.update(nowNanos).forEach(result -> lookupEnded(result, nowNanos));
         wants.forEach((key, want) -> update(key, want, nowNanos));
-        leases.values().removeIf(claim -> isStale(claim, nowNanos));
+        claims.values().removeIf(claim -> isStale(claim, nowNanos));
         if (nowNanos - sweptNanos >= REPEAT.toNanos()) {
             sweptNanos = nowNanos;
             fetches.values().removeIf(fetch -> nowNanos - fetch.receivedNanos() >= RETENTION.toNanos());
@@ -290,14 +288,15 @@ final class FetchLeases {
             return;
         }
         if (want.grant > 0 && handovers.hasOffered(key, want.grant)) {
-            // The first member to join relays all stripes, and this one has just proved to be slow.
+            // Delay joining the new transfer: its first recipient relays all stripes, and this node has proved to be
+            // slow.
             want.receivedNanos = nowNanos;
             want.joinNanos = nowNanos + QUIET.toNanos();
         }
         want.grant = 0;
         if (offer != null && !offer.takesPart && nowNanos >= want.joinNanos) {
             want.receivedNanos = nowNanos;
-            lifecycle.take(offer);
+            lifecycle.joinDownload(offer);
             planning.taken(offer, nowNanos);
         }
         if (want.mayFetch && (offer == null || isStalled(want, nowNanos)) && isDue(want, nowNanos)) {
@@ -361,15 +360,15 @@ final class FetchLeases {
      * @param via the child that forwarded the claim; null if this node is the claimant
      */
     void claimed(TransferMessage.ClaimFetch claim, @Nullable NodeId via, long nowNanos) {
-        Claim first = leases.get(claim.key());
+        Claim first = claims.get(claim.key());
         boolean isRepeated = first != null && first.member().equals(claim.member());
         boolean isStale = first == null || isStale(first, nowNanos);
-        boolean isFull = first == null && leases.size() >= KEYS_MAX;
+        boolean isFull = first == null && claims.size() >= KEYS_MAX;
         if (isFull || (!isRepeated && !isStale)) {
             return;
         }
         long since = first == null || isStale || !isRepeated ? nowNanos : first.sinceNanos();
-        leases.put(claim.key(), new Claim(claim, via, since, nowNanos));
+        claims.put(claim.key(), new Claim(claim, via, since, nowNanos));
         if (neighbourhood.hasParent()) {
             neighbourhood.sendToParent(claim);
         } else if (mayDecide(claim.key(), since, nowNanos)) {
@@ -383,16 +382,16 @@ final class FetchLeases {
     }
 
     /**
-     * Whether a timeout has expired. {@link #REPAIRS_MAX} replaces the usual timeout during and shortly after a repair
+     * Whether a timeout has expired. {@link #EXTENDED_TIMEOUT} replaces the usual timeout during and shortly after a repair
      * of the tree, and while this node is short of CPU time.
      */
-    private boolean isOver(long waitedNanos, Duration usual, long nowNanos) {
+    private boolean hasTimedOut(long waitedNanos, Duration usual, long nowNanos) {
         boolean isSettled = !neighbourhood.starved && nowNanos >= roster.repairedNanos() + STALL.toNanos();
-        return waitedNanos >= (isSettled ? usual : REPAIRS_MAX).toNanos();
+        return waitedNanos >= (isSettled ? usual : EXTENDED_TIMEOUT).toNanos();
     }
 
     private boolean isSilent(Fetch fetch, long nowNanos) {
-        return isOver(nowNanos - fetch.receivedNanos(), STALL, nowNanos);
+        return hasTimedOut(nowNanos - fetch.receivedNanos(), STALL, nowNanos);
     }
 
     /** Whether the claim has expired; a member that still waits would have repeated it. */
@@ -400,7 +399,7 @@ final class FetchLeases {
         return nowNanos - claim.receivedNanos() >= 3 * REPEAT.toNanos();
     }
 
-    /** Grants a lease, starts a cache lookup, or leaves the claim pending, as it has been for {@code claimedNanos}. */
+    /** Grants a lease, starts a cache lookup, or leaves the claim pending. {@code claimedNanos} is the age of the claim. */
     private void decide(TransferMessage.ClaimFetch claim, long claimedNanos, long nowNanos) {
         String key = claim.key();
         Fetch fetch = fetches.get(key);
@@ -441,7 +440,8 @@ final class FetchLeases {
                 fetch != null && !isWithdrawn && !isSilent(fetch, nowNanos) && !roster.isEvicted(fetch.member());
         return isRunning
                 || isInLeasedBundle(key, nowNanos)
-                || (isInGroup(key, claim, fetch, nowNanos) && !isOver(claimedNanos, SLOW_GROUP, nowNanos));
+                || (isOfferLikelyToDeliver(key, claim, fetch, nowNanos)
+                        && !hasTimedOut(claimedNanos, SLOW_OFFER_TIMEOUT, nowNanos));
     }
 
     private boolean isInLeasedBundle(String key, long nowNanos) {
@@ -456,7 +456,7 @@ final class FetchLeases {
         // Check the parts again: a member may have claimed one since that member responded to the cache lookup.
         boolean mayDownload = lacksAllParts
                 && Bundle.partKeys(key).stream()
-                        .noneMatch(part -> leases.containsKey(part)
+                        .noneMatch(part -> claims.containsKey(part)
                                 || fetches.containsKey(part)
                                 || bundleOfPart.containsKey(part));
         long grant = nextGrant(claim);
@@ -478,7 +478,7 @@ final class FetchLeases {
      * one claimant for a key, so it does not know which other members are waiting.
      */
     private void denied(TransferMessage.FetchGranted denial) {
-        leases.remove(denial.key());
+        claims.remove(denial.key());
         neighbourhood.children().forEach(child -> neighbourhood.send(child, denial));
         if (wants.containsKey(denial.key())) {
             effects.accept(
@@ -495,7 +495,7 @@ final class FetchLeases {
             return;
         }
         String key = result.key();
-        Claim claim = leases.get(key);
+        Claim claim = claims.get(key);
         Fetch fetch = fetches.get(key);
         Optional<NodeId> holder = result.holder();
 
@@ -546,7 +546,8 @@ final class FetchLeases {
     }
 
     /** Whether an existing offer is likely to deliver the content to the claimant. */
-    private boolean isInGroup(String key, TransferMessage.ClaimFetch claim, @Nullable Fetch fetch, long nowNanos) {
+    private boolean isOfferLikelyToDeliver(
+            String key, TransferMessage.ClaimFetch claim, @Nullable Fetch fetch, long nowNanos) {
         TransferRecord offer = transfers.fetched(key);
         if (offer == null) {
             return false;
@@ -587,7 +588,7 @@ final class FetchLeases {
             }
             return;
         }
-        Claim claim = leases.get(message.key());
+        Claim claim = claims.get(message.key());
         NodeId claimed = claim != null && claim.member().equals(message.member()) ? claim.via() : null;
         NodeId nextHop = claimed != null ? claimed : cacheLookup.childTowards(message.key(), message.member());
         if (nextHop != null) {
@@ -596,9 +597,9 @@ final class FetchLeases {
     }
 
     /**
-     * Forwards the offer of a lease toward its addressee, or has this node probe the origin if it is that member.
+     * Forwards the offer of a lease toward its addressee, or probes the origin if this node is the addressee.
      *
-     * @param mayAscend false if the message came from the parent, so that it cannot circle while the tree changes
+     * @param mayAscend false if the message came from the parent, so that the message cannot loop while the tree changes
      */
     void offered(TransferMessage.LeaseOffered offer, boolean mayAscend, long nowNanos) {
         Want want = wants.get(offer.key());
@@ -607,8 +608,8 @@ final class FetchLeases {
             if (mayTakeOver(offer.key(), offer.grant())
                     && want != null
                     && nowNanos - want.aliveNanos >= QUIET.toNanos()
-                    && handovers.considers(offer, nowNanos)) {
-                // Any member can send offers, and each probe is a request with the client's credentials.
+                    && handovers.admitOffer(offer, nowNanos)) {
+                // Rate-limit probes: any member can send offers, and each probe uses the client's credentials.
                 want.aliveNanos = nowNanos;
                 effects.accept(new CoordinatorEffect.FetchOrigin(
                         offer.key(), offer.grant(), Optional.empty(), offer.probeBytes()));
@@ -621,7 +622,7 @@ final class FetchLeases {
     }
 
     /**
-     * Accepts an offered lease, unless the download has ended or changed hands. The root learns of it from the progress
+     * Accepts an offered lease, unless the download has ended or changed hands. The root learns of the takeover from the progress
      * reports.
      */
     void takeOver(String key, long grant, long nowNanos) {

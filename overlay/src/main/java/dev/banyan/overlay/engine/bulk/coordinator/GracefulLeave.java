@@ -5,7 +5,7 @@ import dev.banyan.tree.protocol.TreeProtocol;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** Delays this node's departure until each transfer's source has acknowledged its result, or a timeout expires. */
+/** Delays this node's departure until each transfer's source has acknowledged this node's result, or a timeout expires. */
 final class GracefulLeave {
     private final KnownTransfers transfers;
     private final long timeoutNanos;

@@ -5,9 +5,7 @@ import dev.banyan.tree.protocol.Site;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * Answers a {@link TransferCoordinator}'s queries about its group, while one of the coordinator's methods is running.
- */
+/** Answers a {@link TransferCoordinator}'s queries about its group, while one of the coordinator's methods is running. */
 public interface GroupView {
 
     /** Returns the child whose subtree contains the member; empty if the member is not below this node. */
@@ -21,7 +19,7 @@ public interface GroupView {
 
     /**
      * Returns a member's site; empty if it is unknown. Members that run an earlier Banyan release report no site, so
-     * theirs is taken from their configured node labels.
+     * their site is taken from their configured node labels.
      */
     Optional<Site> siteOf(NodeId member);
 

@@ -12,7 +12,8 @@ import java.util.TreeMap;
  * Decides when the source of a slow download offers its lease to a recipient.
  *
  * <p>A slow origin and a slow source look the same to the group, so the recipient <em>probes</em> the origin for one
- * second, and accepts only if it is {@link #SPEEDUP} times faster. A failed probe leaves the transfer undisturbed. A
+ * second, and accepts only if it downloads {@link #SPEEDUP} times as fast as the source delivers. A failed probe leaves
+ * the transfer undisturbed. A
  * member that has accepted a lease passes it on only if the handover has at least doubled the rate. Otherwise all members
  * are presumably slow, and each further handover would cost the origin another copy.
  *
@@ -21,7 +22,7 @@ import java.util.TreeMap;
 final class Handovers {
     private static final int SPEEDUP = 4;
 
-    /** Above this rate, 150 Mbit/s, a disk or a CPU is as likely to be the limit, and a probe tests neither. */
+    /** Above this rate, 150 Mbit/s, a disk or a CPU is as likely as the network to be the limit, and a probe tests neither. */
     private static final long SLOW_RATE = 18_750_000;
 
     /** Replaces {@link #SLOW_RATE} while this node is short of CPU time: 10 Mbit/s, which even a busy machine exceeds. */
@@ -29,19 +30,28 @@ final class Handovers {
 
     private static final long SECOND_NANOS = 1_000_000_000;
 
-    /** The shortest period over which a rate is averaged, and between two offers of this node. */
+    /** The minimum period over which a rate is averaged. Also the minimum time between two offers from this node. */
     private static final long PERIOD_NANOS = 3 * SECOND_NANOS;
 
-    /** Each probe requires this much remaining time, so probes cost a slow origin at most a twentieth of the content. */
+    /**
+     * One probe is allowed per this many seconds of estimated remaining transfer time. A probe lasts one second, so
+     * probes cost a slow origin at most a twentieth of the content.
+     */
     private static final long SECONDS_PER_PROBE = 20;
 
     private static final int PROBES_MAX = 8;
-    private static final long ASK_AGAIN_NANOS = 30 * SECOND_NANOS;
+    private static final long REOFFER_DELAY_NANOS = 30 * SECOND_NANOS;
 
-    /** The successor must catch up with an unfinished download within this time, for which the source's clients wait. */
+    /**
+     * The new leaseholder must be fast enough to catch up with this node's unfinished download within this time,
+     * because this node's clients receive nothing until then.
+     */
     private static final long CATCH_UP_SECONDS = 20;
 
-    /** The start of a period: the node's sent bytes, and the verified bytes of the most advanced recipient. */
+    /**
+     * The counters at the start or end of a period: the node's sent bytes, and the verified bytes of the most advanced
+     * recipient.
+     */
     private record Sample(long nanos, long sentBytes, long verifiedBytes) {
         /** Returns a positive rate. Recipients advance faster than this node sends if they reuse a previous version. */
         long rateSince(Sample start) {
@@ -54,7 +64,7 @@ final class Handovers {
     private static final class Lease {
         final long grant;
         /** When each recipient last got an offer. */
-        final TreeMap<NodeId, Long> asked = new TreeMap<>();
+        final TreeMap<NodeId, Long> offeredNanos = new TreeMap<>();
 
         int probeCount;
         /** The number of reliable measurement windows in the period, minus the number of unreliable ones. */
@@ -97,7 +107,7 @@ final class Handovers {
     void downloading(String key, long grant, long bytes) {
         Lease lease = lease(key, grant);
         if (bytes == 0 && lease.downloadedBytes > 0) {
-            // The recipients that could not have caught up may accept now.
+            // The download is complete, so recipients that were too slow to catch up with it may now accept an offer.
             lease.probeCount = 0;
         }
         lease.downloadedBytes = bytes;
@@ -127,8 +137,9 @@ final class Handovers {
                 .max()
                 .orElse(0);
         Sample end = new Sample(nowNanos, sentBytes, verified);
-        // A successor would end a preload for members that have not requested it, and a complete recipient can supply
-        // the others.
+        // Make no offer during a preload, because the new leaseholder would send only to members that request the
+        // content. No offer is needed once a recipient has the whole file, because that recipient can supply the
+        // others.
         boolean mayOffer = !fetch.preloaded() && transfer.limit.bitsPerSecond() == 0 && outcome.verifiedCount() == 0;
         long rateMax = lease.reliability > 0 ? SLOW_RATE : BUSY_SLOW_RATE;
         lease.start = Optional.of(end);
@@ -142,12 +153,12 @@ final class Handovers {
 
     private Optional<TransferMessage.LeaseOffered> offer(
             String key, Lease lease, TransferOutcome outcome, long rate, long nowNanos) {
-        lease.asked.values().removeIf(nanos -> nowNanos - nanos >= ASK_AGAIN_NANOS);
+        lease.offeredNanos.values().removeIf(nanos -> nowNanos - nanos >= REOFFER_DELAY_NANOS);
         return outcome.unverified().stream()
-                .filter(entry -> verifiedBytes(entry) > 0 && !lease.asked.containsKey(entry.node()))
+                .filter(entry -> verifiedBytes(entry) > 0 && !lease.offeredNanos.containsKey(entry.node()))
                 .max(Comparator.comparingLong(Handovers::verifiedBytes))
                 .map(entry -> {
-                    lease.asked.put(entry.node(), nowNanos);
+                    lease.offeredNanos.put(entry.node(), nowNanos);
                     lease.probeCount++;
                     nextOfferNanos = nowNanos + PERIOD_NANOS;
                     long catchUpRate = (lease.downloadedBytes - verifiedBytes(entry)) / CATCH_UP_SECONDS;
@@ -178,7 +189,7 @@ final class Handovers {
      * Returns whether this node's uplink may be faster than that of the member that makes the offer, and if so records
      * the offer.
      */
-    boolean considers(TransferMessage.LeaseOffered offer, long nowNanos) {
+    boolean admitOffer(TransferMessage.LeaseOffered offer, long nowNanos) {
         AccessRate own = access.own(nowNanos);
         if (own.upFull() && own.onlyTo().isEmpty() && own.up() / Byte.SIZE / 2 < offer.bytesPerSecond()) {
             return false;

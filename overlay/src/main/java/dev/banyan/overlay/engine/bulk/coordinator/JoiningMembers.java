@@ -14,20 +14,20 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Lets the root of the group's tree wait for <em>missing</em> members, which belong to the group but have not attached
- * to the tree yet. A transfer waits for them for a limited time before it can count as complete.
+ * to the tree yet. A transfer waits for these members for a limited time before it can count as complete.
  */
 final class JoiningMembers {
     /**
      * The longest time that a new root waits for missing members. Members that were disconnected by the loss of the old
      * root usually reattach within a third of a second.
      */
-    private static final Duration AFTER_CHANGE_OF_ROOT = Duration.ofSeconds(2);
+    private static final Duration NEW_ROOT_WAIT = Duration.ofSeconds(2);
 
     /**
      * The longest time that a transfer which lists its recipients by name waits for them. A recipient that has just
      * attached to its parent may not be known to the root yet.
      */
-    private static final Duration FOR_NAMED = Duration.ofSeconds(2);
+    private static final Duration NAMED_RECIPIENTS_WAIT = Duration.ofSeconds(2);
 
     private final long timeoutNanos;
     /** The deadline until which each transfer with named recipients waits for them to attach. */
@@ -46,7 +46,7 @@ final class JoiningMembers {
      */
     private @Nullable NodeId lastExited;
 
-    private boolean heldBack;
+    private boolean hasDelayedTransfer;
 
     JoiningMembers(Duration timeout) {
         this.timeoutNanos = timeout.toNanos();
@@ -60,12 +60,12 @@ final class JoiningMembers {
 
     /** Starts the wait of a node that has just become the root. */
     void begin(long nowNanos) {
-        rootUntilNanos = nowNanos + Math.min(timeoutNanos, AFTER_CHANGE_OF_ROOT.toNanos());
+        rootUntilNanos = nowNanos + Math.min(timeoutNanos, NEW_ROOT_WAIT.toNanos());
     }
 
     /** Starts the wait for the recipients of a new transfer that lists its recipients by name. */
     void named(TransferId id, long nowNanos) {
-        namedUntilNanos.put(id, nowNanos + Math.min(timeoutNanos, FOR_NAMED.toNanos()));
+        namedUntilNanos.put(id, nowNanos + Math.min(timeoutNanos, NAMED_RECIPIENTS_WAIT.toNanos()));
     }
 
     /** Returns whether a transfer still waits for one of the named members to attach. */
@@ -84,7 +84,7 @@ final class JoiningMembers {
     /**
      * Whether a transfer must wait for members that have not attached yet. If this root is alone in its tree although
      * the group has other members, each transfer waits for at most {@code banyan.bulk.lost-patience}. Otherwise
-     * transfers wait only until the wait that {@link #begin} has started is over.
+     * transfers wait only until the deadline that {@link #begin} has set.
      *
      * @param arrived members in the tree of this root
      */
@@ -94,21 +94,16 @@ final class JoiningMembers {
         }
         aloneUntilNanos.remove(id);
         boolean awaited = nowNanos < rootUntilNanos && isAnyMissing(arrived);
-        heldBack |= awaited;
+        hasDelayedTransfer |= awaited;
         return awaited;
     }
 
-    /**
-     * Records that a member has left or that its process has exited. The membership service may list it for another
-     * minute.
-     */
+    /** Records that a member has left or that its process has exited. The membership service may list it for another minute. */
     void exited(NodeId member) {
         lastExited = member;
     }
 
-    /**
-     * Reverts {@link #exited} for a member that has connected again. A connection reset can be mistaken for an exit.
-     */
+    /** Reverts {@link #exited} for a member that has connected again. A connection reset can be mistaken for an exit. */
     void connected(NodeId member) {
         if (member.equals(lastExited)) {
             lastExited = null;
@@ -143,7 +138,7 @@ final class JoiningMembers {
     }
 
     long nextWakeNanos() {
-        long next = heldBack ? rootUntilNanos : TreeProtocol.NEVER;
+        long next = hasDelayedTransfer ? rootUntilNanos : TreeProtocol.NEVER;
         for (long until : aloneUntilNanos.values()) {
             next = Math.min(next, until);
         }
@@ -155,7 +150,7 @@ final class JoiningMembers {
 
     /** Discards the expired waits. Call after all transfers have been checked. */
     void discardExpired(long nowNanos) {
-        heldBack &= nowNanos < rootUntilNanos;
+        hasDelayedTransfer &= nowNanos < rootUntilNanos;
         aloneUntilNanos.values().removeIf(until -> until <= nowNanos);
         namedUntilNanos.values().removeIf(until -> until <= nowNanos);
     }
@@ -164,6 +159,6 @@ final class JoiningMembers {
     void clear() {
         aloneUntilNanos.clear();
         namedUntilNanos.clear();
-        heldBack = false;
+        hasDelayedTransfer = false;
     }
 }

@@ -26,8 +26,8 @@ final class KnownTransfers {
     private static final Quota DOWNLOADS = new Quota(256, "the limit for downloads");
 
     /**
-     * {@link #takeChanged} returns an unfinished transfer at most once in this time per {@link #MEMBERS_PER_PAUSE}
-     * members.
+     * After {@link #takeChanged} has returned an unfinished transfer, it holds that transfer back for this long for
+     * every {@link #MEMBERS_PER_PAUSE} members of the transfer.
      */
     private static final Duration OUTCOME_PAUSE = Duration.ofMillis(10);
 
@@ -43,10 +43,10 @@ final class KnownTransfers {
      * in {@link #forgottenMillis}, because it could make this node refuse all later piped input with a name in the same
      * hash bucket.
      */
-    private static final long READING_MILLIS_MAX = 365_000L * 24 * 60 * 60 * 1000;
+    private static final long TIMESTAMP_MILLIS_MAX = 365_000L * 24 * 60 * 60 * 1000;
 
     /**
-     * A limit on concurrent transfers, with its name for messages. Downloads have their own, so that they cannot crowd
+     * A limit on concurrent transfers, with its name for messages. Downloads have a separate quota, so that they cannot crowd
      * out sends.
      */
     record Quota(int max, String name) {}
@@ -150,9 +150,7 @@ final class KnownTransfers {
         return dirty(newest);
     }
 
-    /**
-     * Whether a download with this key may have been announced since this node joined; false positives are possible.
-     */
+    /** Whether a download with this key may have been announced since this node joined; false positives are possible. */
     boolean mayHaveBeenOffered(String key) {
         return offeredKeys.get(bitOf(key));
     }
@@ -196,7 +194,7 @@ final class KnownTransfers {
 
     /**
      * The reason to reject another transfer; empty if its quota has room. Urgent transfers may always fill a quarter of
-     * it, so that others cannot lock them out.
+     * the quota, so that other transfers cannot lock them out.
      */
     Optional<String> noRoom(TransferHeader header) {
         Quota quota = quotaOf(header);
@@ -244,7 +242,7 @@ final class KnownTransfers {
             EndedTransfer oldest = ended.values().iterator().next();
             ended.remove(oldest.message().id());
             oldest.file()
-                    .filter(header -> header.kind().sentMillis() <= READING_MILLIS_MAX)
+                    .filter(header -> header.kind().sentMillis() <= TIMESTAMP_MILLIS_MAX)
                     .ifPresent(header -> forgottenMillis.merge(
                             bucketOf(header), header.kind().sentMillis(), Math::max));
         }
@@ -260,7 +258,8 @@ final class KnownTransfers {
 
     /**
      * Returns an ended transfer that has the same file name as {@code own}, a recipient in common with it, and a later
-     * timestamp. Members compare a new transfer only with active ones, so they would let {@code own} overwrite that
+     * timestamp. Members compare a new transfer only with active transfers, so without this check they would let {@code
+     * own} overwrite that
      * later file.
      *
      * <p>The result is empty unless {@code own} is piped input. Piped input gets its timestamp when the send command

@@ -4,7 +4,7 @@ import dev.banyan.tree.protocol.TreeProtocol;
 import java.time.Duration;
 
 /**
- * Decides whether this node may grant leases, which only a node without a parent does.
+ * Decides whether this node may grant leases, which requires that it has no parent.
  *
  * <p>A short stall of the root can split the tree, and each part would then grant its own lease for the same content. A
  * part without a majority of the members therefore waits for the split to end. The wait is limited, so that clients
@@ -36,18 +36,14 @@ final class LeaseAuthority {
      */
     private long extendedUntilNanos = Long.MIN_VALUE;
 
-    /**
-     * Creates the authority of a node that waits for {@code timeout}, which is not negative, while it has no majority.
-     */
+    /** Creates the authority of a node that waits for {@code timeout}, which is not negative, while it has no majority. */
     LeaseAuthority(Neighbourhood neighbourhood, MemberTracker roster, Duration timeout) {
         this.neighbourhood = neighbourhood;
         this.roster = roster;
         this.timeoutNanos = timeout.toNanos();
     }
 
-    /**
-     * Records whether this node has a parent and is short of CPU time. Call it after every input of the coordinator.
-     */
+    /** Records whether this node has a parent and is short of CPU time. Call it after every input of the coordinator. */
     void update(long nowNanos) {
         parentlessSinceNanos =
                 neighbourhood.hasParent() ? TreeProtocol.NEVER : Math.min(parentlessSinceNanos, nowNanos);

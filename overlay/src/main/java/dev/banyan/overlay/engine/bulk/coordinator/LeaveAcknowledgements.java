@@ -32,13 +32,13 @@ final class LeaveAcknowledgements {
     private final TreeMap<String, PendingLeave> unanswered = new TreeMap<>();
     private final TreeMap<String, NodeId> arrived = new TreeMap<>();
 
-    void requested(NodeId member, NodeId waiters) {
+    void requested(NodeId member, NodeId waiter) {
         PendingLeave known = unanswered.get(member.name());
         if (known == null || !known.member().equals(member)) {
             known = new PendingLeave(member, new TreeSet<>());
             unanswered.put(member.name(), known);
         }
-        known.waiters().add(waiters);
+        known.waiters().add(waiter);
     }
 
     /** Records that the source has acknowledged the member's result. */
@@ -82,6 +82,7 @@ final class LeaveAcknowledgements {
         return answers;
     }
 
+    /** Returns the member's LEFT entry. */
     static ResultEntry of(NodeId member) {
         return new ResultEntry(member, 0, new MemberState.Left());
     }

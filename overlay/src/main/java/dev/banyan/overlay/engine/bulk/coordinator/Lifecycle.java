@@ -11,10 +11,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Starts, limits and ends transfers on one node. Each change is forwarded to the tree neighbours, and so reaches all
- * members.
- */
+/** Starts, limits and ends transfers on one node. Each change is forwarded to the tree neighbours, and so reaches all members. */
 final class Lifecycle {
     private final Neighbourhood neighbourhood;
     private final CoordinatorSettings settings;
@@ -86,8 +83,8 @@ final class Lifecycle {
     }
 
     /**
-     * Whether the new transfer can spare earlier ones. It can if active transfers of the same name have recipients that
-     * it omits, and its timestamp is later than those of all these transfers.
+     * Whether the new transfer can spare earlier ones. This requires that it omits recipients of some active transfers
+     * of the same name, and that it has a later timestamp than all of those transfers.
      */
     private boolean canSpareEarlier(TransferHeader header) {
         List<TransferHeader> wider = transfers.view().stream()
@@ -152,11 +149,12 @@ final class Lifecycle {
         if (known <= offersMax) {
             return;
         }
-        // The number of oldest transfers that may be withdrawn. It includes all transfers when the quota is exhausted,
+        // The number of oldest transfers that may be withdrawn. This number includes all transfers when the quota is
+        // exhausted,
         // because the oldest ones may all still be running.
-        int front = known - offersMax + Math.max(0, 2 * known - 3 * most / 2);
+        int oldestCount = known - offersMax + Math.max(0, 2 * known - 3 * most / 2);
         for (TransferRecord transfer : transfers.inWithdrawalOrder(quota)) {
-            if (front > 0
+            if (oldestCount > 0
                     && transfers.count(quota) > offersMax
                     && transfer.isOnlyOnOffer()
                     && !transfer.isFinishingWithoutSource(nowNanos)
@@ -166,15 +164,15 @@ final class Lifecycle {
                         "no longer offered to late members: more than " + offersMax + " transfers are active (half of "
                                 + quota.name() + ")");
             }
-            front--;
+            oldestCount--;
         }
     }
 
     /**
      * Withdraws the transfers that a newer transfer of the same name makes obsolete. There are two cases. A finished
      * transfer that is still on offer is withdrawn unless it is spared, because it could reach a late member after the
-     * newer file. A transfer sent by this node is withdrawn if the newer one addresses all its recipients, because they
-     * would now reject it.
+     * newer file. A transfer sent by this node is withdrawn if the newer one addresses all its recipients, because
+     * those recipients would now reject the older file.
      */
     void withdrawFor(TransferHeader newer, boolean sparesEarlier, long nowNanos) {
 
@@ -235,8 +233,8 @@ final class Lifecycle {
         }
         Optional<InlineContent> inlined = content.filter(c -> inline.take(nowNanos, c.length()));
         for (NodeId peer : neighbourhood.peers()) {
-            boolean has = learntFrom.isPresent() && learntFrom.get().equals(peer);
-            transfer.announce(peer, has ? Optional.empty() : inlined);
+            boolean hasContent = learntFrom.isPresent() && learntFrom.get().equals(peer);
+            transfer.announce(peer, hasContent ? Optional.empty() : inlined);
         }
         access.reportOwnRates(nowNanos);
         roster.begun(transfer);
@@ -244,8 +242,8 @@ final class Lifecycle {
     }
 
     /** Joins a shared download, because a client of this node has requested the content. */
-    void take(TransferRecord transfer) {
-        transfer.take();
+    void joinDownload(TransferRecord transfer) {
+        transfer.becomeRecipient();
         startLate(transfer, transfer.header);
         joined(transfer, List.of(neighbourhood.self));
     }
@@ -256,22 +254,19 @@ final class Lifecycle {
      */
     void relay(TransferRecord transfer) {
         if (transfer.header.isOpen()) {
-            take(transfer);
+            joinDownload(transfer);
         } else {
             transfer.takesPart = true;
             startLate(transfer, transfer.header);
         }
     }
 
-    /**
-     * Joins a transfer that is addressed to a selection, because the root has identified this node as one of the
-     * recipients.
-     */
+    /** Joins a transfer that is addressed to a selection, because the root has identified this node as one of the recipients. */
     void select(TransferRecord transfer) {
         if (transfer.header.isOpen()) {
-            take(transfer);
+            joinDownload(transfer);
         } else {
-            transfer.take();
+            transfer.becomeRecipient();
             startLate(transfer, transfer.header.to(transfer.header.recipients().plus(neighbourhood.self.name())));
         }
     }
@@ -324,7 +319,10 @@ final class Lifecycle {
         }
     }
 
-    /** Leaves a download whose content this node has evicted or failed to store. The source withdraws the offer. */
+    /**
+     * Leaves a download whose content this node has evicted or failed to store. If this node is the source, it
+     * withdraws the offer instead.
+     */
     void release(TransferRecord transfer) {
         if (transfer.isSource) {
             withdraw(transfer, "evicted from the cache of its source");
@@ -338,11 +336,12 @@ final class Lifecycle {
 
     /** Records members that have left a shared download, and notifies the root. */
     void left(TransferRecord transfer, List<NodeId> recipients) {
-        List<NodeId> added = recipients.stream().filter(transfer.joined::remove).toList();
-        added.forEach(member -> roster.holders.remove(transfer, member));
-        if (!added.isEmpty()) {
+        List<NodeId> removed =
+                recipients.stream().filter(transfer.joined::remove).toList();
+        removed.forEach(member -> roster.holders.remove(transfer, member));
+        if (!removed.isEmpty()) {
             transfer.schedule.rosterChanged();
-            neighbourhood.sendToParent(new TransferMessage.RecipientsLeft(transfer.header.id(), added));
+            neighbourhood.sendToParent(new TransferMessage.RecipientsLeft(transfer.header.id(), removed));
         }
     }
 

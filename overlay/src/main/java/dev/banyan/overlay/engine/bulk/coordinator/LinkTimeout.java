@@ -19,10 +19,7 @@ import java.util.function.Predicate;
  * at the source, because a recipient cannot distinguish a source behind a firewall from a paused one.
  */
 final class LinkTimeout {
-    /**
-     * The timeout is long enough for several connection attempts, and for the replacement of a tree root that has
-     * failed.
-     */
+    /** The timeout is long enough for several connection attempts, and for the replacement of a tree root that has failed. */
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     /**
@@ -80,8 +77,9 @@ final class LinkTimeout {
 
     /**
      * Restarts the expired timeout, and returns the failures to record. If there is evidence that one recipient is cut
-     * off (cannot connect to a sender), all recipients that are receiving and still lack bytes fail, because they may
-     * depend on it as a relay. Otherwise the list is empty. A later report from a recipient supersedes its failure.
+     * off (cannot connect to a sender), every recipient that is receiving and still lacks bytes is marked as failed,
+     * because the cut-off recipient may be its relay. Otherwise the list is empty. A later report from a recipient
+     * supersedes its failure.
      *
      * @param wentInline whether the transfer's announcement carried the content, so that the source needs no link
      * @param undialable the members that the source has failed to dial
@@ -92,8 +90,7 @@ final class LinkTimeout {
                 .filter(entry -> entry.state() instanceof MemberState.Receiving at && at.verifiedBytes() < fileBytes)
                 .toList();
         // Relays that are not recipients do not report that they are cut off. A transfer that has never had a link or
-        // any progress therefore also counts as evidence, unless its announcement
-        // carried the content.
+        // any progress therefore also counts as evidence, unless its announcement carried the content.
         boolean neverStarted = !wasLinked
                 && outcome.verifiedCount() == 0
                 && outcome.unverified().stream()

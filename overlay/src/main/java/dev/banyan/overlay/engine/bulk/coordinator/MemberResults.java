@@ -33,7 +33,7 @@ final class MemberResults {
     private final NodeId source;
     private final int membersMax;
     private long returnedKeepNanos;
-    private long unnamedKeepNanos;
+    private long unlistedKeepNanos;
     private final TreeMap<String, Known> members = new TreeMap<>();
     /**
      * For each member that reports although it was evicted from the roster or has no roster entry: the time until which
@@ -70,7 +70,7 @@ final class MemberResults {
             this.node = node;
         }
 
-        boolean take(ResultEntry entry) {
+        boolean merge(ResultEntry entry) {
             ResultEntry before = entry.ownReport() ? report : rosterEntry;
             if (before != null && !entry.supersedes(before) && !LinkTimeout.isRecovery(entry, before)) {
                 return false;
@@ -107,14 +107,14 @@ final class MemberResults {
             if (own == null || (!prefersReport && !own.supersedes(listed))) {
                 return listed;
             }
-            boolean endsUnheard =
+            boolean departedBeforeHookResult =
                     !prefersReport && listed.state().isFinal() && !own.state().isSettled();
-            return endsUnheard ? withoutItsHook(own, listed.state()) : own;
+            return departedBeforeHookResult ? withHookFailed(own, listed.state()) : own;
         }
     }
 
     /** Returns the result of a member that has the file, but departed before it reported the outcome of its hook. */
-    private static ResultEntry withoutItsHook(ResultEntry own, MemberState departure) {
+    private static ResultEntry withHookFailed(ResultEntry own, MemberState departure) {
         String why = (departure instanceof MemberState.Left
                         ? "the member left the group"
                         : "the member failed or became unreachable")
@@ -131,19 +131,19 @@ final class MemberResults {
      * Creates an empty table.
      *
      * @param returnedKeepNanos how long a report that arrives after the member's eviction determines its state
-     * @param unnamedKeepNanos the same for the report of a member without a roster entry; 0 for no limit
+     * @param unlistedKeepNanos the same for the report of a member without a roster entry; 0 for no limit
      */
-    MemberResults(NodeId source, int membersMax, long returnedKeepNanos, long unnamedKeepNanos) {
+    MemberResults(NodeId source, int membersMax, long returnedKeepNanos, long unlistedKeepNanos) {
         this.source = source;
         this.membersMax = membersMax;
         this.returnedKeepNanos = returnedKeepNanos;
-        this.unnamedKeepNanos = unnamedKeepNanos;
+        this.unlistedKeepNanos = unlistedKeepNanos;
     }
 
     /** Extends the time for which a report determines a member's state, because members now report less often. */
     void extendKeep(long nanos) {
         returnedKeepNanos += nanos;
-        unnamedKeepNanos += unnamedKeepNanos > 0 ? nanos : 0;
+        unlistedKeepNanos += unlistedKeepNanos > 0 ? nanos : 0;
     }
 
     /** Merges an entry, and returns whether it changed the known state. */
@@ -168,23 +168,23 @@ final class MemberResults {
             members.put(name, known);
             reportedUntil.remove(name);
         }
-        if (!known.take(entry)) {
+        if (!known.merge(entry)) {
             return false;
         }
         known.receivedNanos = nowNanos;
-        long keepNanos = known.isEvicted() ? returnedKeepNanos : known.rosterEntry == null ? unnamedKeepNanos : 0;
+        long keepNanos = known.isEvicted() ? returnedKeepNanos : known.rosterEntry == null ? unlistedKeepNanos : 0;
         if (!entry.ownReport()) {
             reportedUntil.remove(name);
         } else if (!entry.state().isSettled() && keepNanos > 0) {
-            countByReports(name, nowNanos + keepNanos);
+            trustReportUntil(name, nowNanos + keepNanos);
         }
-        count(name, known);
+        updateOpenCount(name, known);
         unsent.add(name);
         settledUnsent |= !known.open;
         return true;
     }
 
-    private void count(String name, Known known) {
+    private void updateOpenCount(String name, Known known) {
         boolean isOpen = !effectiveEntry(name, known).state().isSettled();
         if (isOpen != known.open) {
             known.open = isOpen;
@@ -194,7 +194,7 @@ final class MemberResults {
 
     private ResultEntry effectiveEntry(String name, Known known) {
         MemberState defaultState =
-                rosterCovered && unnamedKeepNanos > 0 ? new MemberState.Gone() : new MemberState.Waiting();
+                rosterCovered && unlistedKeepNanos > 0 ? new MemberState.Gone() : new MemberState.Waiting();
         return known.effectiveEntry(reportedUntil.containsKey(name), defaultState);
     }
 
@@ -210,7 +210,7 @@ final class MemberResults {
         return nextExpiryNanos;
     }
 
-    /** Treats members as gone that are not in the roster and have stopped reporting. Returns whether there were any. */
+    /** Marks as gone the members that are not in the roster and have stopped reporting. Returns whether there were any. */
     boolean expire(long nowNanos) {
         if (nowNanos < nextExpiryNanos) {
             return false;
@@ -225,7 +225,7 @@ final class MemberResults {
         for (String name : expired) {
             Known known = members.get(name);
             if (known != null) {
-                count(name, known);
+                updateOpenCount(name, known);
             }
         }
         return !expired.isEmpty();
@@ -242,30 +242,29 @@ final class MemberResults {
             boolean hasLeft = known.rosterEntry != null && known.rosterEntry.state() instanceof MemberState.Left;
             boolean isUnderWay = known.report != null && !known.report.state().isFinal();
             if (!known.open && isUnderWay && !hasLeft) {
-                countByReports(name, nowNanos + returnedKeepNanos);
-                count(name, known);
+                trustReportUntil(name, nowNanos + returnedKeepNanos);
+                updateOpenCount(name, known);
             }
         });
     }
 
-    private void countByReports(String name, long untilNanos) {
+    private void trustReportUntil(String name, long untilNanos) {
         reportedUntil.put(name, untilNanos);
         nextExpiryNanos = Math.min(nextExpiryNanos, untilNanos);
     }
 
-    /**
-     * Records that the table has an entry for every recipient in the roster. Returns false if that was already known.
-     */
+    /** Records that the table has an entry for every recipient in the roster. Returns false if that was already known. */
     boolean coverRoster() {
         if (rosterCovered) {
             return false;
         }
         rosterCovered = true;
         coverageUnsent = true;
-        members.forEach(this::count);
+        members.forEach(this::updateOpenCount);
         return true;
     }
 
+    /** Returns the members without a settled result. */
     List<NodeId> open() {
         return members.values().stream()
                 .filter(known -> known.open)

@@ -49,7 +49,7 @@ final class MemberTracker {
     /** An immutable copy of {@link #members} for planning; created on demand. */
     private @Nullable SortedMap<NodeId, RosterMember> snapshot;
     /** Whether {@link #members} includes all members that the tree knew when this node became its root. */
-    private boolean whole;
+    private boolean rosterLoaded;
     /** When a member last reattached to this root on another path. */
     private long repairedNanos = Long.MIN_VALUE;
 
@@ -64,14 +64,14 @@ final class MemberTracker {
 
     /** Whether this node is the root and has finished loading the roster. */
     boolean isWhole() {
-        return whole;
+        return rosterLoaded;
     }
 
     /** Returns a snapshot of the roster; null if this node is not the root or is still loading the roster. */
     @Nullable
     SortedMap<NodeId, RosterMember> members() {
         NavigableMap<NodeId, RosterMember> all = members;
-        if (all != null && whole && snapshot == null) {
+        if (all != null && rosterLoaded && snapshot == null) {
             snapshot = Collections.unmodifiableSortedMap(new TreeMap<>(all));
         }
         return snapshot;
@@ -159,12 +159,11 @@ final class MemberTracker {
     }
 
     /**
-     * Whether this node is the root and has loaded the roster, and the member is not in it, because it has left or
-     * died.
+     * Whether this node is the root and has loaded the roster, and the member is absent from the roster (it has left or died).
      */
     boolean isEvicted(NodeId member) {
         NavigableMap<NodeId, RosterMember> all = members;
-        return all != null && whole && !all.containsKey(member);
+        return all != null && rosterLoaded && !all.containsKey(member);
     }
 
     /** Whether this node is a root whose tree has a majority of the group; see {@link JoiningMembers#isMajority}. */
@@ -209,10 +208,10 @@ final class MemberTracker {
         }
         work.forEach(attached, member -> addMember(member, all));
         if (known == null) {
-            transfers.all().forEach(transfer -> missOthersThan(all, transfer));
+            transfers.all().forEach(transfer -> startTimeoutsForAbsent(all, transfer));
         }
         work.then(() -> {
-            whole = true;
+            rosterLoaded = true;
             changed(all);
         });
     }
@@ -246,7 +245,7 @@ final class MemberTracker {
      * Starts the disconnection timeout for the transfer's unfinished members that are not in this new root's roster.
      * They were lost with the previous root, so no other node would report them as gone.
      */
-    private void missOthersThan(NavigableMap<NodeId, RosterMember> all, TransferRecord transfer) {
+    private void startTimeoutsForAbsent(NavigableMap<NodeId, RosterMember> all, TransferRecord transfer) {
         work.forEach(() -> transfer.results.open().iterator(), member -> {
             if (!all.containsKey(member)) {
                 lost.lost(member, nowNanos);
@@ -256,7 +255,7 @@ final class MemberTracker {
 
     /**
      * Handles a source's query about members that have stopped reporting, by starting a timeout for those that are not
-     * in the roster. They may have been lost with the previous root, in which case no other node would report them as
+     * in the roster. Those members may have been lost with the previous root, in which case no other node would report them as
      * gone.
      *
      * @return whether this node is the root, and so has handled the query
@@ -313,7 +312,7 @@ final class MemberTracker {
             work.then(() -> changed(all));
         }
         work.runTurn(1 + transfers.view().size()); // The cost of one action: it updates the roster and each transfer.
-        if (whole && arrivals.nextWakeNanos() <= nowNanos) {
+        if (rosterLoaded && arrivals.nextWakeNanos() <= nowNanos) {
             transfers.all().forEach(transfer -> cover(transfer, all));
             arrivals.discardExpired(nowNanos);
         }
@@ -327,7 +326,7 @@ final class MemberTracker {
     void group(List<NodeId> group) {
         arrivals.group(group);
         NavigableMap<NodeId, RosterMember> all = members;
-        if (all != null && whole) {
+        if (all != null && rosterLoaded) {
             work.then(() -> transfers.all().forEach(transfer -> cover(transfer, all)));
         }
     }
@@ -400,7 +399,7 @@ final class MemberTracker {
     void lose() {
         members = null;
         snapshot = null;
-        whole = false;
+        rosterLoaded = false;
         work.clear();
         lost.clear();
         arrivals.clear();

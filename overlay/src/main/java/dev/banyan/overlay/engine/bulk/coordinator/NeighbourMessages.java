@@ -40,16 +40,16 @@ final class NeighbourMessages {
     void read(NodeId from, TransferMessage message, long nowNanos) {
         LinkRole role = neighbourhood.role(from);
         if (role != null) {
-            message.accept(new Reading(from, role, nowNanos));
+            message.accept(new Dispatcher(from, role, nowNanos));
         }
     }
 
-    private final class Reading implements TransferMessage.Visitor {
+    private final class Dispatcher implements TransferMessage.Visitor {
         private final NodeId from;
         private final LinkRole role;
         private final long nowNanos;
 
-        Reading(NodeId from, LinkRole role, long nowNanos) {
+        Dispatcher(NodeId from, LinkRole role, long nowNanos) {
             this.from = from;
             this.role = role;
             this.nowNanos = nowNanos;

@@ -57,7 +57,7 @@ final class Neighbourhood {
         return roles.containsValue(LinkRole.PARENT);
     }
 
-    /** Sends the message to all neighbours except {@code sender}, from which it came. */
+    /** Sends the message to all neighbours except {@code sender}, from which the message came. */
     void flood(TransferMessage message, @Nullable NodeId sender) {
         for (NodeId peer : roles.keySet()) {
             if (!peer.equals(sender)) {
@@ -66,9 +66,7 @@ final class Neighbourhood {
         }
     }
 
-    /**
-     * Sends the message to this node's parent, if any. A node that changes parents briefly has two, and sends to both.
-     */
+    /** Sends the message to this node's parent, if any. A node that changes parents briefly has two, and sends to both. */
     void sendToParent(TransferMessage message) {
         roles.forEach((peer, role) -> {
             if (role == LinkRole.PARENT) {

@@ -14,9 +14,10 @@ import java.util.function.Predicate;
 /**
  * Monitors, on the root, the recipients of a transfer whose source is no longer in the group. The transfer continues
  * while the recipients make progress by relaying chunks to each other. They may stall because the source was their only
- * connection to each other. The root then plans from a stand-in, which is normally the recipient with the most bytes.
+ * connection to each other. The root then makes a plan whose source is a stand-in, which is normally the recipient with
+ * the most bytes.
  *
- * <p>A supply is ended instead if it stays stalled, so that another holder of the version can start a new one.
+ * <p>A supply is ended instead if it stays stalled, so that another holder of the version can start a new supply.
  */
 final class OrphanWatch {
     /**
@@ -109,7 +110,7 @@ final class OrphanWatch {
     /**
      * Chooses the stand-in: a member with the whole file, else the current stand-in, else the member with the most
      * bytes. The current stand-in is kept where possible, because a change loses the chunks in flight. A member with
-     * the whole file takes precedence because it opens no connections itself, so the others reach it only if the plan
+     * the whole file takes precedence because it opens no connections itself, so the other members connect to it only if the plan
      * makes it the source.
      */
     private Optional<NodeId> choose(SortedMap<NodeId, Long> held, Predicate<NodeId> canRelay) {

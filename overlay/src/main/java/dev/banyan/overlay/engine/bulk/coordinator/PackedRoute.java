@@ -16,7 +16,7 @@ import java.util.stream.Stream;
  *
  * @param seated whether the plan includes the member
  * @param recipient whether the member belongs to the transfer's selection; false in any other transfer
- * @param candidates for each stripe, the parent that sends it to the member, followed by the peers that replace that
+ * @param candidates for each stripe, the parent that sends that stripe to the member, followed by the peers that replace that
  *     parent if it is lost
  * @param children some of the member's children. Most are omitted, because a child normally dials its parent; {@link
  *     Route#children} states which are listed

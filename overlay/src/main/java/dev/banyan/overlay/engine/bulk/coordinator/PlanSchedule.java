@@ -40,7 +40,7 @@ final class PlanSchedule {
     private static final int STARVED_INTERVALS = 6;
 
     private final StripePlanner planner;
-    private final long leastIntervalNanos;
+    private final long configuredIntervalNanos;
     private long intervalNanos;
     private boolean rosterChanged = true;
     private boolean ratesChanged;
@@ -48,19 +48,19 @@ final class PlanSchedule {
 
     private long checkedNanos = NEVER_YET;
     private long plannedNanos = NEVER_YET;
-    private long gatheredNanos = NEVER_YET;
+    private long dialReportsAwaitedUntilNanos = NEVER_YET;
 
     /**
      * When the next check is due, if the last job needed a new plan but deferred it until
      * {@link PlanJob#deferralIntervals} intervals after the previous plan.
      */
-    private long neededNanos = TreeProtocol.NEVER;
+    private long deferredUntilNanos = TreeProtocol.NEVER;
 
-    private @Nullable PlanJob underWay;
+    private @Nullable PlanJob runningJob;
 
     PlanSchedule(StripePlanner planner, long intervalNanos) {
         this.planner = planner;
-        this.leastIntervalNanos = intervalNanos;
+        this.configuredIntervalNanos = intervalNanos;
         this.intervalNanos = intervalNanos;
     }
 
@@ -79,12 +79,13 @@ final class PlanSchedule {
     }
 
     /**
-     * Like {@link #rosterChanged}, but first waits for half the configured interval. The dials of one plan time out
-     * together, and a plan for only the first report would contain connections that the others rule out.
+     * Like {@link #rosterChanged}, but first waits for half the configured interval. The failing dials of one plan time
+     * out at about the same time, so more reports usually follow. A plan made after the first report would use
+     * connections that the later reports rule out.
      */
     void dialsChanged(long nowNanos) {
         if (!rosterChanged) {
-            gatheredNanos = nowNanos + leastIntervalNanos / 2;
+            dialReportsAwaitedUntilNanos = nowNanos + configuredIntervalNanos / 2;
         }
         rosterChanged = true;
     }
@@ -93,22 +94,22 @@ final class PlanSchedule {
         ratesChanged = true;
     }
 
-    /** Passes the reachability to the planner. Call only right before {@link #begin}, when no job uses the planner. */
+    /** Tells the planner which members can connect. Call only right before {@link #begin}, when no job uses the planner. */
     void reachability(PairReachability known) {
         planner.reachability(known);
     }
 
     long nextWakeNanos() {
-        if (underWay != null) {
+        if (runningJob != null) {
             return TreeProtocol.NEVER;
         }
         long roster =
                 Math.max(after(plannedNanos, intervalNanos), after(checkedNanos, intervalNanos / CHECKS_PER_INTERVAL));
         long rates = after(checkedNanos, intervalNanos);
         long next = Math.min(
-                rosterChanged ? Math.max(roster, gatheredNanos) : TreeProtocol.NEVER,
+                rosterChanged ? Math.max(roster, dialReportsAwaitedUntilNanos) : TreeProtocol.NEVER,
                 ratesChanged ? rates : TreeProtocol.NEVER);
-        return Math.min(next, neededNanos);
+        return Math.min(next, deferredUntilNanos);
     }
 
     private static long after(long nanos, long interval) {
@@ -122,7 +123,7 @@ final class PlanSchedule {
      */
     PlanJob begin(SortedMap<NodeId, RosterMember> roster, StripePlan.Version version, boolean starved, long nowNanos) {
 
-        intervalNanos = leastIntervalNanos
+        intervalNanos = configuredIntervalNanos
                 * Math.max(1, Math.min(INTERVALS_MAX, roster.size() / MEMBERS_PER_INTERVAL))
                 * (starved ? STARVED_INTERVALS : 1);
 
@@ -132,22 +133,22 @@ final class PlanSchedule {
             job.force();
             replaced = false;
         }
-        underWay = job;
+        runningJob = job;
         checkedNanos = nowNanos;
         rosterChanged = false;
         ratesChanged = false;
-        neededNanos = TreeProtocol.NEVER;
+        deferredUntilNanos = TreeProtocol.NEVER;
         return job;
     }
 
     /** Ends a planning job, and returns whether it was the current one. */
     boolean made(PlanJob job) {
-        if (job != underWay) {
+        if (job != runningJob) {
             return false;
         }
-        underWay = null;
+        runningJob = null;
         if (job.deferralIntervals() > 0) {
-            neededNanos = plannedNanos + job.deferralIntervals() * intervalNanos;
+            deferredUntilNanos = plannedNanos + job.deferralIntervals() * intervalNanos;
         }
         plannedNanos = job.plan().isPresent() ? checkedNanos : plannedNanos;
 

@@ -22,8 +22,8 @@ import java.util.function.Consumer;
  * follows the newest plan. A plan is only a hint: if a part is lost or invalid, the previous plan, if any, stays in
  * force.
  *
- * <p>Each member instead receives only its route if the plan is large and all members support
- * {@link RouteDistribution}, or if the transfer is addressed to a selection.
+ * <p>In two cases, each member receives only its own route instead of the whole plan: if the plan is large and all
+ * members support {@link RouteDistribution}, and if the transfer is addressed to a selection.
  */
 final class Planning {
     /** A plan with more seats than this, about 4 KiB, is divided into routes if all members support them. */
@@ -121,10 +121,7 @@ final class Planning {
         }
     }
 
-    /**
-     * Sends each neighbour one part per turn of the event loop, because sending a large plan at once would block the
-     * loop.
-     */
+    /** Sends each neighbour one part per turn of the event loop, because sending a large plan at once would block the loop. */
     private void sendParts(TransferRecord transfer) {
         StripePlan plan = transfer.plan;
         if (plan == null || transfer.unsentPlanSeats.isEmpty()) {
@@ -154,7 +151,7 @@ final class Planning {
                 plan.seats().subList(first, end));
     }
 
-    /** Handles a part of a plan. Returns the reason if the part is invalid; an outdated part is valid. */
+    /** Handles a part of a plan. Returns the reason if the part is invalid; an outdated part is ignored, and is not an error. */
     Optional<String> received(TransferRecord transfer, NodeId from, TransferMessage.Plan message, long nowNanos) {
         Optional<String> fault = validate(message);
         if (fault.isPresent()) {

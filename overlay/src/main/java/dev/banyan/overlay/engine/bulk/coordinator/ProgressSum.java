@@ -32,8 +32,8 @@ final class ProgressSum {
      * Creates a sum of zero.
      *
      * @param ownInterval the minimum time between sending two sums if only this node has made progress
-     * @param relayInterval the minimum time between sending two sums if a neighbour has sent a new sum; it adds to the
-     *     delay at every hop
+     * @param relayInterval the minimum time between sending two sums if a neighbour has sent a new sum; each hop can
+     *     add this much delay
      */
     ProgressSum(Duration ownInterval, Duration relayInterval) {
         this.ownIntervalNanos = ownInterval.toNanos();

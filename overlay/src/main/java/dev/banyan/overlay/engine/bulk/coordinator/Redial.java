@@ -17,8 +17,8 @@ final class Redial {
 
     private State state = State.DOWN;
     /**
-     * The current backoff delay, which grows with each failure. It is reset to 0 when a link closes that has been open
-     * for at least the maximum delay.
+     * The current backoff delay, which grows with each failure. It is reset to 0 when the link closes after having been
+     * open for at least the maximum delay.
      */
     private long delayNanos;
 
@@ -43,7 +43,7 @@ final class Redial {
     }
 
     /** Reverts {@link #done}, because the link is needed again. */
-    void undone() {
+    void resume() {
         if (state == State.DONE) {
             state = State.DOWN;
         }
@@ -64,9 +64,9 @@ final class Redial {
         if (state == State.DOWN || state == State.DONE) {
             return;
         }
-        boolean held = state == State.UP && nowNanos - upNanos >= backoff.maxNanos();
-        delayNanos = held ? 0 : backoff.nextNanos(delayNanos);
+        boolean wasStable = state == State.UP && nowNanos - upNanos >= backoff.maxNanos();
+        delayNanos = wasStable ? 0 : backoff.nextNanos(delayNanos);
         state = State.DOWN;
-        dueNanos = nowNanos + (held ? backoff.firstNanos() : delayNanos);
+        dueNanos = nowNanos + (wasStable ? backoff.firstNanos() : delayNanos);
     }
 }

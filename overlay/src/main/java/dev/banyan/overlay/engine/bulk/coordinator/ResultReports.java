@@ -32,7 +32,7 @@ final class ResultReports {
 
     /**
      * In a transfer whose progress is summed, members space their own reports so that the source receives about this
-     * many per progress interval.
+     * many reports per progress interval.
      */
     private static final int REPORTS_PER_INTERVAL = 200;
 
@@ -40,17 +40,16 @@ final class ResultReports {
 
     /**
      * Settled results are batched for this long per member whose results pass through this node, and for at most the
-     * result interval. The source waits for the last of them, and a small group causes few messages anyway.
+     * result interval. Small groups get a short delay, because the source is waiting for these results, and there are
+     * few messages to save.
      */
     private static final long SETTLED_NANOS_PER_MEMBER = 1_000_000;
 
     private final NodeId self;
     private final ProgressSum sum;
 
-    /**
-     * The time that members add to the progress interval between their own reports; positive once progress is summed.
-     */
-    private long extraNanos;
+    /** The time that members add to the progress interval between their own reports; positive once progress is summed. */
+    private long extraReportDelayNanos;
 
     private final TransferHeader header;
     private final boolean isSource;
@@ -82,7 +81,7 @@ final class ResultReports {
     private long silenceDueNanos = Long.MIN_VALUE;
 
     /** At the source: whether it is still reading the content from a pipe or an origin server. */
-    private boolean grows;
+    private boolean isReadingContent;
 
     /** At the source: the recently joined members that it still waits for; otherwise null. */
     private @Nullable ExpectedMembers expected;
@@ -95,7 +94,7 @@ final class ResultReports {
         this.header = header;
         this.isSource = header.source().equals(self);
         this.takesPart = header.involves(self);
-        this.grows = isSource && !header.kind().isCompleteAtStart();
+        this.isReadingContent = isSource && !header.kind().isCompleteAtStart();
         this.ownUnreported = takesPart;
         this.settings = settings;
         this.changed = changed;
@@ -108,7 +107,7 @@ final class ResultReports {
     }
 
     /** Makes this node a recipient after the transfer has begun. */
-    void take() {
+    void becomeRecipient() {
         takesPart = true;
         ownUnreported = true;
         fileLost = false;
@@ -146,9 +145,9 @@ final class ResultReports {
     void sumProgress(int members) {
         int intervals = Math.min(INTERVALS_PER_REPORT_MAX, members / REPORTS_PER_INTERVAL);
         long wanted = (intervals - 1) * settings.progressInterval().toNanos();
-        if (wanted > extraNanos) {
-            results.extendKeep(wanted - extraNanos);
-            extraNanos = wanted;
+        if (wanted > extraReportDelayNanos) {
+            results.extendKeep(wanted - extraReportDelayNanos);
+            extraReportDelayNanos = wanted;
         }
     }
 
@@ -158,19 +157,19 @@ final class ResultReports {
      */
     void sumReceived(NodeId from, long verifiedBytes) {
         sum.received(from, verifiedBytes);
-        noteAtSource(!isComplete());
+        notifyIfChanged(!isComplete());
     }
 
     void sendDueSum(Optional<NodeId> towardsSource, long nowNanos, ObjLongConsumer<NodeId> send) {
-        if (extraNanos > 0) {
+        if (extraReportDelayNanos > 0) {
             sum.sendDue(towardsSource, nowNanos, send);
         }
     }
 
     /** At the source: records that it now has the whole content. */
-    void grown(long nowNanos) {
-        if (grows) {
-            grows = false;
+    void contentComplete(long nowNanos) {
+        if (isReadingContent) {
+            isReadingContent = false;
             results.awaitReturned(nowNanos);
             changed.run();
         }
@@ -194,7 +193,7 @@ final class ResultReports {
     }
 
     long reportDelayNanos() {
-        return extraNanos;
+        return extraReportDelayNanos;
     }
 
     /**
@@ -203,12 +202,12 @@ final class ResultReports {
      * members.
      */
     boolean isComplete() {
-        return sourceFailure.isPresent() || (!grows && expected == null && results.isComplete());
+        return sourceFailure.isPresent() || (!isReadingContent && expected == null && results.isComplete());
     }
 
-    /** At the source: whether it has all of the file, and results are outstanding. */
+    /** At the source: whether this node has the whole file and is waiting only for results. */
     boolean awaitsOnlyMembers() {
-        return !grows && !isComplete();
+        return !isReadingContent && !isComplete();
     }
 
     /** Whether the member is a recipient that has reported no final state. */
@@ -242,7 +241,7 @@ final class ResultReports {
     }
 
     void merge(ResultEntry entry, long nowNanos) {
-        noteAtSource(results.merge(entry, nowNanos));
+        notifyIfChanged(results.merge(entry, nowNanos));
     }
 
     /**
@@ -250,7 +249,7 @@ final class ResultReports {
      * request that the source acknowledge its result, or the source's acknowledgement; see {@link
      * LeaveAcknowledgements}.
      *
-     * @param towardsSource whether that neighbour is on the path to the source; only such a neighbour sends
+     * @param towardsSource whether the sending neighbour is on the path to the source; only such a neighbour sends
      *     acknowledgements
      */
     void received(NodeId from, boolean towardsSource, List<ResultEntry> entries, long nowNanos) {
@@ -301,7 +300,7 @@ final class ResultReports {
     }
 
     void coverRoster() {
-        noteAtSource(results.coverRoster());
+        notifyIfChanged(results.coverRoster());
     }
 
     /**
@@ -319,9 +318,9 @@ final class ResultReports {
     void expire(long nowNanos) {
         if (expected != null && expected.settle(results, nowNanos)) {
             expected = null;
-            noteAtSource(isComplete());
+            notifyIfChanged(isComplete());
         }
-        noteAtSource(results.expire(nowNanos));
+        notifyIfChanged(results.expire(nowNanos));
     }
 
     /**
@@ -332,7 +331,7 @@ final class ResultReports {
         if (!isSource || isComplete() || nowNanos < silenceDueNanos) {
             return List.of();
         }
-        long timeoutNanos = Math.max(SILENCE_NANOS_MIN, settings.lostPatience().toNanos()) + extraNanos;
+        long timeoutNanos = Math.max(SILENCE_NANOS_MIN, settings.lostPatience().toNanos()) + extraReportDelayNanos;
         List<NodeId> silent = results.takeSilent(nowNanos, timeoutNanos, settings.resultsPerMessage());
         boolean mayBeMore = silent.size() == settings.resultsPerMessage();
         silenceDueNanos = nowNanos + (mayBeMore ? settings.resultInterval().toNanos() : SILENCE_NANOS_MIN);
@@ -347,7 +346,7 @@ final class ResultReports {
         return results.knows(member);
     }
 
-    private void noteAtSource(boolean hasChanged) {
+    private void notifyIfChanged(boolean hasChanged) {
         if (hasChanged && isSource) {
             changed.run();
         }
@@ -404,7 +403,7 @@ final class ResultReports {
             return TreeProtocol.NEVER;
         }
         boolean atOnce = own.isFinal() || reportedNanos == Long.MIN_VALUE;
-        return atOnce ? nowNanos : reportedNanos + settings.progressInterval().toNanos() + extraNanos;
+        return atOnce ? nowNanos : reportedNanos + settings.progressInterval().toNanos() + extraReportDelayNanos;
     }
 
     private long sendDueNanos(long nowNanos) {
@@ -423,7 +422,7 @@ final class ResultReports {
         long wake = Math.min(results.nextExpiryNanos(), ownDueNanos(nowNanos));
         wake = expected == null ? wake : Math.min(wake, expected.untilNanos);
         wake = isSource && !isComplete() ? Math.min(wake, silenceDueNanos) : wake;
-        wake = extraNanos > 0 ? Math.min(wake, Math.max(nowNanos, sum.nextWakeNanos(towardsSource))) : wake;
+        wake = extraReportDelayNanos > 0 ? Math.min(wake, Math.max(nowNanos, sum.nextWakeNanos(towardsSource))) : wake;
         boolean waiting = towardsSource.isPresent() && results.hasUnsent();
         return waiting ? Math.min(wake, sendDueNanos(nowNanos)) : wake;
     }

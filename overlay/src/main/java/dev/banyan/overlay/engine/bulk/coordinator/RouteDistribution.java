@@ -28,8 +28,9 @@ final class RouteDistribution {
     private static final int ROUTES_PER_TURN = 32;
 
     /**
-     * The time that a member waits for its route before it asks the root. This time is added once more for every {@link
-     * #SEATS_PER_TIMEOUT} members of the plan. A member that learns of a plan only from a new neighbour asks at once.
+     * The time that a member waits for its route before it asks the root. The wait grows by the same amount for every
+     * {@link #SEATS_PER_TIMEOUT} members of the plan. A member that learns of a plan only from a new neighbour asks at
+     * once.
      */
     private static final Duration ROUTE_TIMEOUT = Duration.ofSeconds(3);
 
@@ -164,17 +165,17 @@ final class RouteDistribution {
     }
 
     /**
-     * Follows this node's route, and forwards each other route to the child whose subtree contains its member. A route
+     * Follows this node's route, and forwards each other route to the child whose subtree contains that route's member. A route
      * is dropped if its member is no longer below this node.
      */
-    private void deliver(TransferRecord transfer, Routes of, List<Route> routes, long nowNanos) {
+    private void deliver(TransferRecord transfer, Routes summary, List<Route> routes, long nowNanos) {
         if (routes.isEmpty()) {
             return;
         }
         Map<NodeId, List<Route>> byChild = new LinkedHashMap<>();
         for (Route route : routes) {
             if (route.node().equals(neighbourhood.self)) {
-                follow(transfer, of.version(), route, nowNanos);
+                follow(transfer, summary.version(), route, nowNanos);
             } else {
                 group.childTowards(route.node())
                         .filter(child -> neighbourhood.role(child) == LinkRole.CHILD)
@@ -182,7 +183,7 @@ final class RouteDistribution {
                                 .add(route));
             }
         }
-        byChild.forEach((child, below) -> send(child, of, below));
+        byChild.forEach((child, below) -> send(child, summary, below));
     }
 
     private void follow(TransferRecord transfer, StripePlan.Version version, Route route, long nowNanos) {
@@ -196,7 +197,7 @@ final class RouteDistribution {
         }
     }
 
-    private void send(NodeId child, Routes of, List<Route> routes) {
+    private void send(NodeId child, Routes summary, List<Route> routes) {
         Map<Routing.Peer, Integer> indices = new LinkedHashMap<>();
         List<PackedRoute> packed = new ArrayList<>();
         for (int i = 0; i < routes.size(); i++) {
@@ -204,7 +205,8 @@ final class RouteDistribution {
             // The limit of a message is configured in result entries. Each peer and each route counts as two, because a
             // peer is larger than an entry, and because the limit is checked only after a whole route has been added.
             if (i == routes.size() - 1 || 2 * (indices.size() + packed.size()) >= settings.resultsPerMessage()) {
-                neighbourhood.send(child, withRoutes(of, of.distributing(), List.copyOf(indices.keySet()), packed));
+                neighbourhood.send(
+                        child, withRoutes(summary, summary.distributing(), List.copyOf(indices.keySet()), packed));
                 indices.clear();
                 packed.clear();
             }

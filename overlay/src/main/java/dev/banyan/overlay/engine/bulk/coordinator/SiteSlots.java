@@ -16,7 +16,7 @@ import java.util.function.Consumer;
  * arrive, for example because the root has failed. The member then books its own slots at a fraction of the limit.
  */
 final class SiteSlots {
-    /** The timeout of a request, and the interval at which an unresponsive root is tried again. */
+    /** The timeout of a slot request. Also the interval at which an unresponsive root is tried again. */
     private static final long TIMEOUT_NANOS = 2_000_000_000L;
 
     /**
@@ -25,10 +25,7 @@ final class SiteSlots {
      */
     private static final int FALLBACK_DIVISOR = 4;
 
-    /**
-     * A new root books no slot that starts within this time, because slots granted by its predecessor may still be in
-     * use.
-     */
+    /** A new root books no slot that starts within this time, because slots granted by its predecessor may still be in use. */
     private static final long HANDOVER_NANOS = 1_000_000_000L;
 
     private record Pending(TransferId id, SiteSlot.Request request, long deadlineNanos) {}

@@ -30,11 +30,12 @@ import java.util.function.Consumer;
  *
  * <p>Results go to the child whose subtree contains the source, and otherwise to the parent. Each announcement states
  * whether the source is in the subtree of the neighbour that sent it. The path is therefore correct as soon as the tree
- * is, and there is no count-to-infinity problem. From its roster, the root adds results for members that have not
+ * is correct, and there is no count-to-infinity problem. From its roster, the root adds results for members that have
+ * not
  * reported and for members that have departed. Results may arrive in any order, because {@link ResultEntry#supersedes}
  * decides which of two results for a member is kept.
  *
- * <p>The root also computes plans and grants leases. A parameter {@code key} is a cache key.
+ * <p>The root also computes plans and grants leases. Parameters named {@code key} are cache keys.
  */
 public final class TransferCoordinator {
     /** The reason why a bulk link has closed. */
@@ -332,8 +333,8 @@ public final class TransferCoordinator {
     }
 
     /**
-     * Precedes a {@link #want} or {@link #preload} whose client has proved its right to read a blob, and not just named
-     * its digest. Members then also look for the blob outside their caches.
+     * Records that a client has proved its right to read the blob, instead of merely naming the digest. Call before
+     * {@link #want} or {@link #preload}. Members then also look for the blob outside their caches.
      */
     public List<CoordinatorEffect> authorize(long nowNanos, String key) {
         leases.authorize(key, nowNanos);
@@ -341,8 +342,8 @@ public final class TransferCoordinator {
     }
 
     /**
-     * Like {@link #want}, but if this node downloads the content, it also sends it to members that have not requested
-     * it.
+     * Like {@link #want}, but if this node downloads the content, it also sends the content to members that have not
+     * requested it.
      */
     public List<CoordinatorEffect> preload(long nowNanos, String key) {
         leases.preload(key, nowNanos);
@@ -372,7 +373,7 @@ public final class TransferCoordinator {
         return update(nowNanos);
     }
 
-    /** Replaces {@link #lookedUp} for a bundle of which this node neither has nor is obtaining any part. */
+    /** Call instead of {@link #lookedUp} for a bundle if this node has none of the parts and is not obtaining any. */
     public List<CoordinatorEffect> lacksAllParts(long nowNanos, String key) {
         leases.cacheLookup.searchedHere(key, true);
         return update(nowNanos);
@@ -392,7 +393,10 @@ public final class TransferCoordinator {
         return update(nowNanos);
     }
 
-    /** Leaves the transfer of content that this node has evicted from its cache. The source withdraws the transfer. */
+    /**
+     * Leaves the transfer of content that this node has evicted from its cache. If this node is the source, it
+     * withdraws the transfer instead.
+     */
     public List<CoordinatorEffect> release(long nowNanos, String key) {
         TransferRecord transfer = transfers.fetched(key);
         if (transfer != null) {
@@ -403,7 +407,7 @@ public final class TransferCoordinator {
 
     /**
      * Keeps this node's lease alive. Call when its download has made progress, or is still waiting for the origin's
-     * first byte. On a recipient, postpones its claim.
+     * first byte. On a recipient, the call postpones the recipient's claim for the lease.
      */
     public List<CoordinatorEffect> fetching(long nowNanos, String key) {
         return fetching(nowNanos, key, 0);
@@ -417,7 +421,7 @@ public final class TransferCoordinator {
 
     /** Accepts the lease that a {@link CoordinatorEffect.FetchOrigin} has offered, if it is still available. */
     public List<CoordinatorEffect> takeOver(long nowNanos, String key, long grant) {
-        // A download from the origin would evade the limit.
+        // A download from the origin would bypass the cross-site limit.
         if (slots.limitBitsPerSecond() == 0) {
             leases.takeOver(key, grant, nowNanos);
         }
@@ -429,7 +433,7 @@ public final class TransferCoordinator {
         leases.fetched(key, nowNanos);
         TransferRecord transfer = transfers.fetched(key);
         if (transfer != null) {
-            transfer.results.grown(nowNanos);
+            transfer.results.contentComplete(nowNanos);
         }
         return update(nowNanos);
     }
@@ -448,7 +452,7 @@ public final class TransferCoordinator {
 
     /** Records that the source has read all of its piped input; see {@code TransferEffect.StreamEnds}. */
     public List<CoordinatorEffect> streamEnded(long nowNanos, TransferId id) {
-        return update(nowNanos, id, transfer -> transfer.results.grown(nowNanos));
+        return update(nowNanos, id, transfer -> transfer.results.contentComplete(nowNanos));
     }
 
     /**
@@ -509,7 +513,7 @@ public final class TransferCoordinator {
 
     // ---- Processing after each input
 
-    /** Applies an input to a transfer first, unless the transfer is unknown or has ended. */
+    /** Applies an input to the transfer, unless the transfer is unknown or has ended. Then runs the work that is due. */
     private List<CoordinatorEffect> update(long nowNanos, TransferId id, Consumer<TransferRecord> input) {
         Optional.ofNullable(transfers.get(id)).ifPresent(input);
         return update(nowNanos);
@@ -594,7 +598,8 @@ public final class TransferCoordinator {
     }
 
     /**
-     * Whether the member may be in the current plan of the transfer. With routes, this node cannot know, and the result
+     * Whether the member may be in the current plan of the transfer. If the plan is distributed as routes, this node
+     * cannot know, and the result
      * is true for every member. False for an unknown transfer.
      */
     public boolean isPlanned(TransferId id, NodeId member) {
@@ -613,9 +618,7 @@ public final class TransferCoordinator {
                 .flatMap(routing -> routing.peer(member));
     }
 
-    /**
-     * The members to which this node could not open a bulk link within the last hour, oldest failure first; at most 32.
-     */
+    /** The members to which this node could not open a bulk link within the last hour, oldest failure first; at most 32. */
     public List<NodeId> unreachablePeers(long nowNanos) {
         return dialReports.unreachablePeers(nowNanos);
     }

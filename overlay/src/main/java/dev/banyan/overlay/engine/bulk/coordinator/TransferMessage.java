@@ -44,7 +44,7 @@ public sealed interface TransferMessage {
             Optional<Boolean> sparesEarlier)
             implements TransferMessage {
         /**
-         * The maximum length of a trace context. A longer one must come from a later version of the format, so it is
+         * The maximum length of a trace context. A longer context can only come from a later version of the format, so it is
          * dropped and the transfer continues untraced.
          */
         private static final int TRACE_CHARS_MAX = 128;
@@ -82,7 +82,7 @@ public sealed interface TransferMessage {
      * @param cause a machine-readable {@link TransferEndCause}, whereas {@code reason} is text for users
      */
     record Ended(TransferId id, String reason, boolean sourceGone, Optional<String> cause) implements TransferMessage {
-        /** The maximum length of a cause. A longer code must come from a later release, and is dropped. */
+        /** The maximum length of a cause. A longer code can only come from a later release, and is dropped. */
         private static final int CAUSE_CHARS_MAX = 64;
 
         public Ended {
@@ -171,7 +171,7 @@ public sealed interface TransferMessage {
 
     /**
      * Asks the root for a member's route, because the member has no usable one or needs its pull peers. Only a
-     * requested route lists them.
+     * requested route lists pull peers.
      */
     record RouteWanted(TransferId id, NodeId member) implements TransferMessage {
 
@@ -181,7 +181,7 @@ public sealed interface TransferMessage {
         }
     }
 
-    /** Sends the root some names of a selection. */
+    /** Sends the root the names of some of a selection's recipients. */
     record RecipientsNamed(TransferId id, List<String> names) implements TransferMessage {
         public RecipientsNamed {
             names = List.copyOf(names);
@@ -357,7 +357,7 @@ public sealed interface TransferMessage {
     /**
      * Queries the caches of all members. Those that have the content send {@link ContentKept}.
      *
-     * @param lookup the number that the response, {@link CachesSearched}, repeats
+     * @param lookup the lookup's sequence number, which is echoed in the response, {@link CachesSearched}
      * @param authorized as in the {@link ClaimFetch}
      */
     record ContentSought(String key, long lookup, Optional<Boolean> authorized) implements TransferMessage {
@@ -368,7 +368,10 @@ public sealed interface TransferMessage {
         }
     }
 
-    /** Reports to the root that the member has the queried content in its cache. The site is absent if it has none. */
+    /**
+     * Reports to the root that the member has the queried content in its cache. {@code site} is absent if the member
+     * has no site.
+     */
     record ContentKept(String key, NodeId member, Optional<Site> site) implements TransferMessage {
 
         @Override

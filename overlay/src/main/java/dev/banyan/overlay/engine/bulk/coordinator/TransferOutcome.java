@@ -30,7 +30,7 @@ import java.util.TreeSet;
  * @param summedBytes the total bytes that the members have verified, added up along the tree. This sum is computed only
  *     if the transfer has at least 400 members and their Banyan releases all support it; otherwise it is 0
  * @param saved the bytes that each verified member did not have to receive, because of compression, the reuse of data
- *     on its disk, or a patch; only for members that reported them
+ *     on its disk, or a patch; listed only for members that reported their savings
  */
 public record TransferOutcome(
         TransferId id,

@@ -35,7 +35,7 @@ final class TransferRecord {
     /** Whether this node is the source, a recipient or an extra relay. Otherwise it only forwards messages. */
     boolean takesPart;
 
-    /** Whether this node has evicted the download from its cache, so that no later plan can make it a relay. */
+    /** Whether this node has evicted the download from its cache. If so, no later plan can make this node a relay. */
     boolean released;
 
     final ResultReports results;
@@ -47,15 +47,15 @@ final class TransferRecord {
      * The addresses of the peers that this node dials because of the plan: stripe parents, their backups, pull peers,
      * and children that cannot dial this node.
      */
-    final TreeMap<NodeId, String> plannedParents = new TreeMap<>();
+    final TreeMap<NodeId, String> plannedPeers = new TreeMap<>();
     /** The current upstream of each stripe: the planned parent or its backup. */
     List<Optional<NodeId>> upstreams = List.of();
     /** Whether this node has begun to pull, and therefore also dials its pull peers. */
     boolean pulls;
 
     /**
-     * The latest known pull peers. The root lists them in a route only if this node has asked for them. They are kept
-     * here so that the links to them stay open when the route of a new plan omits them.
+     * The latest known pull peers. The root lists them in a route only if this node has asked for them. The list is
+     * kept here so that the links to these peers stay open when the route of a new plan omits it.
      */
     List<Routing.Peer> pullPeers = List.of();
 
@@ -64,6 +64,7 @@ final class TransferRecord {
     /** Members of the plan to which a bulk link has been open. */
     final TreeSet<NodeId> reachedPeers = new TreeSet<>();
 
+    /** The number of open bulk links, by peer. */
     final TreeMap<NodeId, Integer> openLinks = new TreeMap<>();
 
     /** The consecutive failed dials, by planned peer. */
@@ -96,7 +97,7 @@ final class TransferRecord {
     @Nullable
     Routing routing;
 
-    /** The names of a selection; known only to the source, the root and the members on the path between them. */
+    /** The names of a selection's recipients; known only to the source, the root and the members on the path between them. */
     final TreeSet<String> selected = new TreeSet<>();
 
     /** The whole plan in force; null before there is one, and if this node receives only its route. */
@@ -122,7 +123,7 @@ final class TransferRecord {
     AccessRate measured = AccessRate.UNKNOWN;
 
     long measuredNanos;
-    boolean begun;
+    boolean firstWindowEnded;
 
     /**
      * The time at which the coordinator must next update this record; {@link Long#MIN_VALUE} if the record may have
@@ -170,7 +171,7 @@ final class TransferRecord {
 
     private long reannounceDelayNanos;
 
-    /** At the source: when all results were in, which starts the time for which the transfer stays on offer. */
+    /** At the source: when the last result arrived. The period for which the transfer stays on offer counts from this time. */
     private long completedNanos = TreeProtocol.NEVER;
 
     private long endNanos = TreeProtocol.NEVER;
@@ -235,9 +236,9 @@ final class TransferRecord {
     }
 
     /** Makes this node a recipient after the transfer has begun. */
-    void take() {
+    void becomeRecipient() {
         takesPart = true;
-        results.take();
+        results.becomeRecipient();
     }
 
     /**
@@ -248,7 +249,7 @@ final class TransferRecord {
         takesPart = false;
         released = true;
         results.release();
-        plannedParents.clear();
+        plannedPeers.clear();
         redials.clear();
     }
 
@@ -333,7 +334,7 @@ final class TransferRecord {
 
     /**
      * Repeats the announcement, with exponential backoff, to neighbours that have not announced the transfer
-     * themselves. They may have rejected it because they had reached their limit on concurrent transfers.
+     * themselves. Those neighbours may have rejected the transfer because they had reached their limit on concurrent transfers.
      */
     void announceAgain(long nowNanos) {
         if (partners.size() == neighbourhood.peers().size()) {
@@ -363,7 +364,7 @@ final class TransferRecord {
             // A peer that lacks the file repeats its announcement to request a bulk link; see wantLinks and
             // contentCameLate.
             inlinePeers.remove(peer);
-            redial(peer).ifPresent(Redial::undone);
+            redial(peer).ifPresent(Redial::resume);
         }
         Partner partner = partners.computeIfAbsent(peer, node -> new Partner(role));
         partner.sourceBelow = message.sourceBelow();
@@ -391,7 +392,7 @@ final class TransferRecord {
     void wantLinks() {
         results.loseFile();
         inlinePeers.clear();
-        redials.values().forEach(Redial::undone);
+        redials.values().forEach(Redial::resume);
         partners.keySet().forEach(this::announce);
     }
 
@@ -406,7 +407,7 @@ final class TransferRecord {
         return partners.remove(peer) != null && forget(peer) && !upstreams.contains(Optional.of(peer));
     }
 
-    /** Sends the results and the progress sum that are due to the neighbour towards the source. */
+    /** Sends any due results and the due {@link ProgressSum} to the neighbour towards the source. */
     void sendResults(long nowNanos) {
         Optional<NodeId> to = towardsSource();
         results.takeDue(to, nowNanos).forEach(message -> neighbourhood.send(to.orElseThrow(), message));
@@ -479,7 +480,7 @@ final class TransferRecord {
                 dial(peer, nowNanos, () -> dialler.accept(peer, Optional.empty()));
             }
         }
-        plannedParents.forEach((peer, address) -> {
+        plannedPeers.forEach((peer, address) -> {
             if (!isLinkedAsNeighbour(peer)) {
                 dial(peer, nowNanos, () -> dialler.accept(peer, Optional.of(address)));
             }
@@ -508,7 +509,7 @@ final class TransferRecord {
 
     /**
      * Whether this node dials the peer. If the two are linked as tree neighbours, the child dials, unless neither needs
-     * chunks from the other. Any other peer is dialled only if it is in {@link #plannedParents}. A recipient that has
+     * chunks from the other. Any other peer is dialled only if it is in {@link #plannedPeers}. A recipient that has
      * the whole file dials such a peer only if it must send chunks to that peer.
      */
     private boolean dials(NodeId peer) {
@@ -517,7 +518,7 @@ final class TransferRecord {
         }
         Partner partner = partners.get(peer);
         if (partner == null || !isLinkedAsNeighbour(peer)) {
-            return plannedParents.containsKey(peer)
+            return plannedPeers.containsKey(peer)
                     && (isSource || !results.hasFile() || isAlsoChild(peer) || isDialledChild(peer));
         }
         boolean nothingToCarry = inlinePeers.contains(peer) || (partner.complete && results.hasFile());
@@ -559,10 +560,10 @@ final class TransferRecord {
      * Discards the dial state of a peer, unless the peer is still a planned peer or a tree neighbour that has announced
      * the transfer.
      *
-     * @return whether the bulk links to it should be closed
+     * @return whether the bulk links to the peer should be closed
      */
     boolean forget(NodeId peer) {
-        boolean unwanted = !partners.containsKey(peer) && !plannedParents.containsKey(peer);
+        boolean unwanted = !partners.containsKey(peer) && !plannedPeers.containsKey(peer);
         if (unwanted) {
             redials.remove(peer);
         }
@@ -579,11 +580,11 @@ final class TransferRecord {
         if (isSource) {
             return Optional.empty();
         }
-        Optional<NodeId> child = first(LinkRole.CHILD, true);
-        return child.isPresent() ? child : first(LinkRole.PARENT, false);
+        Optional<NodeId> child = firstPartner(LinkRole.CHILD, true);
+        return child.isPresent() ? child : firstPartner(LinkRole.PARENT, false);
     }
 
-    private Optional<NodeId> first(LinkRole role, boolean onlySourceBelow) {
+    private Optional<NodeId> firstPartner(LinkRole role, boolean onlySourceBelow) {
         for (var partner : partners.entrySet()) {
             if (partner.getValue().role == role && (!onlySourceBelow || partner.getValue().sourceBelow)) {
                 return Optional.of(partner.getKey());
@@ -634,13 +635,13 @@ final class TransferRecord {
      * banyan.bulk.orphan-keep}, because the source may return. A supply can end earlier; see {@link #deadlineNanos}.
      * Does nothing at the source.
      *
-     * @param there whether the source is in the group; also true if this node is not the root and cannot know
+     * @param isInGroup whether the source is in the group; also true if this node is not the root and cannot know
      */
-    void noteSource(boolean there, long nowNanos) {
+    void noteSource(boolean isInGroup, long nowNanos) {
         if (isSource) {
             return;
         }
-        if (there) {
+        if (isInGroup) {
             orphan = null;
             endNanos = TreeProtocol.NEVER;
             sourceGoneNanos = TreeProtocol.NEVER;
@@ -702,9 +703,7 @@ final class TransferRecord {
         return orphan.isAbandoned() ? sourceGoneNanos : Math.max(deadline, orphan.activeUntilNanos());
     }
 
-    /**
-     * Postpones the end of the transfer until {@code banyan.bulk.lost-patience} from now, unless the source has failed.
-     */
+    /** Postpones the end of the transfer until {@code banyan.bulk.lost-patience} from now, unless the source has failed. */
     void prolong(long nowNanos) {
         if (!results.hasFailed()) {
             prolongedUntilNanos = nowNanos + settings.lostPatience().toNanos();

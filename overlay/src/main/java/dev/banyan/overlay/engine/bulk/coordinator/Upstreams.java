@@ -68,7 +68,7 @@ final class Upstreams {
      */
     void lost(TransferRecord transfer, NodeId peer, long nowNanos) {
         boolean planned = transfer.isSource
-                ? transfer.plannedParents.containsKey(peer)
+                ? transfer.plannedPeers.containsKey(peer)
                 : transfer.upstreams.contains(Optional.of(peer));
         if (planned && transfer.lostUpstreams.add(peer)) {
             refreshPeers(transfer, nowNanos);
@@ -83,10 +83,10 @@ final class Upstreams {
         boolean isOnlyForPulls =
                 transfer.pullPeers.stream().anyMatch(other -> other.node().equals(peer))
                         && !transfer.upstreams.contains(Optional.of(peer));
-        // An isolated member also reports the dials that the plan does not need, or no longer needs because another
-        // member's report has changed it. The root would otherwise try those connections again.
+        // An isolated member (see DialReports.isIsolated) reports a failed dial even if the current plan does not use
+        // that connection. The root would otherwise try the connection in a later plan.
         boolean suggestsFirewall = reports.isIsolated(transfer) && neighbourhood.role(peer) == null;
-        if (suggestsFirewall || (transfer.plannedParents.containsKey(peer) && !isOnlyForPulls)) {
+        if (suggestsFirewall || (transfer.plannedPeers.containsKey(peer) && !isOnlyForPulls)) {
             reports.failed(transfer, peer, nowNanos);
         }
         if (!transfer.openLinks.containsKey(peer)) {
@@ -95,8 +95,8 @@ final class Upstreams {
     }
 
     /**
-     * Permanently stops using a peer as an upstream, because it has sent corrupt data. The source is exempt because it
-     * has no backup: it is dialled again until the chunk arrives intact or this node's transfer fails.
+     * Permanently stops using a peer as an upstream, because that peer has sent corrupt data. The source is exempt because it
+     * has no backup: the source is dialled again until the chunk arrives intact or this node's transfer fails.
      */
     void avoid(TransferRecord transfer, NodeId peer, long nowNanos) {
         if (!peer.equals(transfer.header.source()) && transfer.avoidedUpstreams.add(peer)) {
@@ -161,8 +161,8 @@ final class Upstreams {
 
     /** Recomputes the upstreams and the peers to dial, and closes the links that are no longer needed. */
     private void choosePeers(TransferRecord transfer, Routing routing, long nowNanos) {
-        List<NodeId> before = List.copyOf(transfer.plannedParents.keySet());
-        transfer.plannedParents.clear();
+        List<NodeId> before = List.copyOf(transfer.plannedPeers.keySet());
+        transfer.plannedPeers.clear();
         if (!transfer.takesPart) {
             return;
         }
@@ -180,9 +180,9 @@ final class Upstreams {
     }
 
     private void chooseParents(TransferRecord transfer, Routing routing, long nowNanos) {
-        TreeSet<NodeId> without = new TreeSet<>(transfer.lostUpstreams);
-        without.addAll(transfer.avoidedUpstreams);
-        transfer.upstreams = routing.upstreams(without);
+        TreeSet<NodeId> excluded = new TreeSet<>(transfer.lostUpstreams);
+        excluded.addAll(transfer.avoidedUpstreams);
+        transfer.upstreams = routing.upstreams(excluded);
         TreeSet<NodeId> parents = new TreeSet<>();
         if (routing.seated()) {
             routing.upstreams(new TreeSet<>()).forEach(parent -> parent.ifPresent(parents::add));
@@ -208,7 +208,7 @@ final class Upstreams {
         for (Routing.Peer peer : transfer.pullPeers) {
             if (!transfer.avoidedUpstreams.contains(peer.node())
                     && !peer.node().name().equals(neighbourhood.self.name())) {
-                transfer.plannedParents.put(peer.node(), peer.dataAddress());
+                transfer.plannedPeers.put(peer.node(), peer.dataAddress());
             }
         }
         if (transfer.upstreams.contains(Optional.<NodeId>empty())) {
@@ -225,6 +225,6 @@ final class Upstreams {
     private void dial(TransferRecord transfer, Routing routing, NodeId node) {
         routing.peer(node)
                 .filter(peer -> node.isDialable() && !node.name().equals(neighbourhood.self.name()))
-                .ifPresent(peer -> transfer.plannedParents.put(node, peer.dataAddress()));
+                .ifPresent(peer -> transfer.plannedPeers.put(node, peer.dataAddress()));
     }
 }

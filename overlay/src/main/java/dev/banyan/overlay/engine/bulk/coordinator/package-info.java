@@ -7,13 +7,13 @@
  *
  * <dl>
  *   <dt>Lease, claim<dd>A lease is the exclusive right to download some content for the group, and a claim is a request
- *       for it. The leases of a cache key have increasing epochs ({@code grant} in identifiers).
+ *     for a lease. The leases of a cache key have increasing epochs ({@code grant} in identifiers).
  *   <dt>Holder<dd>A member that has the content in its cache, or stores the version of a directory.
- *   <dt>Bundle<dd>A set of small blobs, its parts, that are downloaded together.
+ *   <dt>Bundle<dd>A set of small blobs that are downloaded together. The blobs are the bundle's parts.
  *   <dt>Roster entry<dd>The result that the root writes for a recipient: waiting (it is in the tree), left (it departed
  *       on purpose) or gone (it died, or did not reattach in time).
- *   <dt>Spare<dd>A transfer normally ends earlier ones of the same name. It spares one if it lets it continue for the
- *       recipients that the new transfer omits.
+ *   <dt>Spare<dd>A transfer normally ends earlier transfers of the same name. An earlier transfer is spared if it may
+ *     continue for the recipients that the new transfer omits.
  *   <dt>Stand-in<dd>The recipient that takes the place of a lost source in plans.
  * </dl>
  */

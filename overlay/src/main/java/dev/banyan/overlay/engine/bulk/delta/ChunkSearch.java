@@ -19,7 +19,7 @@ public final class ChunkSearch {
     static final int PIECE_BYTES = 1 << 20;
 
     private static final int NONE = -1;
-    private static final int BITS_OF_FILTER_MIN = 16;
+    private static final int FILTER_BITS_MIN = 16;
 
     /** Reads the previous version. */
     @FunctionalInterface
@@ -30,7 +30,10 @@ public final class ChunkSearch {
 
     /** Verifies the candidates whose checksums match. */
     public interface Hit<E extends Exception> {
-        /** Returns whether the bytes are the chunk; if so, the search for that chunk ends. */
+        /**
+         * Returns whether the bytes are the content of the chunk with index {@code chunk}; if so, the search for that
+         * chunk ends.
+         */
         boolean isRight(int chunk, byte[] bytes, int from, int length) throws E;
 
         /**
@@ -63,13 +66,13 @@ public final class ChunkSearch {
 
     private final int filterShift;
     private final byte[] buffer;
-    /** The offset of the buffer in the previous version. {@link #filled} is the number of valid bytes in it. */
-    private long bufferAt;
+    /** The offset of the buffer in the previous version. {@link #filled} is the number of valid bytes in the buffer. */
+    private long bufferOffset;
 
     private int filled;
     /** The start of the next window in the buffer. */
-    private int at;
-    /** The rolling sum of the window at {@link #at}. */
+    private int windowStart;
+    /** The rolling sum of the window at {@link #windowStart}. */
     private int sum;
 
     private int wantedCount;
@@ -89,7 +92,7 @@ public final class ChunkSearch {
         this.chunks = chunks.clone();
         this.sums = sums.clone();
         this.wantedCount = chunks.length;
-        int bits = Math.max(BITS_OF_FILTER_MIN, Integer.SIZE - Integer.numberOfLeadingZeros(chunks.length) + 5);
+        int bits = Math.max(FILTER_BITS_MIN, Integer.SIZE - Integer.numberOfLeadingZeros(chunks.length) + 5);
         this.filterShift = Integer.SIZE - bits;
         this.filter = new long[1 << (bits - 6)];
         this.first = new int[Integer.highestOneBit(Math.max(1, chunks.length)) * 2];
@@ -124,7 +127,7 @@ public final class ChunkSearch {
 
     /** Returns the number of bytes of the previous version that have been scanned. */
     public long searchedBytes() {
-        return bufferAt + at;
+        return bufferOffset + windowStart;
     }
 
     /**
@@ -138,35 +141,35 @@ public final class ChunkSearch {
             return false;
         }
         int last = filled - chunkBytes;
-        sum = rolling.of(buffer, at);
+        sum = rolling.of(buffer, windowStart);
         while (advanceToCandidate(last)) {
             if (isChunk(hit)) {
-                at += chunkBytes;
-                if (at > last) {
+                windowStart += chunkBytes;
+                if (windowStart > last) {
                     break;
                 }
-                sum = rolling.of(buffer, at);
-            } else if (at < last) {
-                sum = rolling.moved(sum, buffer[at], buffer[at + chunkBytes]);
-                at++;
+                sum = rolling.of(buffer, windowStart);
+            } else if (windowStart < last) {
+                sum = rolling.moved(sum, buffer[windowStart], buffer[windowStart + chunkBytes]);
+                windowStart++;
             } else {
-                at++;
+                windowStart++;
                 break;
             }
         }
-        return wantedCount > 0 && bufferAt + at + chunkBytes <= earlierBytes;
+        return wantedCount > 0 && bufferOffset + windowStart + chunkBytes <= earlierBytes;
     }
 
     /** Moves the unscanned bytes to the start of the buffer, and fills the rest. */
     private <E extends Exception> void fill(Reading<E> earlier) throws E {
-        int kept = Math.max(0, filled - at);
+        int kept = Math.max(0, filled - windowStart);
         System.arraycopy(buffer, filled - kept, buffer, 0, kept);
-        bufferAt += at;
-        at = 0;
+        bufferOffset += windowStart;
+        windowStart = 0;
         filled = kept;
-        int more = (int) Math.min(buffer.length - kept, earlierBytes - bufferAt - kept);
+        int more = (int) Math.min(buffer.length - kept, earlierBytes - bufferOffset - kept);
         if (more > 0) {
-            earlier.read(bufferAt + kept, buffer, kept, more);
+            earlier.read(bufferOffset + kept, buffer, kept, more);
             filled += more;
         }
     }
@@ -182,16 +185,16 @@ public final class ChunkSearch {
         int shift = filterShift;
         int ahead = chunkBytes;
         int moved = sum;
-        int from = at;
+        int from = windowStart;
         while ((bits[moved >>> shift >>> 6] & 1L << (moved >>> shift)) == 0) {
             if (from == last) {
-                at = last + 1;
+                windowStart = last + 1;
                 return false;
             }
             moved = rolling.moved(moved, bytes[from], bytes[from + ahead]);
             from++;
         }
-        at = from;
+        windowStart = from;
         sum = moved;
         return true;
     }
@@ -202,7 +205,9 @@ public final class ChunkSearch {
         int before = NONE;
         for (int entry = first[slot]; entry != NONE; before = entry, entry = next[entry]) {
             boolean same = rolling.ofCrc(ChunkSums.crc32c(sums[entry])) == sum;
-            if (same && crc32() == ChunkSums.crc32(sums[entry]) && hit.isRight(chunks[entry], buffer, at, chunkBytes)) {
+            if (same
+                    && crc32() == ChunkSums.crc32(sums[entry])
+                    && hit.isRight(chunks[entry], buffer, windowStart, chunkBytes)) {
                 if (before == NONE) {
                     first[slot] = next[entry];
                 } else {
@@ -221,7 +226,7 @@ public final class ChunkSearch {
 
     private int crc32() {
         CRC32 crc = new CRC32();
-        crc.update(buffer, at, chunkBytes);
+        crc.update(buffer, windowStart, chunkBytes);
         return (int) crc.getValue();
     }
 }

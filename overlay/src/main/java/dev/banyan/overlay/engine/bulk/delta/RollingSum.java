@@ -11,12 +11,10 @@ import java.util.zip.CRC32C;
  */
 final class RollingSum {
     private static final int POLYNOMIAL = 0x82F63B78;
-    private static final int[] ENTER = enter();
+    private static final int[] ENTER = enterTable();
 
     private final int windowBytes;
-    /**
-     * The standard CRC32C of a window of zeros. For any window, the standard CRC32C XOR this value is the rolling sum.
-     */
+    /** The standard CRC32C of a window of zeros. For any window, the standard CRC32C XOR this value is the rolling sum. */
     private final int ofZeros;
     /** For each byte value, its contribution to the sum when it has just left the window. */
     private final int[] leave = new int[256];
@@ -24,19 +22,19 @@ final class RollingSum {
     RollingSum(int windowBytes) {
         this.windowBytes = windowBytes;
         ofZeros = crc(new byte[windowBytes], windowBytes);
-        byte[] with = new byte[windowBytes + 1];
-        int without = crc(with, with.length);
+        byte[] window = new byte[windowBytes + 1];
+        int zerosCrc = crc(window, window.length);
         // The CRC is linear, so a byte's contribution is the XOR of the contributions of its set bits.
         for (int bit = 1; bit < leave.length; bit <<= 1) {
-            with[0] = (byte) bit;
-            int alone = crc(with, with.length) ^ without;
+            window[0] = (byte) bit;
+            int contribution = crc(window, window.length) ^ zerosCrc;
             for (int rest = 0; rest < bit; rest++) {
-                leave[bit | rest] = leave[rest] ^ alone;
+                leave[bit | rest] = leave[rest] ^ contribution;
             }
         }
     }
 
-    private static int[] enter() {
+    private static int[] enterTable() {
         int[] table = new int[256];
         for (int value = 0; value < table.length; value++) {
             int sum = value;

@@ -9,9 +9,10 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * Guards a partial copy against other programs, because reading it back would double the disk's work. Its change time
- * shows a modification between two of this node's writes, and its size a truncation. Neither shows a modification during
- * a write, so the file is also made read-only once this node has opened it. Blocking and thread-safe.
+ * Detects whether another program has modified a partial copy, without reading the copy back, which would double the
+ * disk I/O. The file's change time (ctime) reveals a modification between two of this node's writes, and its size
+ * reveals a truncation. Neither reveals a modification during a write, so the file is also made read-only once this
+ * node has opened it. Blocking and thread-safe.
  */
 public final class ChangeWatch {
     private final Path path;
@@ -25,45 +26,46 @@ public final class ChangeWatch {
     /** One of this node's writes. */
     @FunctionalInterface
     public interface Write {
-        /** Returns the length that the file has at least afterwards. */
+        /** Performs the write, and returns a lower bound of the file's resulting length. */
         long run() throws IOException;
     }
 
     /** Starts to watch a file, which need not exist yet. */
     public ChangeWatch(Path path) {
         this.path = path;
-        this.expected = changed();
+        this.expected = changeTime();
     }
 
     /**
-     * Keeps unprivileged programs from opening a file for writing. Open channels still write; the commit sets the mode.
+     * Keeps unprivileged programs from opening a file for writing. Channels that are already open can still write. The
+     * final mode is set when the file is committed.
      */
     public static void setReadOnly(Path path) {
         try {
             FileModes.set(path, 0400);
         } catch (IOException e) {
-            // The file system has no modes, or the file is gone, which the commit reports.
+            // The file system has no modes, or the file is gone. Committing the file reports the second case.
         }
     }
 
-    /** Runs a write, and accepts the change time that it leaves. */
+    /** Runs a write, and records the resulting change time as the expected one. */
     public synchronized void write(Write write) throws IOException {
         touched = !isUntouched();
         endBytes = Math.max(endBytes, write.run());
-        expected = changed();
+        expected = changeTime();
         touched |= expected.isEmpty();
     }
 
     /** Whether nothing indicates that another program has modified the file. */
     public synchronized boolean isUntouched() {
         try {
-            return !touched && expected.equals(changed()) && (endBytes == 0 || Files.size(path) >= endBytes);
+            return !touched && expected.equals(changeTime()) && (endBytes == 0 || Files.size(path) >= endBytes);
         } catch (IOException e) {
             return false;
         }
     }
 
-    private Optional<Instant> changed() {
+    private Optional<Instant> changeTime() {
         try {
             return Optional.of(FileStatus.changed(path));
         } catch (IOException e) {

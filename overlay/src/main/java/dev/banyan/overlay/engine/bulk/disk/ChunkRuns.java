@@ -3,11 +3,11 @@ package dev.banyan.overlay.engine.bulk.disk;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Finds the runs of consecutive chunks, each of which takes one write. */
+/** Groups chunks into runs of consecutive indexes, so that each run can be stored with one write. */
 public final class ChunkRuns {
     private ChunkRuns() {}
 
-    /** Splits chunk indexes into runs of at most {@code countMax}, which are views of the list, in its order. */
+    /** Splits the list into runs of at most {@code countMax} indexes. The runs are sublist views, in the order of the list. */
     public static List<List<Integer>> of(List<Integer> chunks, int countMax) {
         List<List<Integer>> runs = new ArrayList<>();
         for (int start = 0, end = 1; end <= chunks.size(); end++) {

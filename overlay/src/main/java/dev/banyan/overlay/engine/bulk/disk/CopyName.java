@@ -10,7 +10,7 @@ import java.util.List;
 
 /**
  * The paths of a partial copy. The paths are derived from a <em>key</em>, a string that identifies the file across
- * transfers (see {@link #keys}), so that the next transfer of the file finds the copy. They also depend on a number,
+ * transfers (see {@link #keys}), so that the next transfer of the file finds the copy. The paths also depend on a number,
  * because several copies may be in progress at once.
  *
  * @param part the temporary file that holds the received chunks
@@ -25,7 +25,7 @@ record CopyName(Path part, Path state, Path tree, boolean wasThere) {
     /**
      * Returns the keys of the partial copies that a transfer can resume; a new copy gets the first key.
      *
-     * <p>Most transfers have one key. A supply has two. Any member that stores that version can continue the transfer,
+     * <p>Most transfers have one key. A supply has two. Any member that stores the supplied version can continue the transfer,
      * so the first key omits the name of the source. The second key includes that name, and finds copies written by
      * Banyan releases up to 0.2.0.
      */
@@ -47,10 +47,7 @@ record CopyName(Path part, Path state, Path tree, boolean wasThere) {
         return names;
     }
 
-    /**
-     * Returns the paths of one copy; {@code number}, less than {@link #COPIES_MAX}, distinguishes those with the same
-     * key.
-     */
+    /** Returns the paths of one copy; {@code number}, less than {@link #COPIES_MAX}, distinguishes copies with the same key. */
     static CopyName of(Path directory, TransferHeader header, String key, int number) throws StoreException {
         String token = Digests.token(key + "/" + number);
         Path part = SafeName.temporary(directory, StoredName.of(header), token, SafeName.PART);

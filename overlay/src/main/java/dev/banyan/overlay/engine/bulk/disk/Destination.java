@@ -82,12 +82,12 @@ public abstract class Destination {
         });
     }
 
-    /** Checks that the content can be stored under its name, changes nothing, and returns its target. */
+    /** Checks that the content can be stored under its name, and returns its final path. Changes nothing on disk. */
     public abstract Path requireTarget() throws StoreException;
 
     /** Sets the disk budget in which space for the content is reserved. Call before {@link #open}. */
-    public Destination within(DiskBudget node) {
-        budget = node;
+    public Destination within(DiskBudget nodeBudget) {
+        budget = nodeBudget;
         return this;
     }
 
@@ -127,9 +127,10 @@ public abstract class Destination {
 
     /**
      * Opens the previous version, from which unchanged chunks can be reused. The caller must close it. The previous
-     * version is normally the current content of the target. If the target does not exist, it is an entry of the same
-     * directory whose name differs only in its version number. Such an entry is used only if the header
-     * {@code supportsDelta} and {@code isWorthReusing}.
+     * version is normally the current content of the target. If the target does not exist, the previous version is an
+     * entry of the same
+     * directory whose name differs only in its version number. Such an entry is used only if {@link
+     * TransferHeader#supportsDelta} and {@link TransferHeader#isWorthReusing} are both true.
      */
     public Optional<SourceContent> previousVersion(Path target) throws IOException {
         Path previous = previousPath(target);
@@ -264,7 +265,7 @@ public abstract class Destination {
         }
     }
 
-    /** The destination of a dry run, which answers queries like that of the real transfer, but cannot be written. */
+    /** The destination of a dry run, which answers queries like the real transfer's destination, but cannot be written. */
     private static final class ReadOnly extends Destination {
         private final Destination real;
 

@@ -26,7 +26,8 @@ public final class Digests {
     private static final ThreadLocal<MessageDigest> SHA_256 = ThreadLocal.withInitial(Sha256::create);
 
     /**
-     * The JDK hashes only arrays, and would copy a direct buffer in steps of 4 KiB. These larger steps still fit the
+     * The JDK hashes only arrays, and would copy a direct buffer in steps of 4 KiB. This array allows larger steps, and
+     * still fits the
      * CPU's first-level cache.
      */
     private static final ThreadLocal<byte[]> STEP = ThreadLocal.withInitial(() -> new byte[32 << 10]);

@@ -29,19 +29,19 @@ import org.slf4j.LoggerFactory;
  * Syncing that channel makes both kinds of write durable. Content that {@linkplain #displacesCache would displace the
  * cache} is also read directly.
  *
- * <p>Blocking and thread-safe. Writes run one at a time, because a buffered and a direct write must not use one page of
- * the cache at once.
+ * <p>Blocking and thread-safe. Writes run one at a time, because a buffered and a direct write must not touch the same
+ * page of the cache at the same time.
  */
 public final class DirectFile implements Closeable {
-    /** Up to this size, the page cache is faster if the application's first read of the file is included. */
+    /** Up to this file size, buffered I/O is faster overall, because the application's first read then hits the page cache. */
     public static final long CACHED_BYTES = 16 << 20;
 
     private static final Logger LOG = LoggerFactory.getLogger(DirectFile.class);
 
-    /** A direct read or write waits for the disk, so smaller ones are left to the kernel, which merges them. */
+    /** A direct read or write waits for the disk, so operations below this size are buffered, and the kernel merges them. */
     private static final int DIRECT_BYTES_MIN = 128 << 10;
 
-    /** The bytes per system call. With its alignment, this still fits a buffer of the pool. */
+    /** The maximum bytes per system call. This size plus the padding for alignment still fits a pooled buffer. */
     private static final int PIECE_BYTES = 2 << 20;
 
     private static final Set<OpenOption> OPTIONS = Set.<OpenOption>of(
@@ -53,8 +53,8 @@ public final class DirectFile implements Closeable {
     /** Content up to this size may always pass through the page cache. */
     private static final long HARMLESS_BYTES = 1L << 30;
 
-    /** Content may displace one part in this many of the machine's memory. */
-    private static final int MEMORY_PARTS = 8;
+    /** Content up to the machine's total memory divided by this number does not count as displacing the cache. */
+    private static final int MEMORY_DIVISOR = 8;
 
     private static final Pattern MEMORY = Pattern.compile("MemTotal: +(\\d+) kB\\s+MemFree: +(\\d+) kB");
 
@@ -62,12 +62,12 @@ public final class DirectFile implements Closeable {
     private final @Nullable FileChannel direct;
 
     /** Whether reads are direct too. Buffered reads would fill the cache, and read ahead into ranges being written. */
-    private volatile boolean inUse;
+    private volatile boolean readsDirect;
 
-    /** Shorter reads of a file that is not being written are buffered, because they need the kernel's read-ahead. */
+    /** The minimum length of a direct read; 0 for a file being written. Shorter reads need the kernel's read-ahead. */
     private volatile int readBytesMin;
 
-    private boolean refused;
+    private boolean directFailed;
 
     private DirectFile(FileChannel buffered, @Nullable FileChannel direct) {
         this.buffered = buffered;
@@ -90,20 +90,20 @@ public final class DirectFile implements Closeable {
     }
 
     /**
-     * Opens a file for reading, with direct I/O unless {@code directBytes}, the most that would bypass the cache, is
-     * small.
+     * Opens a file for reading. {@code directBytes} is the maximum number of bytes that would be read with direct I/O.
+     * If that number is small, all reads are buffered instead.
      */
     public static DirectFile reading(Path path, FileChannel channel, long directBytes, FileOpener opener) {
         DirectFile file =
                 directBytes < DIRECT_BYTES_MIN ? buffered(channel) : open(path, channel, READ_OPTIONS, opener);
-        file.inUse = true;
+        file.readsDirect = true;
         file.readBytesMin = DIRECT_BYTES_MIN;
         return file;
     }
 
     /**
-     * Whether content of this size would push other programs' data out of the page cache. Bypassing the cache then is
-     * worth reading the content from the disk repeatedly.
+     * Whether content of this size would push other programs' data out of the page cache. Such content should bypass
+     * the cache, even though it must then be read from the disk repeatedly.
      */
     public static boolean displacesCache(long sizeBytes) {
         return sizeBytes > HARMLESS_BYTES
@@ -114,7 +114,7 @@ public final class DirectFile implements Closeable {
         Matcher kib = MEMORY.matcher(meminfo);
         return kib.find()
                 && sizeBytes >> 10
-                        > Math.max(Long.parseLong(kib.group(1)) / MEMORY_PARTS, Long.parseLong(kib.group(2)));
+                        > Math.max(Long.parseLong(kib.group(1)) / MEMORY_DIVISOR, Long.parseLong(kib.group(2)));
     }
 
     private static DirectFile open(Path path, FileChannel channel, Set<OpenOption> options, FileOpener opener) {
@@ -138,9 +138,9 @@ public final class DirectFile implements Closeable {
         ByteBuf rest = bytes.slice();
         long end = position + rest.readableBytes();
         long at = Math.max(CACHED_BYTES, roundUp(position));
-        if (direct != null && !refused && roundDown(end) - at >= DIRECT_BYTES_MIN) {
+        if (direct != null && !directFailed && roundDown(end) - at >= DIRECT_BYTES_MIN) {
             Positional.write(buffered, position, rest.readSlice((int) (at - position)));
-            while (!refused && at < roundDown(end)) {
+            while (!directFailed && at < roundDown(end)) {
                 int length = (int) Math.min(PIECE_BYTES, roundDown(end) - at);
                 writeDirect(direct, at, rest.readSlice(length));
                 at += length;
@@ -155,9 +155,9 @@ public final class DirectFile implements Closeable {
                 isAligned ? bytes.retain() : allocate(bytes.readableBytes()).writeBytes(bytes.duplicate());
         try {
             Positional.write(channel, position, memory);
-            inUse = true;
+            readsDirect = true;
         } catch (IOException e) {
-            refuse(e);
+            disableDirect(e);
             Positional.write(buffered, position, bytes);
         } finally {
             memory.release();
@@ -171,11 +171,11 @@ public final class DirectFile implements Closeable {
     public int read(long position, int length, ByteBuf into) throws IOException {
         int begin = into.writerIndex();
         try {
-            if (direct != null && inUse && length >= readBytesMin) {
+            if (direct != null && readsDirect && length >= readBytesMin) {
                 return readDirect(direct, position, length, into);
             }
         } catch (IOException e) {
-            refuse(e);
+            disableDirect(e);
         }
         return Positional.readUpToEnd(buffered, position, length, into.writerIndex(begin));
     }
@@ -186,10 +186,10 @@ public final class DirectFile implements Closeable {
     }
 
     /** Stops using direct I/O. If the cause is a full or failing disk, the buffered call or the sync reports it. */
-    private synchronized void refuse(IOException cause) {
+    private synchronized void disableDirect(IOException cause) {
         LOG.debug("direct I/O has failed; continuing with buffered I/O", cause);
-        refused = true;
-        inUse = false;
+        directFailed = true;
+        readsDirect = false;
     }
 
     private static int readDirect(FileChannel direct, long position, int length, ByteBuf into) throws IOException {

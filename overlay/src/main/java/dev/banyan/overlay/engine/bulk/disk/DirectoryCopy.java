@@ -23,8 +23,8 @@ public interface DirectoryCopy extends CopyContent {
      * Makes the complete directory durable and commits it atomically. Its content can still be read through this object
      * afterwards.
      *
-     * @param beforeName called just before the commit, so that the caller can delete the state that would resume the
-     *     transfer from the unpacked files after a crash
+     * @param beforeName called just before the commit, so that the caller can delete the state file, from which the
+     *     transfer would otherwise be resumed after a crash
      */
     void appear(BeforeName beforeName) throws IOException;
 

@@ -31,7 +31,8 @@ public interface DirectoryStore {
         }
 
         @Override
-        public DirectoryCopy receive(Path target, TransferHeader header, Path tree, FileChannel stream, BitSet there)
+        public DirectoryCopy receive(
+                Path target, TransferHeader header, Path tree, FileChannel stream, BitSet claimedChunks)
                 throws IOException {
             throw new IOException("it is a directory");
         }
@@ -67,8 +68,8 @@ public interface DirectoryStore {
      *
      * @param tree a private directory for the unpacked files; need not exist
      * @param stream a file that buffers the chunks that arrive before the manifest; the caller closes it
-     * @param there the chunks that an earlier attempt has recorded as written; they have not been verified yet
+     * @param claimedChunks the chunks that an earlier attempt has recorded as written; they have not been verified yet
      */
-    DirectoryCopy receive(Path target, TransferHeader header, Path tree, FileChannel stream, BitSet there)
+    DirectoryCopy receive(Path target, TransferHeader header, Path tree, FileChannel stream, BitSet claimedChunks)
             throws IOException;
 }

@@ -94,8 +94,8 @@ public final class DiskPool implements AutoCloseable {
     }
 
     /**
-     * Returns a second pool, which closes with this one. Syncing or hashing a few large files can occupy all threads of
-     * this one for minutes.
+     * Returns a separate pool for small content, which is closed together with this pool. Small content needs its own
+     * threads because syncing or hashing a few large files can occupy all threads of this pool for minutes.
      */
     public DiskPool forSmallContent() {
         return small == null ? this : small;

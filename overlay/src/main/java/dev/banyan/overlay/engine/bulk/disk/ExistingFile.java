@@ -98,9 +98,7 @@ public final class ExistingFile {
         file.read(position, length, into);
     }
 
-    /**
-     * Reads a chunk and returns true if it has been verified and not yet copied; otherwise read it from the new file.
-     */
+    /** Reads a chunk if it has been verified and not yet copied. If this returns false, read the chunk from the new file. */
     public boolean read(int index, long position, int length, ByteBuf into) throws StoreException {
         lock.readLock().lock();
         try {
@@ -114,10 +112,12 @@ public final class ExistingFile {
         }
     }
 
+    /** Marks a chunk as verified. */
     public void found(int index) {
         changeVerified(() -> verified.set(index));
     }
 
+    /** Records that a verified chunk has been copied into the new file. */
     public void copied(int index) {
         changeVerified(() -> verified.clear(index));
     }

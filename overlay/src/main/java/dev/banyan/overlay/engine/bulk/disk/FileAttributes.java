@@ -26,17 +26,14 @@ final class FileAttributes {
         return Math.max(time.to(TimeUnit.NANOSECONDS), Long.MIN_VALUE + 1);
     }
 
-    /**
-     * Applies the metadata to a file with the final path {@code target}. A failure is only logged; the content is
-     * intact.
-     */
+    /** Applies the metadata to a file with the final path {@code target}. A failure is only logged; the content is intact. */
     static void apply(Path file, FileMetadata metadata, Path target) {
         apply(file, metadata, target, false);
     }
 
     /**
      * Like {@link #apply}, for a file that only its owner could read until now. If the metadata has no mode, the file
-     * gets the default mode of new files, but no permission that the file it replaces lacks.
+     * gets the default mode of new files, restricted to the permissions of the file that it replaces.
      */
     static void applyToNew(Path file, FileMetadata metadata, Path target) {
         apply(file, metadata, target, true);

@@ -10,15 +10,15 @@ import java.util.Locale;
 import java.util.stream.Stream;
 
 /**
- * Recognizes a full disk by the text of an exception. The JDK has no exception type for it and passes on the system's
+ * Recognizes a full disk by the text of an exception. The JDK has no exception type for this error, and passes on the system's
  * message, which Linux translates into the user's language. This class obtains the translated message by writing to
- * {@code /dev/full}. Other systems do not translate it.
+ * {@code /dev/full}. Other systems do not translate the message.
  */
 final class FullDiskText {
     private static final Path ALWAYS_FULL = Path.of("/dev/full");
     private static final List<String> ENGLISH = List.of("no space left", "not enough space", "quota exceeded");
     private static final List<String> KNOWN =
-            Stream.concat(ENGLISH.stream(), ownText()).toList();
+            Stream.concat(ENGLISH.stream(), localizedText()).toList();
 
     private FullDiskText() {}
 
@@ -28,13 +28,13 @@ final class FullDiskText {
         return KNOWN.stream().anyMatch(lower::contains);
     }
 
-    private static Stream<String> ownText() {
+    private static Stream<String> localizedText() {
         try (FileChannel full = FileChannel.open(ALWAYS_FULL, StandardOpenOption.WRITE)) {
             full.write(ByteBuffer.allocate(1));
             return Stream.empty();
         } catch (IOException e) {
-            // If the device is missing (on another system, or in a bare chroot), the message is about that, and must be
-            // ignored. Such a message contains the device's path.
+            // If the device is missing (on another system, or in a bare chroot), the message reports the missing
+            // device, and must be ignored. Such a message contains the device's path.
             String text = String.valueOf(e.getMessage());
             return text.contains(ALWAYS_FULL.toString()) ? Stream.empty() : Stream.of(text.toLowerCase(Locale.ROOT));
         }

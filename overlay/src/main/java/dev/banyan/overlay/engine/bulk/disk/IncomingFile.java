@@ -37,7 +37,8 @@ import org.jspecify.annotations.Nullable;
  * partial or missing one. The content may also be a directory, which {@link DirectoryCopy} unpacks next to the
  * temporary file.
  *
- * <p>The temporary file is locked while it is open, and one that is locked by another transfer or node is left alone.
+ * <p>The temporary file is locked while it is open, and a temporary file that is locked by another transfer or node is
+ * left alone.
  * {@link #resume} continues a partial copy according to its state file, {@code .NAME.<hex>.state}. {@link #open}
  * truncates an abandoned file and keeps no state.
  *
@@ -125,7 +126,7 @@ public final class IncomingFile implements ChunkFile {
             @Nullable DirectoryCopy tree,
             FileOpener opener,
             Claim room,
-            boolean isReadAtOnce)
+            boolean isReadWhileArriving)
             throws IOException {
         this.room = room;
         this.target = target;
@@ -145,8 +146,9 @@ public final class IncomingFile implements ChunkFile {
         }
         this.hasPrevious = replaces;
         if (tree == null) {
-            // A client that follows the download would otherwise read every chunk back from the disk.
-            DirectFile direct = isReadAtOnce
+            // Use the page cache if a client reads the download as it arrives. With direct I/O, every chunk would have
+            // to be read back from the disk.
+            DirectFile direct = isReadWhileArriving
                     ? DirectFile.buffered(channel)
                     : DirectFile.open(temporary, channel, sizeBytes, opener);
             part.closeWith(direct);
@@ -400,7 +402,7 @@ public final class IncomingFile implements ChunkFile {
         return Optional.ofNullable(tree);
     }
 
-    /** Reserves space for the bytes that remain to be written. Call once it is known which are already stored. */
+    /** Reserves space for the bytes that remain to be written. Call once it is known which bytes are already stored. */
     public void requireRoom(long bytes) throws StoreException {
         try {
             room.require(bytes);
@@ -510,8 +512,8 @@ public final class IncomingFile implements ChunkFile {
     }
 
     /**
-     * Guards a file against other programs, for {@link #isUntouched}. Call before the first write. A directory does
-     * this by itself.
+     * Starts to detect modifications by other programs, for {@link #isUntouched}. Call before the first write. Does
+     * nothing for a directory, because {@link DirectoryCopy} watches its own files.
      */
     public void watch() {
         if (sparse != null) {
@@ -526,8 +528,8 @@ public final class IncomingFile implements ChunkFile {
     }
 
     /**
-     * Syncs the data that has been written so far, so that little remains for {@link #finish}, which must not run at
-     * the same time. A directory does this by itself.
+     * Syncs the data that has been written so far, so that {@link #finish} has little left to sync. The two methods
+     * must not run at the same time. Does nothing for a directory, because {@link DirectoryCopy} syncs its own files.
      */
     public void writeBack() throws StoreException {
         try {
@@ -540,27 +542,27 @@ public final class IncomingFile implements ChunkFile {
     }
 
     /**
-     * Commits the file: applies the metadata, syncs it, renames it over the target and syncs the directory. If the
+     * Commits the file: applies the metadata, syncs the file, renames it over the target and syncs the directory. If the
      * {@link #existing} file is identical, it gets the metadata and is kept instead. Reads continue to work until
      * {@link #close}, for neighbours that still need chunks.
      *
-     * @param naming notified before the commit
+     * @param listener notified before the commit
      * @throws StoreException if the file was not committed
      */
-    public void finish(FileMetadata metadata, CommitListener naming) throws StoreException {
-        finish(metadata, naming, CommitGuard.ALWAYS);
+    public void finish(FileMetadata metadata, CommitListener listener) throws StoreException {
+        finish(metadata, listener, CommitGuard.ALWAYS);
     }
 
     /**
      * Like {@link #finish(FileMetadata, CommitListener)}, but commits only if the guard allows it. A newly unpacked
      * directory is committed without asking the guard.
      */
-    public void finish(FileMetadata metadata, CommitListener naming, CommitGuard admission) throws StoreException {
+    public void finish(FileMetadata metadata, CommitListener listener, CommitGuard guard) throws StoreException {
         room.close();
         try {
             if (existing.isPresent() && existing.get().isWhole()) {
-                admission.commit(true, () -> {
-                    naming.about(target, existing.get().path(), true);
+                guard.commit(true, () -> {
+                    listener.about(target, existing.get().path(), true);
                     existing.get().keep(metadata);
                     syncDirectory();
                 });
@@ -569,14 +571,14 @@ public final class IncomingFile implements ChunkFile {
             }
             content.complete();
             if (tree != null) {
-                appear(tree, naming);
+                appear(tree, listener);
                 return;
             }
             SourceFile whole = seal(metadata);
-            admission.commit(false, () -> {
-                naming.about(target, temporary, false);
+            guard.commit(false, () -> {
+                listener.about(target, temporary, false);
                 moveToTarget();
-                whole.named(opener.replacement());
+                whole.trackedBy(opener.replacement());
                 if (state != null) {
                     state.remove();
                 }
@@ -636,9 +638,9 @@ public final class IncomingFile implements ChunkFile {
         }
     }
 
-    private void appear(DirectoryCopy directory, CommitListener naming) throws IOException {
+    private void appear(DirectoryCopy directory, CommitListener listener) throws IOException {
         directory.appear(top -> {
-            naming.about(target, top, top.startsWith(StoredName.versions(target)));
+            listener.about(target, top, top.startsWith(StoredName.versions(target)));
             if (state != null) {
                 state.remove();
             }
@@ -682,7 +684,8 @@ public final class IncomingFile implements ChunkFile {
             if (channel.isOpen() && state != null && !renamed) {
                 state.remove();
             }
-            // Delete before closing the channel releases the lock. Afterwards, the path might belong to another writer.
+            // Delete the file first, because closing the channel releases the lock. After that, the path might belong
+            // to another writer.
             try {
                 if (channel.isOpen() && !renamed) {
                     if (tree != null) {
@@ -710,10 +713,7 @@ public final class IncomingFile implements ChunkFile {
         }
     }
 
-    /**
-     * Closes the file. If {@link #finish} has not been called, the temporary file stays on disk. Repeated calls do
-     * nothing.
-     */
+    /** Closes the file. If {@link #finish} has not been called, the temporary file stays on disk. Repeated calls do nothing. */
     @Override
     public void close() throws StoreException {
         room.close();

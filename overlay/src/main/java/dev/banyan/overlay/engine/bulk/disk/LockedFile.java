@@ -93,7 +93,7 @@ public final class LockedFile implements Closeable {
         return channel;
     }
 
-    /** Takes over a second channel of the file, which must stay open as long as the lock is needed. */
+    /** Registers a second channel of the file, to be closed by {@link #close}. Closing it earlier would release the lock. */
     void closeWith(Closeable other) {
         companion = other;
     }

@@ -27,7 +27,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Deletes abandoned partial copies. It also makes the remaining partial copies unreadable for other users, unless they
+ * Deletes abandoned partial copies. The cleaner also makes the remaining partial copies unreadable for other users, unless they
  * are locked by a transfer. A {@link #sweep} runs when a directory is used to receive files. It runs at most once an
  * hour, or once per {@code banyan.bulk.resume-keep} if that time is shorter and not zero.
  *
@@ -51,7 +51,7 @@ public final class PartialCopyCleaner {
 
     private final Duration keep;
     private final InstantSource clock;
-    private final Map<Path, Instant> seen = new BoundedMap<>(DIRECTORIES_MAX);
+    private final Map<Path, Instant> lastSweeps = new BoundedMap<>(DIRECTORIES_MAX);
 
     /**
      * Creates a cleaner.
@@ -69,19 +69,17 @@ public final class PartialCopyCleaner {
         return !keep.isZero();
     }
 
-    /**
-     * Deletes expired partial copies, unless the directory was swept recently. Concurrent callers wait for the sweep.
-     */
+    /** Deletes expired partial copies, unless the directory was swept recently. Concurrent callers wait for the sweep. */
     public synchronized void sweep(Path directory) {
         Path real = directory.toAbsolutePath().normalize();
         Instant now = clock.instant();
-        Instant last = seen.get(real);
+        Instant last = lastSweeps.get(real);
         boolean isRecent = last != null
                 && now.isBefore(last.plus(areKept() && keep.compareTo(SWEEP_INTERVAL) < 0 ? keep : SWEEP_INTERVAL));
         if (!Files.isDirectory(real) || isRecent) {
             return;
         }
-        seen.put(real, now);
+        lastSweeps.put(real, now);
         Set<String> stems = new TreeSet<>();
         try (DirectoryStream<Path> files = Files.newDirectoryStream(real, PartialCopyCleaner::isTemporary)) {
             files.forEach(file -> stems.add(stem(file)));
@@ -89,7 +87,7 @@ public final class PartialCopyCleaner {
             LOG.warn("cannot scan for partial copies in {}: {}", real, e.toString());
         }
         for (String stem : stems) {
-            remove(real.resolve(stem + SafeName.PART), real.resolve(stem + SafeName.STATE));
+            removeIfExpired(real.resolve(stem + SafeName.PART), real.resolve(stem + SafeName.STATE));
         }
     }
 
@@ -124,7 +122,7 @@ public final class PartialCopyCleaner {
 
     /**
      * Returns the partial copies among the entries of a receive directory. A copy that no transfer has open is marked
-     * as one that can be deleted to free disk space.
+     * as deletable, to free disk space.
      */
     public static List<StoredItem> items(List<Path> entries) {
         List<StoredItem> items = new ArrayList<>();
@@ -159,7 +157,7 @@ public final class PartialCopyCleaner {
         return name.substring(0, name.lastIndexOf('.'));
     }
 
-    private void remove(Path part, Path state) {
+    private void removeIfExpired(Path part, Path state) {
         try {
             Instant newest = Collections.max(List.of(lastWrite(part), lastWrite(state)));
             boolean hasPart = Files.isRegularFile(part, LinkOption.NOFOLLOW_LINKS);

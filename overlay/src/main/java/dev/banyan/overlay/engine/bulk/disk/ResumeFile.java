@@ -139,10 +139,7 @@ final class ResumeFile {
         return new PartialCopy(claimed, pages);
     }
 
-    /**
-     * Converts claims that were written with another chunk size. A chunk is claimed if the old claims cover it
-     * completely.
-     */
+    /** Converts claims that were written with another chunk size. A chunk is claimed if the old claims cover it completely. */
     private void convertClaims(TransferHeader written) throws IOException {
         BitSet previous = (BitSet) claimed.clone();
         claimed.clear();
@@ -177,7 +174,7 @@ final class ResumeFile {
         reset(new byte[0]);
     }
 
-    /** Rewrites the file with these claims. The identity comes last, so an interrupted rewrite leaves it unusable. */
+    /** Rewrites the file with these claims. The identity is written last, so an interrupted rewrite leaves the file unusable. */
     private void reset(byte[] claims) throws IOException {
         channel.truncate(0);
         write(layout.initialBytes() - 1, new byte[1]);

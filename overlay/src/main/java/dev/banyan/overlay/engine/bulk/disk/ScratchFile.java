@@ -12,8 +12,9 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
 /**
- * A private, unlinked file for content that passes through the node. It disappears when it is closed, or however the
- * process ends. Large writes bypass the page cache, as described in {@link DirectFile}. Blocking; thread-safe.
+ * A private, unlinked file for content that passes through the node. The file disappears when it is closed or when the
+ * process ends, even by a crash. Large writes bypass the page cache, as described in {@link DirectFile}. Blocking;
+ * thread-safe.
  */
 public final class ScratchFile implements Closeable {
     private final DirectFile file;
@@ -25,8 +26,8 @@ public final class ScratchFile implements Closeable {
     /**
      * Creates an empty file.
      *
-     * @param directBytesMax an upper bound of its size, or 0 for content that is read in small pieces, which needs the
-     *     cache
+     * @param directBytesMax an upper bound of the file's size; or 0 to disable direct I/O, for content that is read in
+     *     small pieces and therefore needs the page cache
      */
     public static ScratchFile create(Path directory, String suffix, long directBytesMax) throws IOException {
         Path path = Scratch.createFile(directory, "banyan-", suffix);
@@ -47,10 +48,7 @@ public final class ScratchFile implements Closeable {
         file.write(position, bytes);
     }
 
-    /**
-     * Appends exactly {@code length} bytes, starting at {@code position}, to {@code into}, or throws
-     * {@link EOFException}.
-     */
+    /** Appends exactly {@code length} bytes, starting at {@code position}, to {@code into}, or throws {@link EOFException}. */
     public void read(long position, int length, ByteBuf into) throws IOException {
         file.readFully(position, length, into);
     }

@@ -25,7 +25,7 @@ public interface SourceContent extends ChunkFile, Closeable {
     /** The mode and modification time of the content when it was opened. */
     FileMetadata metadata();
 
-    /** Reads one version of the whole content into an array. Use only for small content. */
+    /** Reads the whole content into an array, and fails if it changes meanwhile. Use only for small content. */
     default byte[] readAll() throws StoreException {
         byte[] bytes = readOnce();
         if (isMutable() && !Arrays.equals(bytes, readOnce())) {
@@ -40,7 +40,7 @@ public interface SourceContent extends ChunkFile, Closeable {
         return bytes;
     }
 
-    /** Reads chunks of {@linkplain #isMutable mutable} content again, and fails if one is not as it was first read. */
+    /** Reads chunks of {@linkplain #isMutable mutable} content again, and fails if any chunk has changed since its first read. */
     default void requireUnchanged(
             IntStream chunks, int chunkBytes, ByteBuf buffer, BiPredicate<Integer, ByteBuf> isUnchanged)
             throws StoreException {
@@ -53,13 +53,14 @@ public interface SourceContent extends ChunkFile, Closeable {
         }
     }
 
-    /** Whether another program can change the content without failing its reads, as through a memory mapping. */
+    /** Whether another program can change the content without making reads fail, for example through a memory mapping. */
     default boolean isMutable() {
         return false;
     }
 
     /**
-     * Whether a change time has moved since the content was opened. A writer can restore a file's modification time, but
+     * Whether the change time (ctime) of any of the content's files has changed since the content was opened. A writer
+     * can restore a file's modification time, but
      * not its change time.
      */
     default boolean isTouched() {
@@ -67,7 +68,7 @@ public interface SourceContent extends ChunkFile, Closeable {
     }
 
     /**
-     * Writes cached changes to the disk, so that the next store through a memory mapping updates the change time.
+     * Writes cached changes to the disk, so that the next write through a memory mapping updates the change time.
      *
      * @return whether {@link #isTouched} shows every later change
      */
@@ -80,7 +81,7 @@ public interface SourceContent extends ChunkFile, Closeable {
         return sizeBytes() > DirectFile.CACHED_BYTES;
     }
 
-    /** The failure for two reads that have returned different bytes. */
+    /** Returns the exception to throw when two reads of the same range have returned different bytes. */
     default StoreException changed() {
         return new StoreException(
                 StoreException.Kind.SOURCE_CHANGED,

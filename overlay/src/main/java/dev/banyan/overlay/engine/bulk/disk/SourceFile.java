@@ -40,7 +40,7 @@ public final class SourceFile implements SourceContent {
     private volatile FileMetadata metadata;
     private final @Nullable Object fileKey;
 
-    /** The change time when the file was opened for sending; null if no other program can write it. */
+    /** The change time when the file was opened for sending; null for a received or unlinked file. */
     private volatile @Nullable Instant changed;
 
     private SourceFile(
@@ -84,7 +84,7 @@ public final class SourceFile implements SourceContent {
                 if (DirectFile.displacesCache(file.sizeBytes)) {
                     file.bypassCache(opener);
                 }
-                return file.named(opener.replacement());
+                return file.trackedBy(opener.replacement());
             } catch (IOException e) {
                 channel.close();
                 throw e;
@@ -105,7 +105,7 @@ public final class SourceFile implements SourceContent {
     private void bypassCache(FileOpener opener) throws IOException {
         DirectFile direct = DirectFile.reading(path, channel, sizeBytes, opener);
         try {
-            // The path may have been given to another file since the first channel was opened.
+            // Another file may have been moved to this path since the first channel was opened.
             if (isAtItsPath()) {
                 reader = direct;
             }
@@ -160,10 +160,10 @@ public final class SourceFile implements SourceContent {
     }
 
     /**
-     * Registers the open file, so that it can be closed when a newer version must replace it on a system that cannot
-     * replace open files. Call once the file is at its path.
+     * Registers the open file with {@code replacement}. On a system that cannot replace open files, {@code replacement}
+     * closes this file before it installs a newer version. Call once the file is at its path.
      */
-    SourceFile named(Replacement replacement) throws StoreException {
+    SourceFile trackedBy(Replacement replacement) throws StoreException {
         tracked = replacement.track(path, channel);
         if (!channel.isOpen()) {
             close();

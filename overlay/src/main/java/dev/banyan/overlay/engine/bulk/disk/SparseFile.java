@@ -30,10 +30,7 @@ public final class SparseFile implements CopyContent {
      * new writes.
      */
     private final long previousBytes;
-    /**
-     * The end of the data that has been written so far. If the file is shorter than this, another process has truncated
-     * it.
-     */
+    /** The end of the data that has been written so far. If the file is shorter than this, another process has truncated it. */
     private final AtomicLong writtenBytes;
 
     /**
@@ -54,10 +51,7 @@ public final class SparseFile implements CopyContent {
         this.writtenBytes = new AtomicLong(previousBytes);
     }
 
-    /**
-     * Sets the final length of content whose size was not known in advance, and truncates older content beyond that
-     * length.
-     */
+    /** Sets the final length of content whose size was not known in advance, and truncates older content beyond that length. */
     void endsAt(long bytes) throws IOException {
         requireNotTruncated();
         sizeBytes = bytes;
@@ -135,7 +129,10 @@ public final class SparseFile implements CopyContent {
         }
     }
 
-    /** As {@link #write}. Returns the length that the file now has at least, unless another process has truncated it. */
+    /**
+     * As {@link #write}. Returns a lower bound of the file's length, which holds unless another process has truncated
+     * the file.
+     */
     public long writeAndMeasure(long position, ByteBuf bytes) throws IOException {
         write(position, bytes);
         return writtenBytes.get();

@@ -26,10 +26,7 @@ public final class StreamedFile implements ChunkFile {
         /** Called when the next chunk is complete. */
         void chunk(int index, byte[] digest);
 
-        /**
-         * Called when the input has ended. If the last chunk is shorter than the others, it is reported after this
-         * call.
-         */
+        /** Called when the input has ended. If the last chunk is shorter than the others, it is reported after this call. */
         void ended(BulkFrame.End end);
 
         /** Called when the input has failed. No more chunks follow. */
@@ -40,7 +37,7 @@ public final class StreamedFile implements ChunkFile {
     private final ScratchFile file;
     private final int chunkBytes;
     private final MessageDigest chunk = Sha256.create();
-    private final MessageDigest all = Sha256.create();
+    private final MessageDigest fileDigest = Sha256.create();
     private volatile long sizeBytes;
     private int chunkCount;
 
@@ -98,18 +95,18 @@ public final class StreamedFile implements ChunkFile {
 
     private void chunkEnded() {
         byte[] digest = chunk.digest();
-        all.update(digest);
+        fileDigest.update(digest);
         int index = chunkCount++;
         emit(to -> to.chunk(index, digest));
     }
 
     public void end() {
-        boolean endsWithin = sizeBytes % chunkBytes > 0;
-        byte[] last = endsWithin ? chunk.digest() : new byte[0];
-        all.update(last);
-        BulkFrame.End end = BulkFrame.End.of(sizeBytes, HexFormat.of().formatHex(all.digest()));
+        boolean hasPartialChunk = sizeBytes % chunkBytes > 0;
+        byte[] last = hasPartialChunk ? chunk.digest() : new byte[0];
+        fileDigest.update(last);
+        BulkFrame.End end = BulkFrame.End.of(sizeBytes, HexFormat.of().formatHex(fileDigest.digest()));
         emit(to -> to.ended(end));
-        if (endsWithin) {
+        if (hasPartialChunk) {
             int index = chunkCount++;
             emit(to -> to.chunk(index, last));
         }

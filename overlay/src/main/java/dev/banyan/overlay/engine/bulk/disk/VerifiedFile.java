@@ -38,7 +38,7 @@ public final class VerifiedFile implements ChunkFile {
         this.digests = digests;
     }
 
-    /** Wraps a file that this process is writing, and whose checksums it records. */
+    /** Wraps a file that this process is writing, and whose chunk checksums are recorded in {@code checksums}. */
     public VerifiedFile(
             ChunkFile file, long sizeBytes, int chunkBytes, ChunkDigests digests, ChunkChecksums checksums) {
         this(file, sizeBytes, chunkBytes, new ChunkDigests() {

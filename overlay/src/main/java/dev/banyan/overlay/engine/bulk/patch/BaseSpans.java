@@ -41,7 +41,7 @@ final class BaseSpans {
 
     /**
      * Tokenises the base's gzip members, except for those shorter than {@link GzipScanner#MEMBER_BYTES_MIN}. A member
-     * of at least {@link #PROBE_BYTES} bytes that the target contains unchanged is sampled first. It is omitted if less
+     * of at least {@link #PROBE_BYTES} bytes that the target contains unchanged is sampled first. The member is omitted if less
      * than the fraction {@link #PROBE_SHARE_MIN} of the sample occurs in the target's changed members. Returns whether
      * any member was omitted for that reason.
      */

@@ -66,7 +66,7 @@ final class BlockHeader {
         distances.assign(lengths, symbolCount, distanceCount);
     }
 
-    /** Reads one code length or one run of them, and returns their number. */
+    /** Reads one code length or one run of code lengths, and returns how many lengths were read. */
     private int readLengths(BitReader in, int[] table, int at, int end) throws IOException {
         long bits = in.peek();
         int entry = table[(int) bits & 127];

@@ -108,6 +108,7 @@ final class CopyFinder {
         return (double) copiedBytes[0] / Math.max(1, sampledBytes);
     }
 
+    /** Whether the previous displacement matches again after a changed field, and so makes a new displacement needless. */
     private boolean continuesAfterField(byte[] window, int at, int length) throws IOException {
         return commonLength(origin + at + FIELD_BYTES, window, at + FIELD_BYTES, at + length) == length - FIELD_BYTES;
     }

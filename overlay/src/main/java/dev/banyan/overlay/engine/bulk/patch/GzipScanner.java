@@ -4,9 +4,10 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds members at any offset, and passes their deflate blocks to a {@link Tokeniser}. A member ends before the first
+ * Finds gzip members and large zip entries at any offset, and passes their deflate blocks to a {@link Tokeniser}. A
+ * member ends before the first
  * block that cannot be reproduced from its tokens; gzip headers and trailers remain raw bytes. The scanner has a work
- * budget that is proportional to the input. If false signature matches exhaust it, no more members are found.
+ * budget that is proportional to the input. If bytes that only look like headers exhaust the budget, no more members are found.
  */
 final class GzipScanner {
     /** Shorter members gain nothing from tokenisation. */
@@ -40,7 +41,7 @@ final class GzipScanner {
     private boolean ended;
 
     /**
-     * The position of the zip entry's data if {@link #find} last stopped at a zip entry. {@link #open} uses it to
+     * The position of the zip entry's data if {@link #find} last stopped at a zip entry. {@link #open} uses this position to
      * distinguish zip entries from gzip members.
      */
     private long zipData = -1;
@@ -56,7 +57,8 @@ final class GzipScanner {
 
     /**
      * Returns the first position from {@code from} on that looks like the start of a member, or -1. For a zip entry,
-     * that is the position after its header. The header contains a timestamp, which would make an unchanged entry look
+     * that is the position after its header. The header is skipped because it contains a timestamp, which would make an
+     * unchanged entry look
      * different in each build of the archive.
      */
     long find(long from) throws IOException {

@@ -4,7 +4,7 @@ import java.io.IOException;
 
 /**
  * Maps the hash of {@link #KEY_BYTES} bytes to their position in some content. Only evenly spaced positions are
- * indexed; their distance, the stride, grows with the content.
+ * indexed; the distance between them, the stride, grows with the content.
  */
 final class HashIndex {
     static final int KEY_BYTES = 24;

@@ -9,10 +9,7 @@ public final class PatchDecoder {
     private static final int CACHE_BYTES_MAX = 4 << 20;
     private static final int TOKEN_CACHE_BYTES_MAX = 1 << 20;
 
-    /**
-     * The maximum number of bytes by which a token can extend past the end of a {@linkplain PatchFormat#WINDOW_BYTES
-     * window}.
-     */
+    /** The maximum number of bytes by which a token can extend past the end of a {@linkplain PatchFormat#WINDOW_BYTES window}. */
     private static final int TOKEN_TAIL_BYTES = 3;
 
     /**
@@ -58,7 +55,7 @@ public final class PatchDecoder {
      *
      * @throws PatchException if the patch is malformed or does not fit the base; at most {@code targetBytes} bytes have
      *     been written
-     * @throws IOException if one of the arguments throws it; the exception is passed on unchanged
+     * @throws IOException if an input, output or temporary file throws it; the exception is passed on unchanged
      */
     public static void decode(
             PatchInput base, InputStream patch, long targetBytes, OutputStream target, Scratch scratch)

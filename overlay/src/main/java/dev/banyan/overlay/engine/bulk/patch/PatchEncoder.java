@@ -58,7 +58,7 @@ public final class PatchEncoder {
      *
      * @return false if the patch exceeds {@code bytesMax}, or if samples show that the contents are unrelated and more
      *     than {@code bytesMax} of the target is new; the caller must then discard what has been written
-     * @throws IOException if one of the arguments throws it; the exception is passed on unchanged
+     * @throws IOException if an input, output or temporary file throws it; the exception is passed on unchanged
      */
     public static boolean encode(PatchInput base, PatchInput target, OutputStream patch, long bytesMax, Scratch scratch)
             throws IOException {
@@ -84,8 +84,8 @@ public final class PatchEncoder {
     }
 
     /**
-     * Tokenises the target's changed gzip members and the base's members, and estimates the share of the target's
-     * tokens that the base has.
+     * Tokenises the target's changed gzip members and the base's members, and estimates the fraction of the target's
+     * tokens that also occur in the base.
      */
     private double tokenise() throws IOException {
         UnchangedMembers unchanged = new UnchangedMembers(base, target);
@@ -130,7 +130,7 @@ public final class PatchEncoder {
 
     /**
      * Writes the part of the target before, between or after its tokenised deflate blocks. This gap is patched as raw
-     * bytes, not as tokens. Unless it is empty, it ends at a byte boundary.
+     * bytes, not as tokens. A gap that is not empty ends at a byte boundary.
      */
     private void writeGap(long fromBit, long toBit) throws IOException {
         if (fromBit < toBit && (fromBit & 7) != 0) {

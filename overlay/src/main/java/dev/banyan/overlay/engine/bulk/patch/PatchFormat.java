@@ -41,8 +41,8 @@ final class PatchFormat {
     static final int BLOCK_HEADER_BYTES_MAX = 320;
 
     /**
-     * The byte that starts a match token. If {@link #ESCAPED_LITERAL} follows, the two bytes stand for a literal with
-     * this value instead.
+     * The byte that starts a match token. If {@link #ESCAPED_LITERAL} follows, the two bytes stand for a literal byte
+     * with the value {@code ESCAPE} instead.
      */
     static final int ESCAPE = 0xD5;
 

@@ -9,8 +9,8 @@ final class TargetBlocks implements Closeable {
     private static final int RECORD_BYTES = 36;
 
     /**
-     * A member that starts within this many bytes of the end of a run may extend beyond the run. It is therefore
-     * decoded, even in the pass that skips runs.
+     * A member that starts within this many bytes of the end of a run may extend beyond the run. Such a member is
+     * therefore decoded, even in the pass that skips runs.
      */
     private static final int RUN_TAIL_BYTES = 1 << 14;
 
@@ -33,7 +33,7 @@ final class TargetBlocks implements Closeable {
 
     /**
      * Tokenises the changed members. Only decoding shows where a member ends, so the first pass skips runs on the
-     * assumption that they hold whole members. The assumption is wrong for a member that has an unchanged start and
+     * assumption that runs hold whole members. The assumption is wrong for a member that has an unchanged start and
      * differs later; the rest of such a member then belongs to no known member or run. If there are too many such
      * bytes, a second pass decodes every member.
      */

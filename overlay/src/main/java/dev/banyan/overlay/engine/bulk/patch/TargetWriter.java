@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 
 /**
- * Writes the target from bytes, bits and tokens, to which it applies their block's Huffman codes again. It never writes
+ * Writes the target from bytes, bits and tokens. Tokens are encoded with the Huffman codes of their block. Never writes
  * more than the target's declared length.
  */
 final class TargetWriter {
@@ -153,7 +153,7 @@ final class TargetWriter {
         return escape + 2;
     }
 
-    /** Applies the Huffman codes. It is a single method so that the loop's state stays in registers. */
+    /** Applies the Huffman codes. The method is not split up, so that the loop's state stays in registers. */
     private int encode(byte[] tokens, int from, int end) throws DeflateException {
         int[] literals = plainLiterals;
         byte[] output = buffer;

@@ -129,7 +129,7 @@ final class Tokeniser {
     }
 
     /**
-     * Decodes symbols up to the bit {@code limit}, and returns whether the block ended. It is a single method so that
+     * Decodes symbols up to the bit {@code limit}, and returns whether the block ended. The method is not split up, so that
      * the loop's state stays in registers.
      */
     private boolean decode(int[] symbols, int[] distances, int limit) throws DeflateException {

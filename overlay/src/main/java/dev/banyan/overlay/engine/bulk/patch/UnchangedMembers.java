@@ -49,7 +49,7 @@ final class UnchangedMembers {
     }
 
     /**
-     * Returns the longest run that starts with the target's member at {@code position}; it may be empty. All calls
+     * Returns the longest run that starts with the target's member at {@code position}; the run may be empty. All calls
      * share a limit on the number of compared bytes. The call that reaches the limit may return a shorter run, and
      * later calls return empty runs.
      */

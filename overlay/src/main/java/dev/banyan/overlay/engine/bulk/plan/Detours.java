@@ -111,7 +111,8 @@ final class Detours {
 
     /** Returns the given seats in their order, followed by the extra relays. */
     List<Seat> seats() {
-        // Repeat until no extra relay is added, because a new one also needs a parent in the stripes that were repaired
+        // Repeat until no extra relay is added, because a new relay also needs a parent in the stripes that were
+        // repaired
         // before it was added.
         for (int before = 0; before < vertices.size(); ) {
             before = vertices.size();

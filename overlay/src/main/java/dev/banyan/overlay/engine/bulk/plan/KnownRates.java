@@ -5,7 +5,7 @@ import dev.banyan.tree.protocol.NodeId;
 import java.util.SortedMap;
 import java.util.function.ToLongFunction;
 
-/** The distribution of the uplink or downlink rates that members have reported, without the unknown ones. */
+/** The distribution of the uplink or downlink rates that members have reported, excluding unknown rates. */
 final class KnownRates {
     private final long[] ascending;
 
@@ -23,7 +23,7 @@ final class KnownRates {
     }
 
     /** Returns a quantile (at least 0, less than 1) of the known rates in bits per second; 0 if there are none. */
-    long quantile(double part) {
-        return ascending.length == 0 ? 0 : ascending[(int) (part * ascending.length)];
+    long quantile(double fraction) {
+        return ascending.length == 0 ? 0 : ascending[(int) (fraction * ascending.length)];
     }
 }

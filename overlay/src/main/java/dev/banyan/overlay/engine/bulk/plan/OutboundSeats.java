@@ -14,11 +14,12 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 
 /**
- * Adds the recipients that only dial out to a plan, which so far contains only the other members.
+ * Extends a plan with the recipients that accept no connections (that <em>only dial out</em>). The given plan contains
+ * only the other members.
  *
  * <p>These recipients forward nothing, and are spread evenly over the relays. First, every relay is assigned the same
- * number of them, preferably its own children in the group's tree. It serves them all stripes, so each of these
- * recipients needs only one link.
+ * number of them, preferably its own children in the group's tree. A relay sends all stripes to its assigned
+ * recipients, so each of them needs only one link.
  *
  * <p>The remaining recipients are fewer than the relays. Each of them takes each stripe from whichever relay is least
  * loaded. Their stripes are spread over several relays because, in a large group, a relay that sent a whole extra copy

@@ -23,14 +23,15 @@ public final class PairReachability {
     public record FailedDial(NodeId from, NodeId to) {}
 
     /**
-     * The maximum number of failed dials that are recorded for one dialling member. A member that reaches it is
+     * The maximum number of failed dials that are recorded for one dialling member. A member that reaches this limit is
      * presumed able to dial only its parent in the group's tree.
      */
     public static final int FAILURES_PER_MEMBER_MAX = 4;
 
     /**
      * After this many failed dials to the same member, that member is presumed unable to accept connections. After this
-     * many failed dials from the same member, it is presumed unable to open them. The second count ignores dials to
+     * many failed dials from the same member, that member is presumed unable to open connections. The second count
+     * ignores dials to
      * members that are presumed unable to accept connections.
      */
     private static final int FAILURES_TO_GENERALISE = 2;
@@ -55,7 +56,8 @@ public final class PairReachability {
                             .map(FailedDial::from),
                     FAILURES_TO_GENERALISE);
             restricted.addAll(recurring(failures.stream().map(FailedDial::from), FAILURES_PER_MEMBER_MAX));
-            // Trying the opposite direction of each pair would cost an isolated member a timeout in several transfers.
+            // Presume that an isolated member with repeated failures can neither dial nor be dialled. Trying the
+            // opposite direction of each failed dial would cost that member a timeout in several transfers.
             Set<NodeId> firewalled = recurring(
                     failures.stream().flatMap(dial -> Stream.of(dial.from(), dial.to())), FAILURES_TO_GENERALISE);
             firewalled.retainAll(isolated);
@@ -134,7 +136,7 @@ public final class PairReachability {
     }
 
     /**
-     * Whether a planned parent must open the link, because its child cannot dial it, and it can dial the child. A
+     * Whether a planned parent must open the link, because the child cannot dial the parent but the parent can dial the child. A
      * parent that runs an earlier release (its roster entry has no connectivity) dials its children only if it is a
      * transfer's source that accepts no connections.
      */

@@ -8,15 +8,15 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks whether a transfer needs a new {@link StripePlan}, and computes it. In a large group this takes a good part of
- * a second, so the job may run on any thread, outside the group's event loop. No other thread may use the planner
+ * Checks whether a transfer needs a new {@link StripePlan}, and computes that plan. In a large group this can take most
+ * of a second, so the job may run on any thread, outside the group's event loop. No other thread may use the planner
  * meanwhile, and {@link #run} must happen-before any read of the results.
  */
 public final class PlanJob implements Runnable {
     private final StripePlanner planner;
     private final SortedMap<NodeId, RosterMember> roster;
     private final StripePlan.Version version;
-    private final long intervals;
+    private final long elapsedIntervals;
     private Optional<StripePlan> plan = Optional.empty();
     private int deferralIntervals;
     private boolean forced;
@@ -27,17 +27,20 @@ public final class PlanJob implements Runnable {
      * Creates a job.
      *
      * @param roster a snapshot of the members; must not be modified afterwards
-     * @param intervals the time since the last plan, in multiples of the minimum interval between plans
+     * @param elapsedIntervals the time since the last plan, in multiples of the minimum interval between plans
      */
     public PlanJob(
-            StripePlanner planner, SortedMap<NodeId, RosterMember> roster, StripePlan.Version version, long intervals) {
+            StripePlanner planner,
+            SortedMap<NodeId, RosterMember> roster,
+            StripePlan.Version version,
+            long elapsedIntervals) {
         this.planner = planner;
         this.roster = roster;
         this.version = version;
-        this.intervals = intervals;
+        this.elapsedIntervals = elapsedIntervals;
     }
 
-    /** Forces a new plan, because another root has issued a newer one than this node's. Call before {@link #run}. */
+    /** Forces a new plan, because another root has issued a plan newer than this node's. Call before {@link #run}. */
     public void force() {
         forced = true;
     }
@@ -55,7 +58,7 @@ public final class PlanJob implements Runnable {
     @Override
     public void run() {
         if (planner.isDue(roster) || forced) {
-            if (intervals < planner.deferralIntervals() && !forced) {
+            if (elapsedIntervals < planner.deferralIntervals() && !forced) {
                 deferralIntervals = planner.deferralIntervals();
             } else {
                 plan = planner.plan(roster, version);
@@ -81,7 +84,7 @@ public final class PlanJob implements Runnable {
         return routes;
     }
 
-    /** Returns the new plan; empty if none was needed, or if it is too early for one. */
+    /** Returns the new plan; empty if none was needed, or if it is too early for another plan. */
     public Optional<StripePlan> plan() {
         return plan;
     }

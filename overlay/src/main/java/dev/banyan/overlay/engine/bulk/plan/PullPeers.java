@@ -14,10 +14,12 @@ import java.util.TreeSet;
 /**
  * Chooses the pull peers, which are always in the member's own site.
  *
- * <p>In each site, the recipients that accept connections and have a parent in the plan form a ring. Each dials up to
- * {@link #COUNT} members in the half of the ring that follows it. Thus no two members dial each other, and each accepts
+ * <p>In each site, the recipients that accept connections and have a parent in the plan form a ring. Each ring member
+ * dials up to {@link #COUNT} of its successors, at most halfway around the ring. Thus no two members dial each other,
+ * and each accepts
  * about as many links as it dials. The members outside the ring dial members of the ring. If the source accepts
- * connections, a sample of the recipients in its site also dials it. {@link TransferHeader#sourcePeerCount} limits the
+ * connections, a sample of the recipients in the source's site also dials the source. {@link
+ * TransferHeader#sourcePeerCount} limits the
  * size of that sample, separately for the ring and for the recipients that accept no connections.
  */
 final class PullPeers {
@@ -54,8 +56,8 @@ final class PullPeers {
         if (position >= 0 && member.isDialable()) {
             addFollowing(ring, position, chosen);
         } else if (!ring.isEmpty()) {
-            // Members that only dial out may far outnumber those in the ring, which accept a limited number of links.
-            // The more members only dial out, the fewer peers each of them dials.
+            // Ring members accept a limited number of links, and may be far outnumbered by the members outside the
+            // ring. Each outside member therefore dials fewer peers as the number of outside members grows.
             int count = Math.min(COUNT, 2 * COUNT * ring.size() / Math.max(1, alike.size()));
             for (int i = 0; i < count; i++) {
                 chosen.add(ring.get(Math.floorMod(member.digest() + i, ring.size())));

@@ -13,7 +13,7 @@ import java.util.Optional;
  * @param parent the member's parent in the group's tree when it last attached; empty for the root
  * @param access the uplink and downlink rates that the member has reported
  * @param holdsContent whether the member's cache already has the content whose transfer is being planned. Such a member
- *     takes part only to send it to others in its site
+ *     takes part only to send the content to other members in its site
  */
 public record RosterMember(Member member, Optional<NodeId> parent, AccessRate access, boolean holdsContent) {
 

@@ -17,13 +17,10 @@ public interface Routing {
      */
     record Peer(NodeId node, String dataAddress, Optional<Site> site) {}
 
-    /** Whether the plan includes this member, which it does not if the member joined later. */
+    /** Whether the plan includes this member; false if the member joined after the plan was made. */
     boolean seated();
 
-    /**
-     * Returns, for each stripe, the planned parent, or a backup if the parent is in {@code lost}; empty if there is
-     * neither.
-     */
+    /** Returns, for each stripe, the planned parent, or a backup if the parent is in {@code lost}; empty if there is neither. */
     List<Optional<NodeId>> upstreams(Set<NodeId> lost);
 
     /**
@@ -35,12 +32,13 @@ public interface Routing {
 
     /**
      * Returns the children that this member must dial if it is the source of the transfer and accepts no connections.
-     * In a view of the whole plan, they include the members for which it replaces a parent that is in {@code lost}. A
+     * In a view of the whole plan, the list includes the members for which this member replaces a parent that is in
+     * {@code lost}. A
      * {@link Route} ignores {@code lost}.
      */
     List<NodeId> childrenToDial(Set<NodeId> lost);
 
-    /** Returns the children that this member dials because they cannot dial it. */
+    /** Returns the children that this member dials because they cannot dial this member. */
     List<NodeId> dialledChildren();
 
     boolean isDialledBy(NodeId peer);

@@ -33,8 +33,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A member <em>can send</em> if it has capacity for children; the source can send if it accepts connections. A relay
  * is a member, other than the source, that can send. A <em>branch</em> is a site, other than the source's, whose relays
- * are all behind NAT. It is planned separately from the other sites. All stripes enter it through one member, its
- * <em>gateway</em>, whose parent is chosen later by {@link Detours}.
+ * are all behind NAT. A branch is planned separately from the other sites. All stripes enter the branch through one
+ * member, the <em>gateway</em>, whose parent is chosen later by {@link Detours}.
  */
 final class SitePlanner {
     /**
@@ -233,13 +233,13 @@ final class SitePlanner {
      */
     private SortedMap<Site, List<RosterMember>> bySite(SortedMap<NodeId, RosterMember> roster) {
         Site home = Objects.requireNonNull(roster.get(source)).site();
-        SortedSet<Site> able = new TreeSet<>();
+        SortedSet<Site> hostSites = new TreeSet<>();
         Map<Site, Site> hosts = new LinkedHashMap<>();
         for (RosterMember member : roster.values()) {
             if (canSend(member)) {
                 hosts.put(member.site(), member.site());
                 if (!member.member().isBehindNat()) {
-                    able.add(member.site());
+                    hostSites.add(member.site());
                 }
             }
         }
@@ -249,7 +249,7 @@ final class SitePlanner {
                     ? home
                     : hosts.computeIfAbsent(
                             member.site(),
-                            site -> able.stream()
+                            site -> hostSites.stream()
                                     .min(Comparator.comparingInt(site::distanceTo)
                                             .thenComparingInt(home::distanceTo))
                                     .orElse(home));

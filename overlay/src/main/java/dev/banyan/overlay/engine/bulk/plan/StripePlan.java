@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
  * The plan for one transfer, which has one tree for each stripe. All these trees begin at the source and span the same
  * members.
  *
- * <p>A plan is only a hint; members work around edges that fail. Its content never changes, but lazy caches make it not
- * thread-safe.
+ * <p>A plan is only a hint; members work around edges that fail. A plan's content never changes, but the class is not
+ * thread-safe, because it has lazily built caches.
  */
 public final class StripePlan {
     /** The parent index of the source, and of a member for which the plan has no parent. */
@@ -27,7 +27,7 @@ public final class StripePlan {
     private final Version version;
     private final List<Seat> seats;
     /**
-     * The seat index of each member. It is built eagerly, usually off the event loop, because a linear search of 10,000
+     * The seat index of each member. The map is built eagerly, usually off the event loop, because a linear search of 10,000
      * members takes milliseconds.
      */
     private final Map<NodeId, Integer> indices;
@@ -143,10 +143,7 @@ public final class StripePlan {
         return parents;
     }
 
-    /**
-     * Returns the seat's parent in each stripe, or its {@linkplain Substitutes backup} if the parent is in
-     * {@code lost}.
-     */
+    /** Returns the seat's parent in each stripe, or its {@linkplain Substitutes backup} if the parent is in {@code lost}. */
     public List<Optional<NodeId>> parentsOf(int seat, Set<NodeId> lost) {
         return IntStream.range(0, stripeCount())
                 .mapToObj(stripe -> upstream(seat, stripe, lost::contains))

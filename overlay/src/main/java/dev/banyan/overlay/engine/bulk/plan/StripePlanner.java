@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * source has children in at most one tree, and sends about as much as it receives. All uplinks thus carry the same
  * load, and the source sends each chunk once. If each tree would have at most one interior member, {@link StripeRelays}
  * is used instead: for each stripe, one member forwards the chunks to all others. Planning for thousands of members
- * takes a good part of a second, so {@link PlanJob} runs it off the event loop.
+ * can take most of a second, so {@link PlanJob} runs the planner off the event loop.
  *
  * <p>The planner estimates the delay between two members as their hop count in the group's tree, because the members of
  * that tree have already chosen nearby parents. Members repair the stripes' trees locally after departures and joins.
@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
 public final class StripePlanner {
     /** The fraction of all edges that departures and joins must affect to trigger a new plan. */
     private static final double REPLAN_SHARE = 0.1;
-    /** The largest group whose forest is optimised after construction, which takes quadratic time. */
+    /** The largest group whose forest is optimised after construction. The optimisation takes quadratic time. */
     private static final int IMPROVED_MEMBERS_MAX = 200;
 
     private static final int IMPROVEMENT_ROUNDS = 5;
@@ -70,8 +70,8 @@ public final class StripePlanner {
      */
     private static final double RESTRIPE_SHARE = 0.25;
     /**
-     * The seconds that a change of the stripe count must also save during a transfer, because opening the new links
-     * takes time.
+     * A later plan changes the stripe count only if that also saves more than this many seconds, because opening the
+     * new links takes time.
      */
     private static final double RESTRIPE_SECONDS = 10;
 
@@ -126,12 +126,12 @@ public final class StripePlanner {
      * Chooses the number of stripes for a file.
      *
      * @param receivers the number of recipients
-     * @param most the maximum number of stripes
+     * @param stripesMax the maximum number of stripes
      * @return the largest count with which no member has more children than there are stripes, so that no member sends
      *     more than one copy of the file; 1 if there is no such count
      */
-    public static int stripesFor(int receivers, int most) {
-        for (int stripes = Math.min(most, receivers); stripes > 1; stripes--) {
+    public static int stripesFor(int receivers, int stripesMax) {
+        for (int stripes = Math.min(stripesMax, receivers); stripes > 1; stripes--) {
             if (childLimit(receivers, receivers / stripes) <= stripes) {
                 return stripes;
             }
@@ -147,7 +147,7 @@ public final class StripePlanner {
         return Math.max(1, (receivers - 1 + interiors - 1) / interiors);
     }
 
-    /** Sets which members can connect to which. Initially, all can reach every member that accepts connections. */
+    /** Sets which members can connect to which. Initially, every member that accepts connections is reachable by all. */
     public void reachability(PairReachability known) {
         reachability = known;
     }
@@ -174,11 +174,11 @@ public final class StripePlanner {
             return false;
         }
         boolean affected = hasManyAffectedEdges(planned, roster)
-                || isCutOff(planned, roster)
-                || missesSite(planned, roster)
+                || hasSourceLostChild(planned, roster)
+                || hasSiteMismatch(planned, roster)
                 || (sitePlanner != null && !plannedSpokes.containsAll(reachability.spokes()))
                 || needsDetours(roster)
-                || hasLostCrossing(planned, roster);
+                || hasLostCrossSiteEdge(planned, roster);
         onlyForRates = !affected;
         return affected || weakMembers.haveChanged(outbound.others(roster));
     }
@@ -208,7 +208,7 @@ public final class StripePlanner {
      * The lost child's children cannot dial the source. Also, the source may not know that it should dial them, because
      * it does not notice the loss of a child that already had the whole file.
      */
-    private boolean isCutOff(StripePlan planned, SortedMap<NodeId, RosterMember> roster) {
+    private boolean hasSourceLostChild(StripePlan planned, SortedMap<NodeId, RosterMember> roster) {
         return !header.source().isDialable()
                 && planned.childrenOf(header.source(), new TreeSet<>()).stream()
                         .anyMatch(child -> !roster.containsKey(child.node()));
@@ -219,7 +219,7 @@ public final class StripePlanner {
      * In a group with sites, it is also the case if a member outside the plan already has the file in its cache, or if
      * the plan has no dialable member left in that member's site.
      */
-    private static boolean missesSite(StripePlan planned, SortedMap<NodeId, RosterMember> roster) {
+    private static boolean hasSiteMismatch(StripePlan planned, SortedMap<NodeId, RosterMember> roster) {
         Set<Site> reached = new TreeSet<>();
         planned.seats().stream()
                 .filter(seat -> seat.node().isDialable() && roster.containsKey(seat.node()))
@@ -237,7 +237,7 @@ public final class StripePlanner {
      * the group. A whole site depends on such an edge, so the root replans instead of relying on the members' local
      * repairs.
      */
-    private static boolean hasLostCrossing(StripePlan planned, SortedMap<NodeId, RosterMember> roster) {
+    private static boolean hasLostCrossSiteEdge(StripePlan planned, SortedMap<NodeId, RosterMember> roster) {
         return planned.seats().stream()
                 .anyMatch(seat -> seat.parents().stream()
                         .filter(parent -> parent != StripePlan.NO_PARENT)
@@ -284,7 +284,7 @@ public final class StripePlanner {
     }
 
     /**
-     * Whether to use the {@link SitePlanner}. A transfer never switches back, which would give every member new
+     * Whether to use the {@link SitePlanner}. A transfer never switches back, because that would give every member new
      * parents.
      */
     private boolean isBySites(SortedMap<NodeId, RosterMember> roster) {

@@ -9,14 +9,14 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Plans a transfer that has fewer than two members per stripe that are eligible as relays. Each stripe has one relay,
+ * Plans a transfer in which fewer than two members per stripe are eligible as relays. Each stripe has one relay,
  * which receives the stripe from the source and forwards it to all other recipients. Every member is therefore at most
  * two hops from the source. One member may be the relay of several stripes.
  */
 final class StripeRelays {
     private final NodeId source;
     private final int stripes;
-    /** The relay of each stripe, which keeps its stripe as long as it is eligible. */
+    /** The relay of each stripe. A relay keeps its stripe from plan to plan for as long as it is eligible. */
     private final TreeMap<Integer, NodeId> relays = new TreeMap<>();
 
     StripeRelays(NodeId source, int stripes) {
@@ -29,7 +29,7 @@ final class StripeRelays {
      *
      * @param eligible the eligible members: those other than the source that may have children. If there are none, the
      *     source sends to all members itself
-     * @return the assignments in the order of {@code roster}, the list of members
+     * @return one seat per member, in the order of {@code roster}
      */
     List<StripePlan.Seat> seats(SortedMap<NodeId, RosterMember> roster, List<NodeId> eligible) {
         appoint(eligible);

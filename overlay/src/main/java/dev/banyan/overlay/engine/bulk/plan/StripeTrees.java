@@ -14,8 +14,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One tree for each stripe over the vertices of one of the {@link SitePlanner}'s units, which are members or smaller
- * units.
+ * The trees of one {@link SitePlanner} unit, one tree for each stripe. The vertices are the unit's members, or the
+ * smaller units inside it.
  *
  * <p>A stripe enters the unit at one vertex, its <em>entry</em>. It may leave through <em>exports</em>, which are extra
  * leaves that represent targets outside the unit. Each relay takes children mainly in one stripe, its <em>home</em>, so
@@ -44,9 +44,7 @@ final class StripeTrees<T> {
         OUTBOUND
     }
 
-    /**
-     * The lower bound of a relay's child limit, which is otherwise the stripe count. Narrower trees would be too deep.
-     */
+    /** A relay's child limit is the stripe count, but at least this number. Narrower trees would be too deep. */
     private static final int CHILDREN_MIN = 4;
 
     private static final int NO_HOME = -1;
@@ -95,26 +93,26 @@ final class StripeTrees<T> {
      * Updates the trees for the current vertices.
      *
      * @param roles the role of each vertex; at least one must be a source or able to relay
-     * @param exported for each stripe, the outside targets that take it from one of the vertices
+     * @param exported for each stripe, the outside targets that receive that stripe from one of the vertices
      */
     void update(Map<T, Role> roles, List<List<String>> exported) {
-        admit(roles);
+        syncVertices(roles);
         assignHomes();
         chooseEntries();
         Set<String> targets = new LinkedHashSet<>();
         exported.forEach(targets::addAll);
         exports.keySet().retainAll(targets);
         List<List<Vertex>> attached = new ArrayList<>();
-        List<List<Vertex>> left = new ArrayList<>();
+        List<List<Vertex>> unplaced = new ArrayList<>();
         for (int stripe = 0; stripe < stripes; stripe++) {
-            List<Vertex> leaving = exported.get(stripe).stream()
+            List<Vertex> stripeExports = exported.get(stripe).stream()
                     .map(target -> exports.computeIfAbsent(target, absent -> new Vertex(null)))
                     .toList();
             attached.add(new ArrayList<>());
-            left.add(grow(stripe, leaving, attached.get(stripe)));
+            unplaced.add(grow(stripe, stripeExports, attached.get(stripe)));
         }
         for (int stripe = 0; stripe < stripes; stripe++) {
-            overflow(stripe, left.get(stripe), attached.get(stripe));
+            overflow(stripe, unplaced.get(stripe), attached.get(stripe));
         }
         serveOutbound();
     }
@@ -140,7 +138,7 @@ final class StripeTrees<T> {
         return Objects.requireNonNull(Objects.requireNonNull(vertex).key);
     }
 
-    private void admit(Map<T, Role> roles) {
+    private void syncVertices(Map<T, Role> roles) {
         vertices.forEach((key, vertex) -> vertex.present = roles.containsKey(key));
         vertices.values().removeIf(vertex -> !vertex.present);
         boolean hasStrong = roles.containsValue(Role.RELAY) || roles.containsValue(Role.HOLDER);
@@ -216,11 +214,11 @@ final class StripeTrees<T> {
      * Builds a stripe's tree. Only the entry and the relays whose home is this stripe take children. If no relay has
      * this home, one other relay may take a single child.
      *
-     * @param leaving the exports of this stripe
+     * @param stripeExports the exports of this stripe
      * @param attached an output list, to which the attached vertices are added
      * @return the vertices for which there was no free child slot
      */
-    private List<Vertex> grow(int stripe, List<Vertex> leaving, List<Vertex> attached) {
+    private List<Vertex> grow(int stripe, List<Vertex> stripeExports, List<Vertex> attached) {
         Vertex entry = Objects.requireNonNull(entries.get(stripe));
         entry.parents.set(stripe, null);
         List<Vertex> others = new ArrayList<>();
@@ -249,26 +247,26 @@ final class StripeTrees<T> {
         // Attach lightly loaded relays first, so that they can later serve the vertices that find no free slot.
         leaves.sort(Comparator.comparingInt(vertex -> vertex.relays ? vertex.load : Integer.MAX_VALUE));
         if (entry.home != stripe && !withRoom.isEmpty()) {
-            leaving.stream()
+            stripeExports.stream()
                     .filter(export -> entry.equals(export.parents.get(stripe)))
                     .forEach(export -> export.parents.set(stripe, null));
         }
         attached.add(entry);
-        List<Vertex> left = new ArrayList<>();
+        List<Vertex> unplaced = new ArrayList<>();
         // Place the vertices that can take children first. Otherwise a leaf that keeps its parent could occupy the slot
         // that such a vertex needs. Interleave the exports with the relays, so that a stripe passes through the unit in
         // few hops.
-        place(stripe, alternating(withRoom, leaving), attached, left);
-        place(stripe, leaves, attached, left);
-        return left;
+        place(stripe, alternating(withRoom, stripeExports), attached, unplaced);
+        place(stripe, leaves, attached, unplaced);
+        return unplaced;
     }
 
     /**
      * Attaches the vertices in {@code order}. A vertex keeps its previous parent if that parent has a free slot, and
-     * otherwise becomes a child of the first attached vertex that has one. Vertices that find no slot are added to
-     * {@code left}.
+     * otherwise becomes a child of the first attached vertex that has a free slot. Vertices that find no slot are added to
+     * {@code unplaced}.
      */
-    private void place(int stripe, List<Vertex> order, List<Vertex> attached, List<Vertex> left) {
+    private void place(int stripe, List<Vertex> order, List<Vertex> attached, List<Vertex> unplaced) {
         List<Vertex> loose = new ArrayList<>();
         for (Vertex vertex : order) {
             Vertex parent = vertex.parents.get(stripe);
@@ -287,7 +285,7 @@ final class StripeTrees<T> {
                 next++;
             }
             if (next == attached.size()) {
-                left.add(vertex);
+                unplaced.add(vertex);
             } else {
                 attached.get(next).room--;
                 link(vertex, attached.get(next), stripe);
@@ -330,21 +328,21 @@ final class StripeTrees<T> {
      * Attaches the vertices that found no free slot to relays, regardless of the relays' home stripes. {@link
      * #leastLoadedOr} chooses the relay. If no relay is attached, the stripe's entry becomes the parent.
      */
-    private void overflow(int stripe, List<Vertex> left, List<Vertex> attached) {
-        if (left.isEmpty()) {
+    private void overflow(int stripe, List<Vertex> unplaced, List<Vertex> attached) {
+        if (unplaced.isEmpty()) {
             return;
         }
-        Set<Vertex> able = new LinkedHashSet<>();
-        attached.stream().filter(vertex -> vertex.relays).forEach(able::add);
-        PriorityQueue<Candidate<Vertex>> candidates = byLoad(able);
+        Set<Vertex> relayVertices = new LinkedHashSet<>();
+        attached.stream().filter(vertex -> vertex.relays).forEach(relayVertices::add);
+        PriorityQueue<Candidate<Vertex>> candidates = byLoad(relayVertices);
 
-        for (Vertex vertex : left) {
-            Vertex parent = leastLoadedOr(vertex.parents.get(stripe), able, candidates, childrenMax)
+        for (Vertex vertex : unplaced) {
+            Vertex parent = leastLoadedOr(vertex.parents.get(stripe), relayVertices, candidates, childrenMax)
                     .orElse(attached.get(0));
             link(vertex, parent, stripe);
             if (vertex.relays) {
-                able.add(vertex);
-                candidates.add(new Candidate<>(vertex, vertex.load, able.size()));
+                relayVertices.add(vertex);
+                candidates.add(new Candidate<>(vertex, vertex.load, relayVertices.size()));
             }
         }
     }
@@ -361,26 +359,26 @@ final class StripeTrees<T> {
         if (outbound.isEmpty()) {
             return;
         }
-        Set<Vertex> able = new LinkedHashSet<>();
-        vertices.values().stream().filter(vertex -> vertex.relays).forEach(able::add);
-        PriorityQueue<Candidate<Vertex>> candidates = byLoad(able);
-        int whole = able.isEmpty() ? 0 : outbound.size() / able.size() * able.size();
-        int fairLoad = childrenMax + (able.isEmpty() ? 0 : stripes * outbound.size() / able.size());
+        Set<Vertex> relayVertices = new LinkedHashSet<>();
+        vertices.values().stream().filter(vertex -> vertex.relays).forEach(relayVertices::add);
+        PriorityQueue<Candidate<Vertex>> candidates = byLoad(relayVertices);
+        int whole = relayVertices.isEmpty() ? 0 : outbound.size() / relayVertices.size() * relayVertices.size();
+        int fairLoad = childrenMax + (relayVertices.isEmpty() ? 0 : stripes * outbound.size() / relayVertices.size());
         for (int i = 0; i < outbound.size(); i++) {
             Vertex vertex = outbound.get(i);
             for (int stripe = 0; stripe < stripes; stripe++) {
                 Optional<Vertex> parent = i < whole && stripe > 0
                         ? Optional.ofNullable(vertex.parents.get(0))
-                        : leastLoadedOr(vertex.parents.get(stripe), able, candidates, fairLoad);
+                        : leastLoadedOr(vertex.parents.get(stripe), relayVertices, candidates, fairLoad);
                 link(vertex, parent.orElse(Objects.requireNonNull(entries.get(stripe))), stripe);
             }
         }
     }
 
-    private PriorityQueue<Candidate<Vertex>> byLoad(Set<Vertex> able) {
+    private PriorityQueue<Candidate<Vertex>> byLoad(Set<Vertex> relayVertices) {
         PriorityQueue<Candidate<Vertex>> candidates = new PriorityQueue<>(
                 Comparator.<Candidate<Vertex>>comparingInt(Candidate::load).thenComparingInt(Candidate::order));
-        able.forEach(vertex -> candidates.add(new Candidate<>(vertex, vertex.load, candidates.size())));
+        relayVertices.forEach(vertex -> candidates.add(new Candidate<>(vertex, vertex.load, candidates.size())));
         return candidates;
     }
 
@@ -389,7 +387,10 @@ final class StripeTrees<T> {
      * has a lower load. Otherwise returns the least loaded candidate.
      */
     private Optional<Vertex> leastLoadedOr(
-            @Nullable Vertex former, Set<Vertex> able, PriorityQueue<Candidate<Vertex>> candidates, int fairLoad) {
+            @Nullable Vertex former,
+            Set<Vertex> relayVertices,
+            PriorityQueue<Candidate<Vertex>> candidates,
+            int fairLoad) {
         while (!candidates.isEmpty()
                 && candidates.element().load() != candidates.element().vertex().load) {
             Candidate<Vertex> outdated = candidates.remove();
@@ -397,7 +398,7 @@ final class StripeTrees<T> {
         }
         return Optional.ofNullable(candidates.peek())
                 .map(least -> former != null
-                                && able.contains(former)
+                                && relayVertices.contains(former)
                                 && (former.load < fairLoad || former.load <= least.load())
                         ? former
                         : least.vertex());

@@ -24,8 +24,8 @@ import java.util.stream.IntStream;
  * some orphans in a site are relays, the leaves in that site receive the stripe directly from these relays instead of
  * extending the chain; see {@link #siblingBackup}.
  *
- * <p>A backup always precedes its member in one total order of the stripe's members, so members that know of different
- * losses cannot form a cycle.
+ * <p>All members of a stripe are totally ordered, and a member's backup always precedes that member. Members therefore
+ * cannot form a cycle, even if they know of different losses.
  */
 final class Substitutes {
     private final List<Seat> seats;
@@ -161,8 +161,8 @@ final class Substitutes {
     }
 
     /**
-     * Returns the upstream of a newcomer. Only members that accept connections are considered, and only those in the
-     * nearest site that has any. The candidates are that site's relays other than the source, and a hash of the
+     * Returns the upstream of a newcomer. Only members that accept connections are considered, and only in the nearest
+     * site that has such members. The candidates are that site's relays other than the source, and a hash of the
      * newcomer's name selects one of them. If the plan has only one stripe, its tree is a single path, and the
      * candidates are the site's leaves instead. Without candidates, any recipient of that site is used, and finally the
      * source.

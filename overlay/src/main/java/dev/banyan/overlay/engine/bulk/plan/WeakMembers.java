@@ -33,7 +33,7 @@ final class WeakMembers {
     private static final double SENT_QUANTILE = 0.75;
     /**
      * Hysteresis: a weak member must exceed the threshold by this factor to recover, so that borderline rates do not
-     * change every plan.
+     * change the set of weak members in every plan.
      */
     private static final double RECOVERY_FACTOR = 1.5;
 
@@ -52,9 +52,9 @@ final class WeakMembers {
 
     /** Whether the weak members differ from those of the latest plan, ignoring members that have left. */
     boolean haveChanged(SortedMap<NodeId, RosterMember> roster) {
-        NavigableSet<NodeId> left = new TreeSet<>(chosen);
-        left.retainAll(roster.keySet());
-        return !find(roster).equals(left);
+        NavigableSet<NodeId> stillPresent = new TreeSet<>(chosen);
+        stillPresent.retainAll(roster.keySet());
+        return !find(roster).equals(stillPresent);
     }
 
     /**
@@ -78,10 +78,10 @@ final class WeakMembers {
     private NavigableSet<NodeId> findInSite(SortedMap<NodeId, RosterMember> roster) {
         NavigableSet<NodeId> weak = receivingLittle(roster);
         Set<NodeId> receivingLittle = new TreeSet<>(weak);
-        double least = WEAK_SHARE * KnownRates.of(roster, AccessRate::up).quantile(SENT_QUANTILE);
+        double threshold = WEAK_SHARE * KnownRates.of(roster, AccessRate::up).quantile(SENT_QUANTILE);
         roster.forEach((node, m) -> {
             AccessRate access = m.access();
-            boolean sendsLittle = access.upFull() && access.up() < slack(node) * least;
+            boolean sendsLittle = access.upFull() && access.up() < hysteresisFactor(node) * threshold;
             boolean isOwnBottleneck = access.onlyTo()
                     .map(peer -> !receivingLittle.contains(peer) && canReceiveMore(roster.get(peer), access.up()))
                     .orElse(true);
@@ -93,18 +93,18 @@ final class WeakMembers {
     }
 
     private NavigableSet<NodeId> receivingLittle(SortedMap<NodeId, RosterMember> roster) {
-        double least = WEAK_SHARE * KnownRates.of(roster, AccessRate::down).quantile(RECEIVED_QUANTILE);
+        double threshold = WEAK_SHARE * KnownRates.of(roster, AccessRate::down).quantile(RECEIVED_QUANTILE);
         NavigableSet<NodeId> little = new TreeSet<>();
         roster.forEach((node, m) -> {
             long rate = m.access().down();
-            if (rate > 0 && rate < slack(node) * least && !node.equals(source)) {
+            if (rate > 0 && rate < hysteresisFactor(node) * threshold && !node.equals(source)) {
                 little.add(node);
             }
         });
         return little;
     }
 
-    private double slack(NodeId node) {
+    private double hysteresisFactor(NodeId node) {
         return chosen.contains(node) ? RECOVERY_FACTOR : 1;
     }
 

@@ -49,7 +49,7 @@ class AccessEstimateTest {
 
     @Test
     void aLimitThatIsSetNeedsNoMeasurement() {
-        estimate.limited(25);
+        estimate.setUpLimit(25);
         assertThat(estimate.best(0)).isEqualTo(new AccessRate(0, 25, true));
         estimate.add(new AccessRate(50, 90, false), 1);
         assertThat(estimate.best(2)).isEqualTo(new AccessRate(50, 25, true));
@@ -58,9 +58,9 @@ class AccessEstimateTest {
     @Test
     void aLimitThatIsTakenAwayLeavesWhatWasMeasuredWithoutIt() {
         estimate.add(new AccessRate(50, 90, false), 0);
-        estimate.limited(25);
+        estimate.setUpLimit(25);
         estimate.add(new AccessRate(60, 25, true), 1);
-        estimate.limited(0);
+        estimate.setUpLimit(0);
         assertThat(estimate.best(2)).isEqualTo(new AccessRate(60, 90, false));
     }
 }
