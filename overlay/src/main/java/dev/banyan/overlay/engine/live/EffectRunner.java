@@ -72,7 +72,7 @@ final class EffectRunner implements StreamHost {
 
     @Override
     public void publisherMay(LiveEffect.PublisherMay effect) {
-        applications.withPublisher(effect.stream(), publisher -> publisher.may(effect.until()));
+        applications.withPublisher(effect.stream(), publisher -> publisher.allowUntil(effect.until()));
     }
 
     @Override

@@ -38,7 +38,7 @@ final class FrameReader {
 
     private final FrameIn in = new FrameIn();
 
-    /** A decoded frame, or one part of a split {@link LiveFrame.Report}; {@code more} if further parts follow. */
+    /** A decoded frame, or one part of a split {@link LiveFrame.Report}; {@code more} is true if further parts follow. */
     record Part(LiveFrame frame, boolean more) {}
 
     /** Decodes the payload of one frame, skipping any trailing bytes. */

@@ -20,7 +20,8 @@ final class FrameSplitter {
     }
 
     /**
-     * Returns the parts in order. A frame of a kind without such lists is returned unchanged, even if it is too long.
+     * Returns the parts in order. A frame of a kind that has no lists to distribute is returned unchanged, even if it is too
+     * long.
      */
     List<LiveFrame> split(LiveFrame frame) {
         if (frame instanceof LiveFrame.Positions positions) {
@@ -43,12 +44,12 @@ final class FrameSplitter {
 
     private <T> List<LiveFrame> split(
             List<T> entries, BiConsumer<FrameWriter, T> writer, Function<List<T>, LiveFrame> part) {
-        Filling filling = new Filling(part.apply(List.of()));
+        PartSize partSize = new PartSize(part.apply(List.of()));
         List<LiveFrame> parts = new ArrayList<>();
         int from = 0;
         for (int i = 0; i < entries.size(); i++) {
             T entry = entries.get(i);
-            if (filling.isFullFor(out -> writer.accept(out, entry))) {
+            if (partSize.addStartsNewPart(out -> writer.accept(out, entry))) {
                 parts.add(part.apply(entries.subList(from, i)));
                 from = i;
             }
@@ -63,25 +64,25 @@ final class FrameSplitter {
         report.topics().forEach(entry -> parts.add(entry, FrameWriter::audience, parts.topics));
         report.extents().forEach(entry -> parts.add(entry, FrameWriter::extent, parts.extents));
         report.departed().forEach(entry -> parts.add(entry, FrameWriter::departed, parts.departed));
-        parts.next();
+        parts.finishPart();
         return parts.done;
     }
 
     /** Counts the bytes of the part that is being filled. */
-    private final class Filling {
+    private final class PartSize {
         private static final int COUNT_BYTES_MAX = 4;
         private static final int LISTS_MAX = 4;
 
         private final int emptyBytes;
         private int bytes;
 
-        Filling(LiveFrame empty) {
+        PartSize(LiveFrame empty) {
             this.emptyBytes = LiveFrameSize.of(empty) + LISTS_MAX * COUNT_BYTES_MAX;
             this.bytes = emptyBytes;
         }
 
         /** Counts an entry, and returns whether it must start a new part. */
-        boolean isFullFor(Consumer<FrameWriter> entry) {
+        boolean addStartsNewPart(Consumer<FrameWriter> entry) {
             FrameOut.Counter counter = new FrameOut.Counter();
             entry.accept(new FrameWriter(counter, false));
             boolean full = bytes > emptyBytes && bytes + counter.bytes() > limitBytes;
@@ -93,7 +94,7 @@ final class FrameSplitter {
     /** Collects the entries of a report into parts. */
     private final class ReportParts {
         private final int height;
-        private final Filling filling;
+        private final PartSize partSize;
         private final List<LiveFrame> done = new ArrayList<>();
         private final List<LiveMembershipRecord> memberRecords = new ArrayList<>();
         private final List<SubscriberCount> topics = new ArrayList<>();
@@ -102,17 +103,17 @@ final class FrameSplitter {
 
         ReportParts(int height) {
             this.height = height;
-            this.filling = new Filling(new LiveFrame.Report(height, List.of(), List.of(), List.of(), List.of()));
+            this.partSize = new PartSize(new LiveFrame.Report(height, List.of(), List.of(), List.of(), List.of()));
         }
 
         private <T> void add(T entry, BiConsumer<FrameWriter, T> writer, List<T> list) {
-            if (filling.isFullFor(out -> writer.accept(out, entry))) {
-                next();
+            if (partSize.addStartsNewPart(out -> writer.accept(out, entry))) {
+                finishPart();
             }
             list.add(entry);
         }
 
-        void next() {
+        void finishPart() {
             done.add(new LiveFrame.Report(height, memberRecords, topics, extents, departed));
             memberRecords.clear();
             topics.clear();

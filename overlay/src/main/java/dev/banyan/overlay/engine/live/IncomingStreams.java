@@ -13,7 +13,7 @@ public interface IncomingStreams {
     /**
      * Asks this node to discard its copy of a stream and receive the stream again, because the subscriber has found
      * forged messages in it. This applies to topics whose messages are signed. The node calls {@link
-     * SubscriberListener#gap} with an earlier position, from which delivery resumes. It ignores the request if it
+     * SubscriberListener#gap} with an earlier position, from which delivery resumes. The node ignores the request if it
      * publishes the stream itself, holds none of the stream's data, or is currently appending data to its copy.
      */
     default void receiveAgain(StreamId stream) {}

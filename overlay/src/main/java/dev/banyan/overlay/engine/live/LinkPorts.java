@@ -31,7 +31,7 @@ final class LinkPorts {
          * The core's estimate of the unsent bytes: the last result of {@link #unsent}, plus the stream bytes sent
          * since.
          */
-        private long believedUnsent;
+        private long estimatedUnsent;
 
         /**
          * The frames that wait for the link to become writable. The queue is needed because a new neighbour is sent one
@@ -133,7 +133,7 @@ final class LinkPorts {
             parts.forEach(ByteBuf::release);
             return false;
         }
-        port.believedUnsent += bytes;
+        port.estimatedUnsent += bytes;
         ByteBuf header = LiveCodec.dataHeader(allocator, alias, from);
         if (port.hasBacklog()) {
             port.enqueue(new Queued(LiveCodec.LIVE_DATA, header, parts, bytes));
@@ -157,13 +157,13 @@ final class LinkPorts {
     }
 
     /**
-     * Flushes the full links, and calls {@code then} for each that now has fewer unsent bytes than the core assumes.
+     * Flushes the full links, and calls {@code then} for each link that now has fewer unsent bytes than the core assumes.
      */
     void flushFull(Consumer<Port> then) {
         for (Port port : List.copyOf(byNumber.values())) {
             if (isFull(port)) {
                 port.link.flush();
-                if (port.link.unsentBytes() + port.backlogBytes < port.believedUnsent) {
+                if (port.link.unsentBytes() + port.backlogBytes < port.estimatedUnsent) {
                     then.accept(port);
                 }
             }
@@ -171,12 +171,12 @@ final class LinkPorts {
     }
 
     private boolean isFull(Port port) {
-        return port.believedUnsent >= unsentLimitBytes / 2;
+        return port.estimatedUnsent >= unsentLimitBytes / 2;
     }
 
     /** Returns the actual number of unsent bytes, which the caller must pass to the core, and updates the estimate. */
     static long unsent(Port port) {
-        port.believedUnsent = port.link.unsentBytes() + port.backlogBytes;
-        return port.believedUnsent;
+        port.estimatedUnsent = port.link.unsentBytes() + port.backlogBytes;
+        return port.estimatedUnsent;
     }
 }

@@ -69,7 +69,7 @@ public final class LiveCodec {
     }
 
     /**
-     * Encodes a frame as payloads of type {@link #LIVE_CONTROL}, in order; usually there is only one. They are
+     * Encodes a frame as payloads of type {@link #LIVE_CONTROL}, in order; usually there is only one. The payloads are
      * allocated by {@link Frame#begin}, and the caller releases them.
      *
      * @param version the protocol version negotiated for the link

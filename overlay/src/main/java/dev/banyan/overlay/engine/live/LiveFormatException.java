@@ -4,7 +4,7 @@ package dev.banyan.overlay.engine.live;
 public final class LiveFormatException extends Exception {
     private static final long serialVersionUID = 1L;
 
-    /** Creates the exception without a stack trace, because a peer can cause many. */
+    /** Creates the exception without a stack trace, because a peer can cause many such exceptions. */
     LiveFormatException(String message) {
         super(message, null, false, false);
     }

@@ -66,7 +66,7 @@ final class LiveLogs {
         return log(stream).scan;
     }
 
-    /** Owns a received buffer until {@link #appendReceived} or {@link #dropReceived}, and returns its handle. */
+    /** Takes ownership of a received buffer until {@link #appendReceived} or {@link #dropReceived}, and returns its handle. */
     long received(ByteBuf bytes) {
         received.put(++lastHandle, bytes);
         return lastHandle;

@@ -41,7 +41,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The I/O shell of one group's live streams at one node. It passes events from tree links and applications to the
- * {@link LiveCore}, executes its effects, and stores the logs. All work runs on the group's event loop; the methods of
+ * {@link LiveCore}, executes the core's effects, and stores the logs. All work runs on the group's event loop; the methods of
  * {@link LiveStreams} may be called from any thread.
  */
 public final class LiveShell implements LiveStreams {
@@ -87,8 +87,8 @@ public final class LiveShell implements LiveStreams {
     private final Applications applications = new Applications();
     private final AtomicLong subscriptionNumbers = new AtomicLong();
     private final EffectRunner runner;
-    private boolean handling;
-    private boolean filled;
+    private boolean isRunning;
+    private boolean hasFullLink;
     private boolean flushScheduled;
     private boolean runScheduled;
     private boolean leaving;
@@ -169,12 +169,12 @@ public final class LiveShell implements LiveStreams {
         return query(LiveCore::topics, List.of());
     }
 
-    /** Queries the core on the event loop, or answers {@code unused} if no topic has been used yet. */
-    private <T> CompletionStage<T> query(Function<LiveCore, T> question, T unused) {
+    /** Queries the core on the event loop, or answers {@code defaultAnswer} if no topic has been used yet. */
+    private <T> CompletionStage<T> query(Function<LiveCore, T> question, T defaultAnswer) {
         CompletableFuture<T> answer = new CompletableFuture<>();
         Runnable query = () -> {
             LiveFeed streams = wiring.owner().streamsIfAny();
-            answer.complete(streams == null ? unused : question.apply(streams.core()));
+            answer.complete(streams == null ? defaultAnswer : question.apply(streams.core()));
         };
         if (!later(query)) {
             answer.completeExceptionally(new IllegalStateException("this node has stopped"));
@@ -230,7 +230,7 @@ public final class LiveShell implements LiveStreams {
     /** Resumes sending on a link that can accept more data. */
     public void linkDrained(int number) {
         LinkPorts.Port drained = ports.of(number);
-        if (handling && (drained == null || !drained.hasBacklog())) {
+        if (isRunning && (drained == null || !drained.hasBacklog())) {
             // This call comes from flushFullLinks(), which checks the link's unsent bytes itself afterwards.
             return;
         }
@@ -343,7 +343,7 @@ public final class LiveShell implements LiveStreams {
     }
 
     /**
-     * Closes the shell, and notifies all publishers and subscribers; {@code failure} if an internal error is the cause.
+     * Closes the shell, and notifies all publishers and subscribers; {@code failure} is true if an internal error is the cause.
      */
     public void close(String reason, boolean failure) {
         if (closed) {
@@ -406,6 +406,7 @@ public final class LiveShell implements LiveStreams {
         streams().appended((core, now) -> core.appended(now, stream, last, nextEnd));
     }
 
+    /** Passes an input to the core, and executes the effects. */
     void tell(LiveFeed.Call input) {
         if (!closed) {
             streams().add(input);
@@ -414,43 +415,43 @@ public final class LiveShell implements LiveStreams {
     }
 
     private void run() {
-        if (handling || closed) {
+        if (isRunning || closed) {
             return;
         }
-        handling = true;
+        isRunning = true;
         try {
-            int fills = 0;
+            int rounds = 0;
             do {
                 streams().run(wiring.nanoClock().getAsLong());
-            } while (++fills < ROUNDS_MAX && flushFullLinks());
+            } while (++rounds < ROUNDS_MAX && flushFullLinks());
         } catch (RuntimeException e) {
             wiring.owner().failed(e);
         } finally {
-            handling = false;
+            isRunning = false;
         }
         settled();
     }
 
     /** Called when the core has processed all queued inputs, including those from the {@link StreamsOwner}. */
     void settled() {
-        if (handling || closed) {
+        if (isRunning || closed) {
             return;
         }
         wiring.owner().settled();
         if (leaving) {
             checkPublishersClosed();
         }
-        if (filled) {
+        if (hasFullLink) {
             flushInNextIteration();
         }
     }
 
     /** Flushes the full links, and returns whether the core has new input, typically because a link has room again. */
     private boolean flushFullLinks() {
-        if (!filled || closed) {
+        if (!hasFullLink || closed) {
             return false;
         }
-        filled = false;
+        hasFullLink = false;
         LiveFeed streams = streams();
         ports.flushFull(port -> streams.add(drained(port)));
         return streams.isWaiting();
@@ -462,10 +463,11 @@ public final class LiveShell implements LiveStreams {
     }
 
     /**
-     * Records that a link is estimated to be full. The core treats it as full until it learns the actual unsent bytes.
+     * Records that a link is estimated to be full. The core treats the link as full until it is told the actual number of
+     * unsent bytes.
      */
     void linkFilled() {
-        filled = true;
+        hasFullLink = true;
     }
 
     private void flushInNextIteration() {

@@ -73,7 +73,7 @@ final class LocalPublisher implements OutgoingStream {
         scheduled.set(false);
         for (Command command = commands.poll(); command != null; command = commands.poll()) {
             if (command instanceof Command.Bytes bytes) {
-                take(bytes.messages());
+                enqueue(bytes.messages());
             } else if (command instanceof Command.Receipt receipt && !ended) {
                 shell.tell((core, now) -> core.receiptAsked(now, stream, receipt.number(), receipt.end()));
             } else if (command instanceof Command.Close) {
@@ -83,7 +83,7 @@ final class LocalPublisher implements OutgoingStream {
         writeWaiting();
     }
 
-    private void take(ByteBuf messages) {
+    private void enqueue(ByteBuf messages) {
         if (ended || closing) {
             messages.release();
         } else {
@@ -100,7 +100,7 @@ final class LocalPublisher implements OutgoingStream {
     }
 
     /** Allows this publisher to append to the log up to the given offset. */
-    void may(long until) {
+    void allowUntil(long until) {
         limit = until;
         writeWaiting();
     }

@@ -11,7 +11,7 @@ public interface OutgoingStream {
 
     /**
      * Submits whole messages in the layout of {@link MessageFormat}. As flow control allows, they are appended to the
-     * stream's log (the node's send buffer) and sent, which {@link PublisherListener#written} reports. Until then they
+     * stream's log (the node's send buffer) and sent. Until {@link PublisherListener#written} reports them, they
      * are queued in memory without a bound, so the caller must limit the unwritten bytes.
      *
      * @param messages not empty; the stream takes ownership of the buffer
@@ -19,7 +19,7 @@ public interface OutgoingStream {
     void write(ByteBuf messages);
 
     /**
-     * Requests an acknowledgement, for {@link PublisherListener#receipt}.
+     * Requests an acknowledgement, which is passed to {@link PublisherListener#receipt}.
      *
      * @param number the number of a message that has already been submitted
      * @param end the end offset of that message in the stream

@@ -4,7 +4,7 @@ import dev.banyan.overlay.engine.live.core.LiveEffect;
 
 /** The callbacks of a local publisher. They run on the group's event loop and must not block. */
 public interface PublisherListener {
-    /** Called when the stream's bytes below an offset, which never decreases, are in the log and ready to be sent. */
+    /** Called when the stream's bytes below {@code offset} are in the log and ready to be sent. The offset never decreases. */
     void written(long offset);
 
     /** Called with each requested acknowledgement. */

@@ -14,9 +14,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The bytes of one stream that this node holds, by offset. Use it only on the group's event loop.
  *
- * <p>A large appended chunk is retained instead of copied if its underlying buffer is nearly full and at most {@value
- * #PIN_FACTOR} times as large as the chunk. All other chunks are copied into slabs of up to 64 KiB. A log therefore
- * usually occupies little more memory than its size, and at worst {@value #PIN_FACTOR} times as much.
+ * <p>A large appended chunk is <em>retained</em>, which means referenced instead of copied, if its underlying buffer is
+ * nearly full and at most {@value #PIN_FACTOR} times as large as the chunk. All other chunks are copied into slabs of up to
+ * 64 KiB. A log therefore usually occupies little more memory than its size, and at worst {@value #PIN_FACTOR} times as much.
  */
 final class StreamLog {
     private static final int PIN_FACTOR = 4;
@@ -46,7 +46,7 @@ final class StreamLog {
         final ByteBuf bytes;
         final int begin;
         int length;
-        private @Nullable ByteBuffer ints;
+        private @Nullable ByteBuffer nioView;
 
         Segment(long offset, ByteBuf bytes, int begin, int length) {
             this.offset = offset;
@@ -65,10 +65,10 @@ final class StreamLog {
 
         /** Reads through a cached NIO view, which is faster than the {@code ByteBuf} for many small messages. */
         int intAt(long at) {
-            ByteBuffer view = ints;
+            ByteBuffer view = nioView;
             if (view == null) {
                 view = bytes.nioBuffer(begin, bytes.capacity() - begin);
-                ints = view;
+                nioView = view;
             }
             return view.getInt((int) (at - offset));
         }
@@ -82,7 +82,7 @@ final class StreamLog {
     private int count;
     private long end;
 
-    /** The latest segment in a slab. That slab may have room for more bytes. */
+    /** The latest segment that is stored in a slab. That slab may have room for more bytes. */
     private @Nullable Segment slab;
 
     /** The segment from which the last message length was read. The next length is usually in the same segment. */
@@ -133,8 +133,8 @@ final class StreamLog {
 
     private static boolean wastesLittle(ByteBuf bytes) {
         ByteBuf root = bytes;
-        for (ByteBuf behind = root.unwrap(); behind != null; behind = root.unwrap()) {
-            root = behind;
+        for (ByteBuf inner = root.unwrap(); inner != null; inner = root.unwrap()) {
+            root = inner;
         }
         return (long) bytes.readableBytes() * PIN_FACTOR >= root.capacity()
                 && root.writerIndex() >= RETAINED_FILL_MIN * root.capacity();

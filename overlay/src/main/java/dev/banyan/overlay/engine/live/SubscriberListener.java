@@ -51,10 +51,10 @@ public interface SubscriberListener {
     /**
      * For a signed topic, returns the earliest publication time that the listener accepts in this stream. A listener
      * sets this limit if it cannot tell whether an older message is new to it or is a copy that a malicious member has
-     * sent again. Older messages are dropped, which {@link #dropped} reports.
+     * sent again. Older messages are dropped, and reported through {@link #dropped}.
      *
-     * <p>If the listener sets no limit, a subscription that asked only for new messages drops those that were published
-     * before it began, allowing for clock skew.
+     * <p>If the listener sets no limit, a subscription that asked only for new messages drops the messages that were
+     * published before the subscription began, allowing for clock skew.
      *
      * @return microseconds since 1970; empty if the listener sets no limit
      */
@@ -85,11 +85,11 @@ public interface SubscriberListener {
     /** Called when a stream has ended. Nothing more of it is delivered unless {@link #started} is called again. */
     void ended(StreamId stream, EndCause cause);
 
-    /** Called when this subscription is demoted after stalling the stream. It continues, but may miss messages. */
+    /** Called when this subscription is demoted after stalling the stream. Delivery continues, but may skip messages. */
     default void demoted(StreamId stream, Duration stalled) {}
 
     /**
-     * Called when this node ends the subscription, for example because it was too slow under {@link
+     * Called when this node ends the subscription, for example because the subscription was too slow under {@link
      * dev.banyan.overlay.engine.live.core.SlowPolicy#DISCONNECT}, a limit was reached, or the node has left the group. This is
      * the last callback.
      *

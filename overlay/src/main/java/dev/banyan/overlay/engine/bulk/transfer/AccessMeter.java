@@ -39,11 +39,11 @@ final class AccessMeter {
         }
     }
 
-    /** Records the peers for which no chunk is waiting, and reports the rates at the end of each window. */
+    /** Marks the peers for which no chunk is waiting as {@link BulkPeer#keptUp}, and reports the rates at the end of each window. */
     void update() {
         for (BulkPeer link : state.links.values()) {
             link.everPushed |= link.downstream.isOn();
-            link.keptUp = link.keptUp || (!hasWaitingChunks(link) && counts(link));
+            link.keptUp = link.keptUp || (!hasWaitingChunks(link) && countsForSaturation(link));
         }
         if (begun && state.nowNanos - beganNanos >= AccessRate.WINDOW_NANOS) {
             report();
@@ -57,7 +57,7 @@ final class AccessMeter {
      * Whether the peer counts in the saturation test: it is a downstream peer, or was one and now has the whole file. A
      * peer that now takes its chunks from another member is ignored.
      */
-    private boolean counts(BulkPeer link) {
+    private boolean countsForSaturation(BulkPeer link) {
         return link.downstream.isOn() || (link.everPushed && link.peerHas.nextClearBit(0) >= state.header.chunkCount());
     }
 
@@ -69,7 +69,7 @@ final class AccessMeter {
         List<NodeId> peers = new ArrayList<>();
         boolean full = true;
         for (BulkPeer link : state.links.values()) {
-            if (counts(link)) {
+            if (countsForSaturation(link)) {
                 peers.add(link.peer);
                 full &= !link.keptUp;
             }

@@ -25,7 +25,7 @@ public sealed interface BulkFrame {
     /**
      * The have-map, which lists the sender's verified chunks and its digest pages. Each end sends it when the link
      * opens. A later have-map replaces the earlier state, so it can retract chunks. The bitmaps cover the whole file,
-     * except for piped input. There, each bitmap ends with its last set bit, because the members learn the length at
+     * except for piped input. For piped input, each bitmap ends with its last set bit, because the members learn the length at
      * different times.
      *
      * @param supportsPulls whether the sender understands {@link Status}, {@link Pull}, {@link Decline} and {@link
@@ -150,8 +150,8 @@ public sealed interface BulkFrame {
 
     /**
      * Requests the file's first {@code end} digest pages as soon as they are available, regardless of when their chunks
-     * are sent. The sender, or a member downstream of it, needs the pages to search a previous version of the file for
-     * chunks.
+     * are sent. The sender, or a member downstream of it, needs the pages to find reusable chunks in a previous
+     * version of the file.
      *
      * @param end the number of pages wanted; at least 1. A later frame replaces an earlier one
      */
@@ -165,16 +165,16 @@ public sealed interface BulkFrame {
     /**
      * Reports the sender's load. It replaces the previous status, which initially is {@link #NONE}.
      *
-     * @param pulled the stripes that the sender obtains with {@link Pull}. The source never pulls. It sets all stripes
+     * @param pulled the stripes that the sender obtains with {@link Pull}. The source never pulls, so it sets all stripes
      *     to signal that it has stopped following the plan, and sends each new chunk to any member that can forward it;
      *     see {@link FreshChunks}
      * @param serves whether the receiver may send {@link Pull}
-     * @param lagging whether the sender has a persistent backlog of chunks to push on this link. If the sender pushes
-     *     no stripe on this link, whether the network delays the chunks that the receiver pulls although the sender is
-     *     not {@code saturated}. The source never sets it
+     * @param lagging whether the sender has a persistent backlog of chunks to push on this link. On a link without
+     *     pushed stripes, it means instead that pulled chunks are delayed by the network, although the sender is not
+     *     {@code saturated}. The source never sets this flag
      * @param saturated whether the sender's upload bandwidth is fully used
      * @param backlogged whether the sender receives new chunks from the source faster than it can forward them. The
-     *     source sets it once any member that forwards its chunks has reported a persistent backlog
+     *     source sets this flag once any member that forwards its chunks has reported a persistent backlog
      * @param lossy whether packet loss limits the link's rate, so that the receiver should open additional links to the
      *     sender; see {@link ParallelLinks}
      */

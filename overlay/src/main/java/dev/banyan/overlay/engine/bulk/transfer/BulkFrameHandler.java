@@ -20,16 +20,16 @@ final class BulkFrameHandler {
                 || frame instanceof BulkFrame.PureRelay
                 || frame instanceof BulkFrame.End;
         Optional<String> fault = link.mapReceived || mayComeFirst
-                ? frame.accept(new Reading(link))
+                ? frame.accept(new FrameApplier(link))
                 : Optional.of("the first frame must be a have-map");
         fault.ifPresent(reason -> state.protocolError(link, reason));
     }
 
     /** Applies a frame. Each method returns the protocol violation, or empty if the frame is valid. */
-    private final class Reading implements BulkFrame.Visitor<Optional<String>> {
+    private final class FrameApplier implements BulkFrame.Visitor<Optional<String>> {
         private final BulkPeer link;
 
-        Reading(BulkPeer link) {
+        FrameApplier(BulkPeer link) {
             this.link = link;
         }
 
@@ -44,7 +44,7 @@ final class BulkFrameHandler {
             link.takesStatus = frame.supportsPulls() && state.header.isPlanned();
             link.sharesLoad = link.takesStatus && !link.remote;
             link.peerHas.clear();
-            link.peerHas.or(existing(frame.chunks()));
+            link.peerHas.or(withinFile(frame.chunks()));
             if (link.pureRelay) {
                 link.downstream.addUnsentTo(link.peerHas);
             } else {
@@ -66,12 +66,12 @@ final class BulkFrameHandler {
 
         /**
          * Drops indexes beyond the end of the file. The have-map of a pure relay lists all chunks that it does not
-         * want. Until it learns the length of piped input, these include chunks that do not exist.
+         * want. Until the relay learns the length of piped input, the list includes chunks that do not exist.
          */
-        private BitSet existing(Bitmap chunks) {
-            BitSet some = chunks.toBitSet();
-            some.clear(state.header.chunkCount(), Math.max(state.header.chunkCount(), some.length()));
-            return some;
+        private BitSet withinFile(Bitmap chunks) {
+            BitSet inFile = chunks.toBitSet();
+            inFile.clear(state.header.chunkCount(), Math.max(state.header.chunkCount(), inFile.length()));
+            return inFile;
         }
 
         @Override
@@ -82,7 +82,7 @@ final class BulkFrameHandler {
             }
             int end = Math.min(frame.last() + 1, state.header.chunkCount());
             for (int index = frame.first(); index < end; index++) {
-                has(index);
+                recordPeerHas(index);
             }
             return Optional.empty();
         }
@@ -91,13 +91,13 @@ final class BulkFrameHandler {
         public Optional<String> haveList(BulkFrame.HaveList frame) {
             for (int index : frame.indexes()) {
                 if (index < state.header.chunkCount()) {
-                    has(index);
+                    recordPeerHas(index);
                 }
             }
             return Optional.empty();
         }
 
-        private void has(int index) {
+        private void recordPeerHas(int index) {
             link.peerHas.set(index);
             link.downstream.remove(index);
             if (!link.pureRelay) {
@@ -108,7 +108,8 @@ final class BulkFrameHandler {
 
         @Override
         public Optional<String> status(BulkFrame.Status frame) {
-            // The load matters only within a site, and the two ends may disagree on whether they share one.
+            // Load matters only within a site. A remote peer may still report its load, if it believes that it is in
+            // this site.
             link.status = link.sharesLoad ? frame : BulkFrame.Status.quiet(frame.lossy());
             link.hasSeenPulls |= link.isPulling();
             link.hasServed |= link.status.serves();

@@ -12,6 +12,7 @@ final class BulkPeer {
     final int number;
     final NodeId peer;
     final LinkRole role;
+    /** Whether the peer is in another site. */
     boolean remote;
 
     boolean toSource;
@@ -22,7 +23,7 @@ final class BulkPeer {
     /** This node's outstanding pulls from the peer. */
     final PullWindow pulls = new PullWindow();
 
-    /** The deadline of each pull of the peer that this node has not answered yet, by chunk index, oldest first. */
+    /** The deadlines of the peer's unanswered pulls, by chunk index, oldest first. */
     final Map<Integer, Long> pullQueue = new LinkedHashMap<>();
 
     /**
@@ -35,12 +36,10 @@ final class BulkPeer {
      */
     boolean sharesLoad;
 
-    /**
-     * Whether either end has ever reported that it pulls. From then on, the peer reports whether it serves pulls.
-     * {@link #hasServed} is true once the peer has reported that it serves them.
-     */
+    /** Whether either end has ever reported that it pulls. From then on, the peer reports whether it serves pulls. */
     boolean hasSeenPulls;
 
+    /** Whether the peer has ever reported that it serves pulls. */
     boolean hasServed;
 
     /** Whether packet loss has limited this link, so that the peer is asked to open {@link ParallelLinks}. */
@@ -73,7 +72,7 @@ final class BulkPeer {
     /** When this node last sent the peer a chunk, or received an {@link BulkFrame.Upstream} frame from it. */
     long sentNanos;
 
-    /** When the peer last delivered a chunk of a stripe of which it was the upstream. */
+    /** When the peer last delivered a chunk while it was the upstream of that chunk's stripe. */
     long pushedNanos = Long.MIN_VALUE;
 
     boolean mapReceived;
@@ -115,7 +114,7 @@ final class BulkPeer {
     long settledBytes;
     /**
      * The number of this node's requests to stop pushing that the peer has not yet confirmed with {@link
-     * BulkFrame.Stopped}. Until it has, the peer's remaining credit is unknown, and this node grants no more.
+     * BulkFrame.Stopped}. Until the peer confirms, its remaining credit is unknown, and this node grants no more.
      */
     int stopsDue;
     /** The stripes that this node last asked the peer to push ({@link BulkFrame.Upstream}). */

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
  * Keeps the source of a transfer without a plan from sending chunks twice after a repair of the group's tree.
  *
  * <p>When a repair connects this node to the source, other members often have chunks that this node lacks. One example
- * is its previous upstream, whose process may only be paused. This node therefore leaves the new link unused for a
+ * is this node's previous upstream, whose process may only be paused. This node therefore leaves the new link unused for a
  * <em>grace period</em>, in which it waits for links to such members. For a limited time after that, it prefers a
  * neighbour that offers missing chunks over the source. The node is <em>catching up</em> from the start of the grace
  * period until that time is over.
@@ -31,7 +31,7 @@ final class CatchUp {
 
     private @Nullable BulkPeer sourceLink;
     private @Nullable BulkPeer lastUpstream;
-    private boolean active;
+    private boolean isCatchingUp;
     private boolean expectsSource;
     private long beganNanos = Long.MAX_VALUE;
     private long receivedBytesAtGrace = -1;
@@ -54,8 +54,8 @@ final class CatchUp {
     }
 
     /**
-     * Starts a grace period if a repair has created a new link to the source. None starts at a pure relay, or if fewer
-     * than {@link #REMAINDER_BYTES_MIN} bytes are lacking.
+     * Starts a grace period if a repair has created a new link to the source. There is no grace period at a pure relay, or if
+     * fewer than {@link #REMAINDER_BYTES_MIN} bytes are lacking.
      *
      * @param current this node's current upstream; null if it has none
      */
@@ -79,7 +79,7 @@ final class CatchUp {
         // renew the grace period indefinitely.
         if (isRepair && state.counters.receivedBytes > receivedBytesAtGrace && isRemainderLarge()) {
             receivedBytesAtGrace = state.counters.receivedBytes;
-            active = true;
+            isCatchingUp = true;
             graceEndsNanos = state.nowNanos + graceNanos;
             if (hasSilentRelay()) {
                 // Before the first chunk, measure the wait for the silent upstream from now. Measured from the start of
@@ -92,7 +92,7 @@ final class CatchUp {
     }
 
     /**
-     * Whether the previous upstream has gone silent and is not the source. A crash would have closed its link, so it
+     * Whether the previous upstream has gone silent and is not the source. A crash would have closed its link, so that upstream
      * may only be paused, and may hold chunks that the source has already sent. If this node has never had an upstream,
      * returns whether the idle timeout has passed without a chunk.
      */
@@ -129,11 +129,11 @@ final class CatchUp {
      */
     @Nullable
     BulkPeer upstream(@Nullable BulkPeer current, @Nullable BulkPeer chosen) {
-        if (active && state.nowNanos >= graceEndsNanos + GRACE_PERIODS_MAX * graceNanos) {
-            active = false;
+        if (isCatchingUp && state.nowNanos >= graceEndsNanos + GRACE_PERIODS_MAX * graceNanos) {
+            isCatchingUp = false;
             return sourceLink != null && sourceLink.isUsable() ? sourceLink : chosen;
         }
-        if (!active || state.pureRelay || chosen == null || !chosen.toSource) {
+        if (!isCatchingUp || state.pureRelay || chosen == null || !chosen.toSource) {
             return chosen;
         }
         BitSet missing = state.chunks.missing();

@@ -24,7 +24,7 @@ final class ChunkTable {
     /** The chunks that this node does not want; empty unless it is a pure relay. */
     private final BitSet unwanted = new BitSet();
 
-    private final TreeMap<Integer, Integer> verifyingFrom = new TreeMap<>();
+    private final TreeMap<Integer, Integer> linkOfUnverifiedChunk = new TreeMap<>();
     private final NavigableMap<Integer, Request> asked = new TreeMap<>();
     /** The number of lacking chunks in each stripe. */
     private int[] lackingOf;
@@ -35,7 +35,7 @@ final class ChunkTable {
     ChunkTable(TransferHeader header) {
         this.header = header;
         this.lackingOf = new int[header.stripes()];
-        count();
+        recountLacking();
     }
 
     /** Applies the exact length of piped input, and drops the requests for chunks beyond it. */
@@ -43,37 +43,37 @@ final class ChunkTable {
         header = exact;
         unwanted.clear(exact.chunkCount(), Math.max(exact.chunkCount(), unwanted.length()));
         asked.tailMap(exact.chunkCount(), true).clear();
-        count();
+        recountLacking();
     }
 
     void setStripeCount(int stripes) {
         lackingOf = new int[stripes];
-        count();
+        recountLacking();
     }
 
     private int stripeOf(int index) {
         return index % lackingOf.length;
     }
 
-    private void count() {
+    private void recountLacking() {
         int chunks = header.chunkCount();
         int stripes = lackingOf.length;
         Arrays.setAll(lackingOf, stripe -> (chunks + stripes - 1 - stripe) / stripes);
         // While the length of piped input is unknown, the header may state a million chunks. Iterate only over the set
         // bits.
-        BitSet others = (BitSet) received.clone();
-        others.or(unwanted);
-        others.stream().takeWhile(index -> index < chunks).forEach(index -> lackingOf[stripeOf(index)]--);
+        BitSet notLacking = (BitSet) received.clone();
+        notLacking.or(unwanted);
+        notLacking.stream().takeWhile(index -> index < chunks).forEach(index -> lackingOf[stripeOf(index)]--);
     }
 
-    private void take(int index) {
+    private void markReceived(int index) {
         if (lacks(index)) {
             lackingOf[stripeOf(index)]--;
         }
         received.set(index);
     }
 
-    private void lose(int index) {
+    private void markNotReceived(int index) {
         received.clear(index);
         if (lacks(index)) {
             lackingOf[stripeOf(index)]++;
@@ -83,7 +83,7 @@ final class ChunkTable {
     /** Adds verified chunks that are already in the file: reused local data, or the content at the source. */
     void addStored(BitSet chunks) {
         chunks.stream().forEach(index -> {
-            take(index);
+            markReceived(index);
             verified.set(index);
             stored.set(index);
             verifiedBytes += header.chunkLength(index);
@@ -91,8 +91,8 @@ final class ChunkTable {
     }
 
     void received(int index, int link) {
-        take(index);
-        verifyingFrom.put(index, link);
+        markReceived(index);
+        linkOfUnverifiedChunk.put(index, link);
         asked.remove(index);
         unstoredBytes += header.chunkLength(index);
     }
@@ -106,19 +106,20 @@ final class ChunkTable {
 
     /** Records that a chunk failed verification, and returns the link that delivered it. */
     int rejected(int index) {
-        lose(index);
+        markNotReceived(index);
         unstoredBytes -= header.chunkLength(index);
         return takeDeliveringLink(index);
     }
 
     private int takeDeliveringLink(int index) {
-        Integer link = verifyingFrom.remove(index);
+        Integer link = linkOfUnverifiedChunk.remove(index);
         if (link == null) {
             throw new IllegalStateException("chunk " + index + " of " + header.id() + " is not being verified");
         }
         return link;
     }
 
+    /** Returns the number of consecutive stored chunks at the start of the file. */
     int storedFromBegin() {
         return stored.nextClearBit(0);
     }
@@ -135,7 +136,7 @@ final class ChunkTable {
     /** Discards a verified chunk that was not stored. It stays unwanted until {@link #want} includes it again. */
     void forgotten(int index) {
         unwanted.set(index);
-        lose(index);
+        markNotReceived(index);
         verified.clear(index);
         verifiedBytes -= header.chunkLength(index);
         unstoredBytes -= header.chunkLength(index);
@@ -144,7 +145,7 @@ final class ChunkTable {
     /** Discards all stored chunks, because the file is lost. */
     void fileLost() {
         stored.stream().forEach(index -> {
-            lose(index);
+            markNotReceived(index);
             verified.clear(index);
             verifiedBytes -= header.chunkLength(index);
         });
@@ -180,7 +181,7 @@ final class ChunkTable {
         return !asked.isEmpty() && asked.values().stream().anyMatch(open -> open.link() == link);
     }
 
-    /** Returns the live set of received chunks. Callers must not modify it. */
+    /** Returns the set, not a copy, of received chunks. Callers must not modify it. */
     BitSet received() {
         return received;
     }
@@ -233,7 +234,7 @@ final class ChunkTable {
         return verified.get(index);
     }
 
-    /** Returns the live set of verified chunks. Callers must not modify it. */
+    /** Returns the set, not a copy, of verified chunks. Callers must not modify it. */
     BitSet verified() {
         return verified;
     }

@@ -4,17 +4,17 @@ package dev.banyan.overlay.engine.bulk.transfer;
  * Implements flow control: divides the window among the links as credit ({@link BulkFrame.Grant}).
  *
  * <p>The upstreams share up to three quarters of the window, in proportion to their stripes. The last quarter is
- * reserved for requests and pulls, and for a new upstream while its predecessor has not yet returned its credit. A
+ * reserved for requests and pulls, and for a new upstream while the previous upstream still holds credit. A
  * dealing source is granted up to a quarter of the window.
  *
  * <p>Under a cross-site limit, credit for a remote peer is deducted from the {@link SiteAllowance}.
  */
 final class Credit {
-    private static final int GRANT_STEPS = 16;
+    private static final int GRANTS_PER_WINDOW = 16;
 
     /**
      * Under a cross-site limit, the upstreams in other sites together hold at most the credit that the limit permits in
-     * this time, except that each may hold {@link #REMOTE_CREDIT_CHUNKS_MIN} chunks. The time is long enough to cover
+     * this period, except that each may hold {@link #REMOTE_CREDIT_CHUNKS_MIN} chunks. The period is long enough to cover
      * the round trips, and short enough to bound the burst after a stall.
      */
     private static final long REMOTE_CREDIT_NANOS = 500_000_000;
@@ -88,7 +88,7 @@ final class Credit {
             return;
         }
         if (state.inbound.appliesTo(upstream)) {
-            extension = pay(upstream, stripes, extension);
+            extension = chargeAllowance(upstream, stripes, extension);
         }
         if (extension > 0) {
             if (credit < state.header.chunkBytes()) {
@@ -100,7 +100,7 @@ final class Credit {
     }
 
     /**
-     * Whether these stripes are far ahead of another one in a transfer on a fast LAN. If the recipients are the
+     * Whether these stripes are far ahead of another stripe in a transfer on a fast LAN. If the recipients are the
      * bottleneck, the relay of a leading stripe would soon have to serve its children from its disk instead of from
      * memory. Such a stripe therefore gets credit for one chunk at a time, and only while this node has nothing else to
      * store.
@@ -109,14 +109,14 @@ final class Credit {
         if (state.header.chunkBytes() < LAN_CHUNK_BYTES_MIN) {
             return false;
         }
-        int own = 0;
-        int most = 0;
+        int lackingInStripes = 0;
+        int maxLacking = 0;
         for (int stripe = 0; stripe < state.stripeCount(); stripe++) {
             int lacking = state.chunks.lackingCountOf(stripe);
-            own = stripes.has(stripe) ? Math.max(own, lacking) : own;
-            most = Math.max(most, lacking);
+            lackingInStripes = stripes.has(stripe) ? Math.max(lackingInStripes, lacking) : lackingInStripes;
+            maxLacking = Math.max(maxLacking, lacking);
         }
-        return most - own > AHEAD_CHUNKS_MAX;
+        return maxLacking - lackingInStripes > AHEAD_CHUNKS_MAX;
     }
 
     /**
@@ -147,14 +147,14 @@ final class Credit {
      * Returns the part of a credit extension that the allowance covers. Credit is granted in whole chunks, but the
      * allowance is charged for no more bytes than this node lacks.
      */
-    private long pay(BulkPeer upstream, StripeSet stripes, long extension) {
+    private long chargeAllowance(BulkPeer upstream, StripeSet stripes, long extension) {
         long chunk = state.header.chunkBytes();
         long credit = upstream.creditBytes();
         long lacking = state.lackingBytes(stripes);
-        long most = Math.max(
+        long maxBytes = Math.max(
                 REMOTE_CREDIT_CHUNKS_MIN * chunk,
                 state.inbound.bytesIn(REMOTE_CREDIT_NANOS) / state.stripeCount() * stripes.size());
-        long target = Math.min(Math.min(credit + extension, most), lacking + chunk - 1) / chunk * chunk;
+        long target = Math.min(Math.min(credit + extension, maxBytes), lacking + chunk - 1) / chunk * chunk;
         long price = Math.min(target, lacking) - credit;
         if (price <= 0 || state.inbound.spend(upstream, price)) {
             return target - credit;
@@ -169,7 +169,7 @@ final class Credit {
         // The remaining credit and the extension may each be less than a chunk. Grant the extension if their sum is
         // enough for a chunk.
         boolean enables = credit < chunk && credit + extension >= chunk;
-        long step = state.windowBytes() / GRANT_STEPS / state.stripeCount() * stripes.size();
+        long step = state.windowBytes() / GRANTS_PER_WINDOW / state.stripeCount() * stripes.size();
         return enables || extension >= Math.max(chunk, step);
     }
 
@@ -179,7 +179,7 @@ final class Credit {
      */
     boolean cover(BulkPeer link, long bytes) {
         long extension = bytes - link.unusedBytes();
-        if (extension > Math.min(state.freeBytes(), state.windowBytes() / 4 - pullCreditBytes())) {
+        if (extension > Math.min(state.freeBytes(), state.windowBytes() / 4 - requestCreditBytes())) {
             return false;
         }
         if (extension > 0) {
@@ -193,10 +193,10 @@ final class Credit {
     }
 
     /**
-     * Returns the unused credit that was granted for requests: that of peers that push nothing and have not been
+     * Returns the unused credit that was granted for requests, which is the credit of peers that push nothing and have not been
      * instructed to return their credit.
      */
-    private long pullCreditBytes() {
+    private long requestCreditBytes() {
         return state.links.values().stream()
                 .filter(link -> !state.isUpstream(link) && !state.isDealer(link) && link.stopsDue == 0)
                 .mapToLong(BulkPeer::creditBytes)

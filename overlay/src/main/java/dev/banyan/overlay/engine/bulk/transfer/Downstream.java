@@ -19,7 +19,7 @@ final class Downstream {
 
     private final BitSet asked = new BitSet();
 
-    /** The chunks that the link has yet to send, with the credit that each has cost. */
+    /** The chunks that the link has yet to send, with the credit in bytes that each has used. */
     private final TreeMap<Integer, Integer> unsent = new TreeMap<>();
 
     private final BitSet sent = new BitSet();
@@ -31,6 +31,7 @@ final class Downstream {
     private long grantBytes;
     private long sentBytes;
 
+    /** Whether this node pushes any stripe to the peer. */
     boolean isOn() {
         return !stripes.isEmpty();
     }
@@ -47,15 +48,15 @@ final class Downstream {
      * Returns all chunks below {@code chunkCount} that belong to the pushed stripes. Callers must not modify the set.
      */
     BitSet ofPushedStripes(int chunkCount) {
-        BitSet known = ofPushedStripes;
-        if (known == null) {
-            known = new BitSet(chunkCount);
+        BitSet cached = ofPushedStripes;
+        if (cached == null) {
+            cached = new BitSet(chunkCount);
             for (int index = 0; index < chunkCount; index++) {
-                known.set(index, pushes(index));
+                cached.set(index, pushes(index));
             }
-            ofPushedStripes = known;
+            ofPushedStripes = cached;
         }
-        return known;
+        return cached;
     }
 
     void chunkCountChanged() {
@@ -70,10 +71,10 @@ final class Downstream {
             asked.clear();
             grantBytes = sentBytes;
         }
-        choosePushed();
+        rebuildToPush();
     }
 
-    private void choosePushed() {
+    private void rebuildToPush() {
         toPush.clear();
         for (int index = stripes.isEmpty() ? -1 : toSend.nextSetBit(0);
                 index >= 0;
@@ -88,7 +89,7 @@ final class Downstream {
     void replace(BitSet chunks) {
         toSend.clear();
         toSend.or(chunks);
-        choosePushed();
+        rebuildToPush();
     }
 
     void add(int index) {
@@ -111,7 +112,7 @@ final class Downstream {
     void retain(BitSet chunks) {
         toSend.and(chunks);
         asked.and(chunks);
-        choosePushed();
+        rebuildToPush();
     }
 
     void ask(int index) {
@@ -185,12 +186,12 @@ final class Downstream {
         return unsent.getOrDefault(index, -1) == 0;
     }
 
-    /** Adds to {@code chunks} those that the link has yet to send. */
+    /** Adds the chunks that the link has yet to send to the given set. */
     void addUnsentTo(BitSet chunks) {
         unsent.keySet().forEach(chunks::set);
     }
 
-    /** Adds to {@code chunks} those that were sent to the peer and not requested again. */
+    /** Adds the chunks that were sent to the peer, and not requested again, to the given set. */
     void addSentTo(BitSet chunks) {
         chunks.or(sent);
     }

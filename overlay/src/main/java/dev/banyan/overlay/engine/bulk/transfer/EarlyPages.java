@@ -2,7 +2,7 @@ package dev.banyan.overlay.engine.bulk.transfer;
 
 /**
  * Obtains digest pages far ahead of their chunks, so that this node or a peer can search a previous version of the file
- * for those chunks. Each member forwards the request to its upstream until it reaches the source.
+ * for those chunks. The request is forwarded from upstream to upstream, as far as the source.
  */
 final class EarlyPages {
     /** The stripe whose upstream is asked for the pages. Any would do, because every stripe begins at the source. */

@@ -9,7 +9,7 @@ import java.util.TreeSet;
 
 /**
  * Keeps one slow neighbour from delaying the end game, the phase in which only the last few chunks are lacking. This
- * class identifies the chunks that are late from their upstream, so that {@link Repairs} can request them from a second
+ * class identifies the chunks that their upstream is late in pushing, so that {@link Repairs} can request them from a second
  * neighbour. The first copy to arrive is used, and the upstreams are notified at once so that they do not send another.
  *
  * <p>The deadline of a chunk is derived from the average interval between chunks over the whole transfer. Recent
@@ -17,7 +17,7 @@ import java.util.TreeSet;
  */
 final class EndGame {
     /** The end game covers at most 1/32 of the chunks, so little is wasted even if all of them arrive twice. */
-    private static final int FILE_PARTS = 32;
+    private static final int CHUNK_COUNT_DIVISOR = 32;
     /**
      * A chunk is late after this multiple of the time that the remaining chunks of its stripe take at the average rate,
      * but never sooner than {@link TransferSettings#upstreamIdle}.
@@ -50,8 +50,8 @@ final class EndGame {
 
     /** Updates the upstream and the deadline of each remaining chunk. */
     void update() {
-        measure();
-        if (!isOn()) {
+        updateAveragingPeriod();
+        if (!hasBegun()) {
             deadlines.clear();
             return;
         }
@@ -60,7 +60,7 @@ final class EndGame {
         lacking.stream().forEach(this::update);
     }
 
-    private void measure() {
+    private void updateAveragingPeriod() {
         long count = state.counters.receivedBytes / state.header.chunkBytes();
         if (count > receivedCount) {
             receivedCount = count;
@@ -79,10 +79,10 @@ final class EndGame {
      * known. A pure relay has no end game, because it lacks only the chunks that its peers currently need, which can be
      * few long before the end of the transfer.
      */
-    private boolean isOn() {
+    private boolean hasBegun() {
         int count = state.chunks.lackingCount();
-        int most = Math.min(state.settings.endGameChunks(), state.header.chunkCount() / FILE_PARTS);
-        return count > 0 && count <= most && count <= receivedCount && !state.pureRelay;
+        int endGameChunks = Math.min(state.settings.endGameChunks(), state.header.chunkCount() / CHUNK_COUNT_DIVISOR);
+        return count > 0 && count <= endGameChunks && count <= receivedCount && !state.pureRelay;
     }
 
     private void update(int index) {
@@ -118,8 +118,8 @@ final class EndGame {
     }
 
     /**
-     * Whether the link is the chunk's upstream and has missed its deadline. That upstream still pushes the chunk
-     * without a request.
+     * Whether the link is the chunk's upstream and has missed the chunk's deadline. A late upstream will still push
+     * the chunk, so it need not be sent a request.
      */
     boolean isLate(int index, int link) {
         Deadline deadline = deadlines.get(index);

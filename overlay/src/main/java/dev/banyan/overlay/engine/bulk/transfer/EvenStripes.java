@@ -5,9 +5,9 @@ import dev.banyan.tree.protocol.TreeProtocol;
 /**
  * Makes the source advance through all stripes at about the same pace.
  *
- * <p>A host's connections do not share its uplink evenly, so a stripe can fall behind. Once the other stripes were
- * finished, that stripe would have the source's whole uplink. The member that relays it would then receive faster than
- * it can forward, and all members would wait for that member. No stripe is therefore sent far ahead of the slowest one,
+ * <p>A host's connections do not share its uplink evenly, so a stripe can fall behind. After the other stripes had
+ * finished, that stripe would have the source's whole uplink. The stripe's relay would then receive faster than
+ * it can forward, and all members would wait for that relay. No stripe is therefore sent far ahead of the slowest one,
  * unless the slowest has stalled or is so far behind that it must have started late.
  */
 final class EvenStripes {
@@ -47,9 +47,9 @@ final class EvenStripes {
             long stallsNanos = link.sentNanos + STALL_NANOS;
             if (!takesAll(link)
                     && first >= 0
-                    && first > lead - chunks(state, LATE_QUEUES, link)
+                    && first > lead - indexSpan(state, LATE_QUEUES, link)
                     && state.nowNanos < stallsNanos) {
-                limit = Math.min(limit, first + chunks(state, AHEAD_QUEUES, link));
+                limit = Math.min(limit, first + indexSpan(state, AHEAD_QUEUES, link));
                 wakeNanos = Math.min(wakeNanos, stallsNanos);
             }
         }
@@ -62,7 +62,7 @@ final class EvenStripes {
      */
     static boolean trails(TransferState state, BulkPeer link) {
         int limit = link.downstream.firstToPush()
-                + chunks(state, AHEAD_QUEUES, link)
+                + indexSpan(state, AHEAD_QUEUES, link)
                 - 2 * link.downstream.stripes().count();
         return !takesAll(link)
                 && state.links.values().stream().anyMatch(other -> !other.remote && other.downstream.sentEnd() > limit);
@@ -77,8 +77,8 @@ final class EvenStripes {
     }
 
     /** Converts a number of link queues within one stripe to a difference between chunk indexes. */
-    private static int chunks(TransferState state, int links, BulkPeer link) {
-        return links
+    private static int indexSpan(TransferState state, int queues, BulkPeer link) {
+        return queues
                 * state.settings.unsentChunksLimit()
                 * link.downstream.stripes().count();
     }

@@ -3,12 +3,12 @@ package dev.banyan.overlay.engine.bulk.transfer;
 import java.util.BitSet;
 
 /**
- * Tracks <em>fresh</em> chunks: those that this node has, but no other relay in its site. At the source, they are the
- * chunks that it has not sent to a relay. At a neighbour of the source, they are the chunks from the source that it has
- * not forwarded to a relay.
+ * Tracks <em>fresh</em> chunks: those that this node has, and that no other relay in its site has. At the source, they are the
+ * chunks not yet sent to a relay. At a neighbour of the source, they are the chunks received from the source and not yet
+ * forwarded to a relay.
  *
  * <p>If a relay falls behind, the source stops following the plan and deals instead (Mutualcast: Li, Chou and Zhang
- * 2005). It then serves the pulls of relays only when no fresh chunk is left.
+ * 2005). The source then serves the pulls of relays only when no fresh chunk is left.
  */
 final class FreshChunks {
     private static final int PUSHED_SOON_CHUNKS = 16;
@@ -56,7 +56,7 @@ final class FreshChunks {
     }
 
     /**
-     * Handles a closed link. Unless a relay has reported the whole file, a dealing source marks that peer's chunks as
+     * Handles a closed link. Unless a relay has reported the whole file, a dealing source marks the lost peer's chunks as
      * fresh again if no other relay has them.
      */
     void lost(BulkPeer link) {
@@ -86,7 +86,7 @@ final class FreshChunks {
     }
 
     /**
-     * Makes the source begin to deal if a relay has fallen behind. It does not begin if a neighbour in this site cannot
+     * Makes the source begin to deal if a relay has fallen behind. Dealing does not begin if a neighbour in this site cannot
      * pull, as in a transfer without a plan.
      */
     void update() {
@@ -153,7 +153,7 @@ final class FreshChunks {
     /**
      * Whether the source serves the peer's pulls. A relay must wait until the source has sent every chunk once. A
      * member that does not relay is dealt no chunks, so it need not wait. No pull is served once the pulled bytes, plus
-     * one copy of the file, reach the number of copies in the setting {@code max-source-copies}, unless that is 0.
+     * one copy of the file, reach {@code max-source-copies} copies. A setting of 0 means no limit.
      */
     boolean allowsPulls(BulkPeer link) {
         boolean awaitsPage = state.header.kind().isCompleteAtStart() && state.pages.length() < state.header.pageCount();

@@ -8,7 +8,7 @@ import java.util.BitSet;
  * the chunks' digests. Otherwise a fast network would deliver all of these chunks before a busy disk has returned the
  * first one.
  *
- * <p>An upstream sends its chunks in ascending order, so it is granted credit only for those before the first one that
+ * <p>An upstream sends its chunks in ascending order, so it is granted credit only for the chunks before the first one that
  * may be on disk. After {@code banyan.bulk.compare-patience} without progress, the node accepts all chunks while the
  * comparison continues.
  */
@@ -55,17 +55,17 @@ final class HoldBack {
      * Returns the credit that an upstream may have for the given stripes. Of the chunks in these stripes that this node
      * has not received, the credit covers those before the first one that may be on disk.
      *
-     * @param mostBytes the credit if none of these chunks may be on disk
-     * @return bytes, at most {@code mostBytes}
+     * @param maxBytes the credit if none of these chunks may be on disk
+     * @return bytes, at most {@code maxBytes}
      */
-    long pushableBytes(StripeSet stripes, long mostBytes) {
+    long pushableBytes(StripeSet stripes, long maxBytes) {
         if (mayHave.isEmpty()) {
-            return mostBytes;
+            return maxBytes;
         }
         BitSet received = state.chunks.received();
         long bytes = 0;
         for (int index = received.nextClearBit(0);
-                index < state.header.chunkCount() && bytes < mostBytes;
+                index < state.header.chunkCount() && bytes < maxBytes;
                 index = received.nextClearBit(index + 1)) {
             if (stripes.has(index)) {
                 if (mayHave.get(index)) {
@@ -74,7 +74,7 @@ final class HoldBack {
                 bytes += state.header.chunkBytes();
             }
         }
-        return mostBytes;
+        return maxBytes;
     }
 
     /** When the timeout expires, or {@link TreeProtocol#NEVER} if nothing is held back. */

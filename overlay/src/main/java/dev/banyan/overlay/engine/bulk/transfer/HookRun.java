@@ -17,7 +17,7 @@ public record HookRun(boolean over, int exitCode, List<String> output) {
     /** The hook is running or queued. */
     public static final HookRun UNDER_WAY = new HookRun(false, -1, List.of());
 
-    /** Negative, so that older nodes report it as a failure without an exit code. */
+    /** The exit code of a skipped hook. It is negative, so that older nodes report a failure without an exit code. */
     private static final int SKIPPED = -2;
 
     public HookRun {
@@ -36,7 +36,7 @@ public record HookRun(boolean over, int exitCode, List<String> output) {
         return new HookRun(true, -1, lines);
     }
 
-    /** Returns the status of a hook that this source may not start. */
+    /** Returns the status of a hook that was not run, because {@code source} is not allowed to trigger it. */
     public static HookRun skipped(String source) {
         return new HookRun(true, SKIPPED, List.of("not run: banyan.receive.hook-from does not name " + source));
     }

@@ -5,13 +5,13 @@ import java.util.TreeMap;
 
 /** Accepts or drops incoming chunks and digest pages. A protocol violation also closes the link. */
 final class Intake {
-    /** The transfer fails on this node when one chunk has failed verification this many times {@code badChunkLimit}. */
+    /** The transfer fails on this node when the failed verifications of one chunk reach this multiple of {@code badChunkLimit}. */
     private static final int CHUNK_FAILURES_FACTOR = 10;
 
     private final TransferState state;
     private final Repairs repairs;
     private final AccessMeter meter;
-    /** The number of failed verifications of each chunk of which no valid copy has arrived yet. */
+    /** The number of failed verifications by chunk index. A valid copy of a chunk removes its entry. */
     private final TreeMap<Integer, Integer> failureCounts = new TreeMap<>();
 
     Intake(TransferState state, Repairs repairs, AccessMeter meter) {
@@ -21,8 +21,8 @@ final class Intake {
     }
 
     /** Handles a received digest page, and returns whether it is kept. */
-    boolean page(int number, int page, int bytes, long handle) {
-        BulkPeer link = state.links.get(number);
+    boolean page(int linkNumber, int page, int bytes, long handle) {
+        BulkPeer link = state.links.get(linkNumber);
         if (link == null) {
             return drop(handle, TransferEffect.DropReason.LINK_CLOSED);
         }
@@ -45,15 +45,15 @@ final class Intake {
     }
 
     /** Handles a received chunk, and returns whether it is passed on for verification. */
-    boolean chunk(int number, int index, int bytes, int wireBytes, long handle) {
-        BulkPeer link = state.links.get(number);
+    boolean chunk(int linkNumber, int index, int bytes, int wireBytes, long handle) {
+        BulkPeer link = state.links.get(linkNumber);
         if (link == null) {
             state.counters.strayBytes += bytes;
             return drop(handle, TransferEffect.DropReason.LINK_CLOSED);
         }
-        Optional<String> fault = fault(link, index, bytes);
-        if (fault.isPresent()) {
-            state.protocolError(link, fault.get());
+        Optional<String> violation = violation(link, index, bytes);
+        if (violation.isPresent()) {
+            state.protocolError(link, violation.get());
             return drop(handle, TransferEffect.DropReason.PROTOCOL_ERROR);
         }
         link.receivedBytes += link.pulls.delivered(index, state.nowNanos) ? 0 : bytes;
@@ -73,9 +73,9 @@ final class Intake {
             return drop(handle, TransferEffect.DropReason.NOT_WANTED);
         }
         state.refetch.remove(index);
-        repairs.arrived(index, number);
+        repairs.arrived(index, linkNumber);
         state.puller.received(index);
-        state.chunks.received(index, number);
+        state.chunks.received(index, linkNumber);
         state.emit(new TransferEffect.Verify(index, handle, !state.pureRelay));
         return true;
     }
@@ -87,7 +87,7 @@ final class Intake {
         }
     }
 
-    private Optional<String> fault(BulkPeer link, int index, int bytes) {
+    private Optional<String> violation(BulkPeer link, int index, int bytes) {
         if (index < 0 || index >= state.header.chunkCount()) {
             return Optional.of("it sent chunk " + index + " of " + state.header.chunkCount());
         }

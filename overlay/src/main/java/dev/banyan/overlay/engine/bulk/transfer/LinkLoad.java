@@ -39,9 +39,10 @@ final class LinkLoad {
      */
     boolean peerTrails;
 
-    /** When the link began to send its current chunk, or finished its last one. */
+    /** When the link began to send its current chunk or, if it is idle, finished its last chunk. */
     long sinceNanos;
 
+    /** The moving average of the time that the link takes to send a chunk. */
     private long chunkNanos;
 
     /**
@@ -75,9 +76,9 @@ final class LinkLoad {
         return Math.max(sentCount, (int) chunksPerPeriod);
     }
 
-    /** Whether chunks waited for the network in at least {@code checks} of the latest {@code checks + 1} periods. */
-    boolean wasPathLimited(int checks) {
-        return Integer.bitCount(limitedHistory & ((2 << checks) - 1)) >= checks;
+    /** Whether chunks waited for the network in at least {@code periods} of the latest {@code periods + 1} periods. */
+    boolean wasPathLimited(int periods) {
+        return Integer.bitCount(limitedHistory & ((2 << periods) - 1)) >= periods;
     }
 
     /**
@@ -85,7 +86,7 @@ final class LinkLoad {
      * times the duration of this link's last burst, and {@link #BURST_NANOS_MAX} caps that duration. This link does not
      * pause if the busy link takes more than {@link #MUCH_SLOWER} times as long for a chunk.
      *
-     * @param weight how many times more of the uplink the busy link should get than this link; 0 for no pause
+     * @param weight the intended ratio of the busy link's share of the uplink to this link's share; 0 for no pause
      */
     boolean yieldsTo(LinkLoad busy, int weight, long nowNanos) {
         return nowNanos - sinceNanos

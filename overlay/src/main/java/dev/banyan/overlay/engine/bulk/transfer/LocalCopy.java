@@ -157,13 +157,13 @@ final class LocalCopy {
     }
 
     /** Records the result of the commit, unless this node's result is already final. */
-    void ended(MemberState last) {
+    void ended(MemberState result) {
         if (!memberState.isFinal()) {
-            becomes(last);
+            setMemberState(result);
         }
     }
 
-    private void becomes(MemberState next) {
+    private void setMemberState(MemberState next) {
         memberState = next;
         notifier.progressEnded();
         state.emit(new TransferEffect.Progressed(next));
@@ -199,13 +199,13 @@ final class LocalCopy {
             endRecovery();
         }
         if (!hadFile) {
-            becomes(new MemberState.Failed(reason));
+            setMemberState(new MemberState.Failed(reason));
         }
     }
 
     void failSource(String reason) {
         if (!state.over) {
-            becomes(new MemberState.Failed(reason));
+            setMemberState(new MemberState.Failed(reason));
             cancel("the source failed: " + reason);
         }
     }

@@ -3,7 +3,8 @@ package dev.banyan.overlay.engine.bulk.transfer;
 import java.nio.charset.StandardCharsets;
 
 /**
- * One download from an origin. The holder of its lease is the source of the transfer.
+ * One download from an origin. The member that holds the lease, the exclusive right to perform this download, is the source
+ * of the transfer.
  *
  * @param key the cache key; 1 to 1024 bytes of UTF-8
  * @param grant the epoch of the lease, which starts at 1 and increases when the download is reassigned to another
@@ -28,7 +29,7 @@ public record OriginFetch(String key, long grant, boolean preloaded) {
     /**
      * Validates a cache key and returns it.
      *
-     * @throws IllegalArgumentException if it is empty or too long
+     * @throws IllegalArgumentException if the key is empty or too long
      */
     public static String requireKey(String key) {
         int bytes = key.getBytes(StandardCharsets.UTF_8).length;

@@ -42,8 +42,8 @@ final class PageMaker {
 
     /**
      * Whether the peer needs another page. The source can offer only the chunks whose page has been computed. The peer
-     * needs a page if the source sends it chunks, and those left to send fill fewer than {@link
-     * TransferState#pagesAhead} pages. It also needs one if it stores the file and already has every chunk that the
+     * needs a page if the source sends it chunks, and the chunks left to send fill fewer than {@link
+     * TransferState#pagesAhead} pages. The peer also needs a page if it stores the file and already has every chunk that the
      * source can offer. That applies even if the peer gets its chunks from other members, because it can switch to the
      * source only if the source has more chunks to offer.
      */

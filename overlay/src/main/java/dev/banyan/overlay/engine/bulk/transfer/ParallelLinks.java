@@ -29,20 +29,20 @@ public final class ParallelLinks {
     private static final int STRIPES_MAX = 8;
 
     private final TransferState state;
-    private final Set<NodeId> receivers = new TreeSet<>();
-    private final Set<NodeId> senders = new TreeSet<>();
+    private final Set<NodeId> lossyChildren = new TreeSet<>();
+    private final Set<NodeId> lossyParents = new TreeSet<>();
     private List<Optional<NodeId>> plan = List.of();
 
     ParallelLinks(TransferState state) {
         this.state = state;
     }
 
-    /** Records that packet loss limits the link. It is reported to at most {@link #PEERS_MAX} peers. */
+    /** Records that packet loss limits the link. Loss is reported to at most {@link #PEERS_MAX} peers. */
     void lossLimited(BulkPeer link) {
-        if (receivers.size() < PEERS_MAX) {
-            receivers.add(link.peer);
+        if (lossyChildren.size() < PEERS_MAX) {
+            lossyChildren.add(link.peer);
         }
-        link.lossy = receivers.contains(link.peer);
+        link.lossy = lossyChildren.contains(link.peer);
     }
 
     void planned(List<Optional<NodeId>> parents) {
@@ -51,7 +51,7 @@ public final class ParallelLinks {
 
     /** Returns the parent of each stripe. If the stripes are split, the list has an entry for each smaller stripe. */
     List<Optional<NodeId>> parents() {
-        int copies = senders.isEmpty() || plan.size() > STRIPES_MAX ? 1 : COUNT;
+        int copies = lossyParents.isEmpty() || plan.size() > STRIPES_MAX ? 1 : COUNT;
         return Collections.nCopies(copies, plan).stream().flatMap(List::stream).toList();
     }
 
@@ -61,19 +61,19 @@ public final class ParallelLinks {
      * first parent for parallel links, because {@link #parents} then starts to split the stripes.
      */
     boolean update() {
-        boolean wasEmpty = senders.isEmpty();
+        boolean wasEmpty = lossyParents.isEmpty();
         for (BulkPeer link : state.links.values()) {
             boolean isNew = link.status.lossy()
-                    && senders.size() < PEERS_MAX
+                    && lossyParents.size() < PEERS_MAX
                     && plan.size() <= STRIPES_MAX
                     && link.peer.isDialable()
                     && plan.contains(Optional.of(link.peer))
-                    && senders.add(link.peer);
+                    && lossyParents.add(link.peer);
             if (isNew && usableLinks(link.peer).size() == 1) {
                 state.emit(new TransferEffect.ParallelLinksWanted(link.peer));
             }
         }
-        return wasEmpty && !senders.isEmpty();
+        return wasEmpty && !lossyParents.isEmpty();
     }
 
     /**
@@ -82,7 +82,7 @@ public final class ParallelLinks {
      */
     @Nullable
     BulkPeer linkOf(int stripe, NodeId parent) {
-        List<BulkPeer> links = senders.contains(parent) ? usableLinks(parent) : List.of();
+        List<BulkPeer> links = lossyParents.contains(parent) ? usableLinks(parent) : List.of();
         return links.size() < COUNT ? null : links.get(stripe / plan.size());
     }
 

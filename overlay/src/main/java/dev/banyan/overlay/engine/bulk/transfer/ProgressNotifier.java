@@ -9,8 +9,8 @@ import java.util.List;
  * collected, and sent at most once per {@code haveInterval}, unless another class calls {@link #flush} or {@link
  * #flushToUpstreams}.
  *
- * <p>A peer gets no reports for the stripes that this node pushes to it, because it gets the chunks themselves, unless
- * the link lags.
+ * <p>Unless its link lags, a peer gets no reports for the stripes that this node pushes to it, because it gets the
+ * chunks themselves.
  */
 final class ProgressNotifier {
     /** Maximum number of ranges reported to one peer at a time. The rest wait for the next interval. */
@@ -57,7 +57,7 @@ final class ProgressNotifier {
     }
 
     /**
-     * Discards the progress that has not been reported yet. Called when this node reports its result of the transfer,
+     * Discards the progress that has not been reported yet. Called when this node reports its final result,
      * because a later progress report would override that result.
      */
     void progressEnded() {

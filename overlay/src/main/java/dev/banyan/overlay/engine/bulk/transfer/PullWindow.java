@@ -4,14 +4,14 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * The outstanding pulls of this node on one link. Their limit grows while the peer delivers the chunks, and shrinks
- * when it declines a pull.
+ * The outstanding pulls of this node on one link. The limit on their number grows while the peer delivers the chunks, and shrinks
+ * when the peer declines a pull.
  */
 final class PullWindow {
-    /** The maximum number of outstanding pulls on a link. A peer that queues twice as many here is disconnected. */
+    /** The maximum number of outstanding pulls on a link. This node disconnects a peer that queues more than twice as many. */
     static final int SIZE_MAX = 256;
 
-    private static final int SIZE_FIRST = 2;
+    private static final int INITIAL_SIZE = 2;
 
     /** The window does not grow for this long after a decline. */
     private static final long HOLD_NANOS = 1_000_000_000;
@@ -22,10 +22,10 @@ final class PullWindow {
     /** The moving average of the time from sending a pull to receiving its chunk. */
     long latencyNanos;
 
-    private int size = SIZE_FIRST;
+    private int size = INITIAL_SIZE;
     private int pushedCount;
     private long pushedUntilNanos = Long.MIN_VALUE;
-    private long growsNanos = Long.MIN_VALUE;
+    private long mayGrowFromNanos = Long.MIN_VALUE;
 
     int room() {
         return size - outstanding.size();
@@ -46,7 +46,7 @@ final class PullWindow {
             return false;
         }
         latencyNanos += (nowNanos - sinceNanos - latencyNanos) / (latencyNanos == 0 ? 1 : 4);
-        if (nowNanos >= growsNanos && 2 * (outstanding.size() + 1) > size) {
+        if (nowNanos >= mayGrowFromNanos && 2 * (outstanding.size() + 1) > size) {
             size = Math.min(SIZE_MAX, size + 1);
         }
         return true;
@@ -61,7 +61,7 @@ final class PullWindow {
     private void pushed(long nowNanos) {
         if (latencyNanos == 0 && outstanding.isEmpty()) {
             if (nowNanos >= pushedUntilNanos) {
-                size = Math.max(SIZE_FIRST, pushedCount);
+                size = Math.max(INITIAL_SIZE, pushedCount);
                 pushedCount = 0;
                 pushedUntilNanos = nowNanos + SpareCapacity.QUEUE_NANOS;
             }
@@ -76,7 +76,7 @@ final class PullWindow {
             return false;
         }
         size = Math.max(1, Math.min(size - 1, outstanding.size() + 1));
-        growsNanos = nowNanos + HOLD_NANOS;
+        mayGrowFromNanos = nowNanos + HOLD_NANOS;
         return true;
     }
 }

@@ -9,9 +9,9 @@ import java.util.BitSet;
 /**
  * Decides which stripes this node pulls chunk by chunk, instead of having an upstream push them.
  *
- * <p>A stripe is pulled once its upstream reports that it lags, or that it pulls the stripe itself. It is also pulled
- * once the source deals. Pulling requires a peer in this site, other than the source, that supports pulls. The source
- * and pure relays never pull.
+ * <p>A stripe is pulled once its upstream reports that the link lags, or that the upstream itself pulls the stripe. A stripe
+ * is also pulled once the source deals. Pulling requires a peer in this site, other than the source, that supports pulls. The
+ * source and pure relays never pull.
  *
  * <p>If the pulls stall, all stripes are pushed again for a while. {@link UpstreamChoice} then chooses their upstreams,
  * and can also use peers that do not serve this node's pulls, such as those in other sites.
@@ -59,15 +59,15 @@ final class PulledStripes {
     /**
      * Chooses the stripes to pull, and returns whether they have changed.
      *
-     * @param needsPush whether this node is comparing local data with the chunk digests. It must not pull then, because
+     * @param needsPush whether this node is comparing local data with the chunk digests. The node must not pull then, because
      *     only an upstream sends digests ahead of their chunks
      */
     boolean update(boolean needsPush) {
         if (state.nowNanos >= nextWakeNanos()) {
             stalled();
         }
-        boolean may = !state.isSource && !state.pureRelay && !needsPush && state.nowNanos >= resumesNanos;
-        long chosen = may && (!stripes.isEmpty() || hasStatus()) ? choose() : 0;
+        boolean mayPull = !state.isSource && !state.pureRelay && !needsPush && state.nowNanos >= resumesNanos;
+        long chosen = mayPull && (!stripes.isEmpty() || anyPeerLagsOrPulls()) ? choose() : 0;
         if (chosen == stripes.stripes() && (chosen == 0 || stripes.count() == state.stripeCount())) {
             return false;
         }
@@ -82,20 +82,20 @@ final class PulledStripes {
 
     private void stalled() {
         BitSet lacking = state.ofStripes(state.chunks.lacking(), stripes);
-        boolean exists = state.header.kind().isCompleteAtStart();
+        boolean chunksExist = state.header.kind().isCompleteAtStart();
         for (BulkPeer link : state.links.values()) {
-            exists |= link.offersOf(lacking) > 0;
+            chunksExist |= link.offersOf(lacking) > 0;
             if (link.pulls.oldestNanos() <= state.nowNanos - OUTSTANDING_STALL_NANOS) {
                 state.close(link, TransferEffect.CloseCause.STALLED, link.peer + " does not respond to pulls");
             }
         }
         // Lengthen the pause only if the source or a peer has chunks that this node lacks. Otherwise the pulls are not
         // at fault: the source is still waiting for the content, which it reads from a pipe or downloads.
-        pauseNanos = PAUSE.nextNanos(exists ? pauseNanos : 0);
+        pauseNanos = PAUSE.nextNanos(chunksExist ? pauseNanos : 0);
         resumesNanos = state.nowNanos + pauseNanos;
     }
 
-    private boolean hasStatus() {
+    private boolean anyPeerLagsOrPulls() {
         for (BulkPeer link : state.links.values()) {
             if (link.status.lagging() || link.isPulling()) {
                 return true;

@@ -23,7 +23,7 @@ final class Puller {
     private static final int CANDIDATES = 64;
 
     /**
-     * Clients read an open transfer while it arrives, so this many chunks from the first missing one are pulled first.
+     * Clients read an open transfer while it arrives, so this many chunks, starting at the first one not received, have priority.
      */
     private static final int READ_AHEAD = 4;
 
@@ -34,8 +34,8 @@ final class Puller {
     private static final long LATE_NANOS = SpareCapacity.QUEUE_NANOS + SendLoad.PERIOD_NANOS;
 
     /**
-     * A pull is repeated at another peer only after this multiple of the timeout for a late pull ({@link #LATE_NANOS}).
-     * The factor does not apply if at most {@link #CANDIDATES} chunks are missing, or if no other chunk remains to be
+     * A chunk is pulled again from another peer only after this multiple of the timeout for a late pull ({@link #LATE_NANOS}).
+     * The factor does not apply if at most {@link #CANDIDATES} chunks are lacking, or if no other chunk remains to be
      * pulled.
      */
     private static final int STUCK_FACTOR = 16;
@@ -75,7 +75,7 @@ final class Puller {
         }
     }
 
-    /** Derives the wanted chunks again, after a change of the links or of the file's length. */
+    /** Recomputes the wanted chunks after a change of the links or of the file's length. */
     void reconsider() {
         wanted = stripes().isEmpty() ? new BitSet() : state.ofStripes(state.chunks.missing(), stripes());
         for (BulkPeer link : state.links.values()) {
@@ -85,7 +85,7 @@ final class Puller {
         }
     }
 
-    /** Records the arrival of a chunk that was missing, whether or not it was pulled. */
+    /** Records the arrival of a lacking chunk, whether or not it was pulled. */
     void received(int index) {
         wanted.clear(index);
         stripes.received(index);
@@ -111,10 +111,12 @@ final class Puller {
             periodEndsNanos = state.nowNanos + SendLoad.PERIOD_NANOS;
             source.endPeriod();
         }
-        boolean isEnd = state.chunks.lackingCount() <= CANDIDATES || wanted.isEmpty();
+        boolean isNearEnd = state.chunks.lackingCount() <= CANDIDATES || wanted.isEmpty();
         List<BulkPeer> holders = new ArrayList<>(0);
         for (BulkPeer link : state.links.values()) {
-            if (link.serves() && link.pulls.room() > 0 && (isEnd || isNewPeriod || link.peerHas.intersects(wanted))) {
+            if (link.serves()
+                    && link.pulls.room() > 0
+                    && (isNearEnd || isNewPeriod || link.peerHas.intersects(wanted))) {
                 holders.add(link);
             }
         }
@@ -128,12 +130,12 @@ final class Puller {
             if (room <= 0) {
                 continue;
             }
-            BitSet offered = link.toSource ? source.select(link, settled(link)) : link.offered(settled(link));
+            BitSet offered = link.toSource ? source.select(link, pullableFrom(link)) : link.offered(pullableFrom(link));
             // Do not pull a chunk twice on one link. A chunk can be wanted although a pull for it is outstanding on
             // this link, because reconsider() ignores the pulls of a link that is suspected of having failed.
             link.pulls.outstanding.keySet().forEach(offered::clear);
             List<Integer> indexes = rarest(offered, room);
-            indexes = indexes.isEmpty() ? late(link, isEnd ? 1 : STUCK_FACTOR) : indexes;
+            indexes = indexes.isEmpty() ? takeOverLatePull(link, isNearEnd ? 1 : STUCK_FACTOR) : indexes;
             freeCount -= indexes.size();
             pull(link, indexes);
         }
@@ -147,7 +149,7 @@ final class Puller {
      * Returns the wanted chunks that may be pulled from {@code holder} now. It excludes the stripes that another peer
      * was just instructed to stop pushing, because their chunks may still be in flight.
      */
-    private BitSet settled(BulkPeer holder) {
+    private BitSet pullableFrom(BulkPeer holder) {
         BitSet chunks = wanted;
         for (BulkPeer link : state.links.values()) {
             if (link != holder && link.isDraining() && state.nowNanos - link.stoppedNanos < DRAIN_NANOS) {
@@ -208,7 +210,7 @@ final class Puller {
      * pulled twice. Returns none if {@code idle} has outstanding pulls itself, or if it is the source and {@link
      * SourceDemand#isBehind} does not allow pulls from it.
      */
-    private List<Integer> late(BulkPeer idle, int factor) {
+    private List<Integer> takeOverLatePull(BulkPeer idle, int factor) {
         if (!idle.pulls.outstanding.isEmpty() || (idle.toSource && !source.isBehind())) {
             return List.of();
         }

@@ -7,11 +7,11 @@ import java.util.List;
 /**
  * Lets a recipient that can no longer store the file continue to relay it from memory, so that its subtree still
  * receives the file. Such a pure relay wants exactly the chunks that its downstream peers lack. It keeps each chunk in
- * memory until it has been sent to all of them, and therefore runs at the rate of the slowest one.
+ * memory until the chunk has been sent to all of these peers, and therefore runs at the rate of the slowest peer.
  */
 final class PureRelay {
     private final TransferState state;
-    private boolean wanted;
+    private boolean lacksChunks;
 
     PureRelay(TransferState state) {
         this.state = state;
@@ -58,24 +58,24 @@ final class PureRelay {
      */
     private void sendWantedChanges(BulkPeer upstream) {
         BitSet wanted = state.wantedFrom(upstream);
-        BitSet less = (BitSet) upstream.wanted.clone();
-        less.andNot(state.chunks.received());
-        less.andNot(wanted);
-        BitSet more = (BitSet) wanted.clone();
-        more.andNot(upstream.wanted);
+        BitSet noLongerWanted = (BitSet) upstream.wanted.clone();
+        noLongerWanted.andNot(state.chunks.received());
+        noLongerWanted.andNot(wanted);
+        BitSet newlyWanted = (BitSet) wanted.clone();
+        newlyWanted.andNot(upstream.wanted);
         upstream.wanted.clear();
         upstream.wanted.or(wanted);
-        upstream.unreported.andNot(more);
-        upstream.unreported.or(less);
-        ask(upstream, more);
+        upstream.unreported.andNot(newlyWanted);
+        upstream.unreported.or(noLongerWanted);
+        ask(upstream, newlyWanted);
     }
 
     /** Requests those of the chunks that are in the upstream's stripes, and not yet requested or queued for a retry. */
     private void ask(BulkPeer upstream, BitSet chunks) {
         List<Integer> asked = new ArrayList<>();
         for (int index = chunks.nextSetBit(0); index >= 0; index = chunks.nextSetBit(index + 1)) {
-            boolean pulled = state.chunks.asked().containsKey(index) || state.refetch.containsKey(index);
-            if (!pulled && state.upstreams[state.stripeOf(index)] == upstream) {
+            boolean isRequested = state.chunks.asked().containsKey(index) || state.refetch.containsKey(index);
+            if (!isRequested && state.upstreams[state.stripeOf(index)] == upstream) {
                 asked.add(index);
             }
             if (asked.size() == TransferSettings.REQUEST_WINDOW_MAX) {
@@ -93,9 +93,9 @@ final class PureRelay {
      * closed its links to upstreams, or may never have needed any.
      */
     private void wantLinks() {
-        boolean wasWanted = wanted;
-        wanted = state.chunks.lacksAny();
-        if (wanted && !wasWanted) {
+        boolean lackedChunks = lacksChunks;
+        lacksChunks = state.chunks.lacksAny();
+        if (lacksChunks && !lackedChunks) {
             state.emit(new TransferEffect.LinksWanted());
         }
     }

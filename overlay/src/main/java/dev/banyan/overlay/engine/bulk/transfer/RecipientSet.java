@@ -8,15 +8,15 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The members that a transfer is addressed to. Other members forward the transfer's control messages. They see its
- * content only if they are extra relays, or if it is an inline file.
+ * The members that a transfer is addressed to. Other members forward the transfer's control messages. They see the
+ * content only if they are extra relays, or if the content is an inline file.
  *
  * <p>A set with too many names for an announcement is a selection. Only its size and its <em>selector</em>, the
  * expression with which the user selected the members, are announced. The source sends the names to the group's root,
- * which notifies each recipient. The size and the selector are encoded as one extra name that no member can have. An
- * older release that does not support selections therefore finds no recipient in the announced set.
+ * which notifies each recipient. The size and the selector are encoded as one extra name, the <em>marker</em>, that no member
+ * can have. An older release that does not support selections therefore finds no recipient in the announced set.
  *
- * @param names distinct and sorted, including the extra name of a selection; empty for all members
+ * @param names distinct and sorted, including the marker of a selection; empty for all members
  */
 public record RecipientSet(List<String> names) {
     /** Every member, including those that join later. */
@@ -45,7 +45,7 @@ public record RecipientSet(List<String> names) {
         return new RecipientSet(members).plus(SELECTION + members.size() + ":" + text);
     }
 
-    private Optional<String> selector() {
+    private Optional<String> selectionMarker() {
         int index = Collections.binarySearch(names, SELECTION);
         int next = index < 0 ? -index - 1 : index;
         return next < names.size() && names.get(next).startsWith(SELECTION)
@@ -55,7 +55,7 @@ public record RecipientSet(List<String> names) {
 
     /** Whether this set is a selection, whose names only the source and the root know in full. */
     public boolean isSelection() {
-        return selector().isPresent();
+        return selectionMarker().isPresent();
     }
 
     /**
@@ -63,7 +63,9 @@ public record RecipientSet(List<String> names) {
      * and otherwise the whole set.
      */
     public RecipientSet announced() {
-        return selector().map(selector -> new RecipientSet(List.of(selector))).orElse(this);
+        return selectionMarker()
+                .map(marker -> new RecipientSet(List.of(marker)))
+                .orElse(this);
     }
 
     public RecipientSet plus(String name) {
@@ -82,7 +84,7 @@ public record RecipientSet(List<String> names) {
 
     /** Returns the number of recipients, or 0 if every member is a recipient. */
     public int size() {
-        return selector()
+        return selectionMarker()
                 .map(SELECTION_SIZE::matcher)
                 .filter(Matcher::matches)
                 .map(size -> Integer.parseInt(size.group(1)))

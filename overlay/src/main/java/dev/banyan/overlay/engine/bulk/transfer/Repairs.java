@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>A chunk was corrupt, or its request failed. It is requested again at once, from another peer if possible.
- *   <li>An upstream has been silent beyond its timeout ({@link UpstreamChoice#isIdle}), and offers none of the chunks
- *       of its stripe that this node is missing. These chunks are requested from other neighbours that have them.
+ *   <li>An upstream has been silent beyond its timeout ({@link UpstreamChoice#isIdle}), and offers none of the
+ *       stripe's missing chunks. These chunks are requested from other neighbours that have them.
  *   <li>One of the last few chunks of the file is late; see {@link EndGame}.
  * </ul>
  *
@@ -79,7 +79,7 @@ final class Repairs {
     }
 
     void update() {
-        settleIdle();
+        reclaimIdleCredit();
         NavigableMap<Integer, List<Integer>> requests = new TreeMap<>();
         if (!state.refetch.isEmpty()) {
             requestRetries(requests);
@@ -115,7 +115,7 @@ final class Repairs {
     }
 
     /** Reclaims the unused credit of peers that push nothing and have no outstanding request. */
-    private void settleIdle() {
+    private void reclaimIdleCredit() {
         for (BulkPeer link : state.links.values()) {
             if (link.unusedBytes() > 0 && !state.chunks.hasRequests(link.number)) {
                 state.settle(link);
@@ -217,7 +217,7 @@ final class Repairs {
      * upstream. An upstream that is late with the chunk is skipped, because it pushes the chunk anyway.
      */
     private @Nullable BulkPeer linkFor(int index, int lastTried) {
-        BulkPeer again = null;
+        BulkPeer lastResort = null;
         boolean awaitsBusyPeer = false;
         for (BulkPeer link : linksByPreference()) {
             boolean gives = link.offers(index) || mayDeliver(link, index);
@@ -229,18 +229,18 @@ final class Repairs {
                 continue;
             }
             if (link.number == lastTried || link.corrupt.get(index)) {
-                again = again == null || again.corrupt.get(index) ? link : again;
+                lastResort = lastResort == null || lastResort.corrupt.get(index) ? link : lastResort;
             } else if (canAsk(link)) {
                 return link;
             } else {
                 awaitsBusyPeer = true;
             }
         }
-        return awaitsBusyPeer || again == null || !canAsk(again) ? null : again;
+        return awaitsBusyPeer || lastResort == null || !canAsk(lastResort) ? null : lastResort;
     }
 
     /**
-     * Whether the link leads to the source, which is spared because the stripe's upstream will push the chunk anyway.
+     * Whether the link leads to the source, and the source should not be asked because another upstream will push the chunk.
      */
     private boolean isLeftToUpstream(int index, BulkPeer link) {
         int stripe = state.stripeOf(index);

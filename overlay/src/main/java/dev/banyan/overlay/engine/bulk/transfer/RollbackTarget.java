@@ -6,7 +6,7 @@ import java.util.List;
  * Identifies the directory version that a rollback restores, and lists the members from which it can be downloaded.
  *
  * @param content content ID of the version, a SHA-256 digest that, unlike the manifest's digest, also covers the
- *     contents of the files; empty if no member knows it
+ *     contents of the files; empty if no member knows the ID
  * @param holders members that can supply the version; at most {@value #NAMES_MAX}
  * @param forNewMembers whether a member downloads the version even if its receive directory has no version of the
  *     directory

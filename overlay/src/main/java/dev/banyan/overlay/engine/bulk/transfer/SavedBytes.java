@@ -19,7 +19,10 @@ public record SavedBytes(long compression, long reuse, long patch, String notPat
         notPatched = UntrustedText.reason(notPatched);
     }
 
-    /** Adds the byte counts. The result has this record's {@code notPatched}, or the other's if that is empty. */
+    /**
+     * Adds the byte counts. The result has this record's {@code notPatched}, unless it is empty; then it has that of
+     * {@code other}.
+     */
     public SavedBytes plus(SavedBytes other) {
         return new SavedBytes(
                 compression + other.compression,

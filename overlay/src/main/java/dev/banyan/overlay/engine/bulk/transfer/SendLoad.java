@@ -21,7 +21,7 @@ final class SendLoad {
     private static final int LAG_PERIODS = 2;
 
     /**
-     * Replaces {@link #LAG_PERIODS} at the source. The value is higher because one lagging link there changes how the
+     * Replaces {@link #LAG_PERIODS} at the source. The value is higher because one lagging link of the source changes how the
      * source distributes chunks to all relays (see {@link FreshChunks}).
      */
     private static final int SOURCE_LAG_PERIODS = 4;
@@ -88,8 +88,8 @@ final class SendLoad {
     }
 
     /**
-     * Whether the link may be handed another chunk. If the two ends may pull from each other, the link gets none while
-     * its unsent chunks exceed half the number that it sends per period. Such a link thus gets one chunk at a time if
+     * Whether the link may be handed another chunk. If the two ends may pull from each other, the link gets no chunk while
+     * its unsent chunks exceed half of its chunks per period. Such a link thus gets one chunk at a time if
      * it sends fewer than two per period.
      */
     boolean hasRoom(BulkPeer link) {
@@ -153,8 +153,8 @@ final class SendLoad {
                 link.isPulling() && !link.downstream.isOn() && !saturated && link.load.wasPathLimited(LAG_PERIODS);
         boolean lagging = !state.isSource && (lags(link) || delaysPulls);
         boolean holdsUpSource = backlogged && link.toSource && !state.fresh.isEmpty();
-        boolean matters = lagging || (holdsUpSource && saturated) || link.isPulling() || !pulled.isEmpty();
-        BulkFrame.Status status = matters && link.sharesLoad
+        boolean shouldReportLoad = lagging || (holdsUpSource && saturated) || link.isPulling() || !pulled.isEmpty();
+        BulkFrame.Status status = shouldReportLoad && link.sharesLoad
                 ? new BulkFrame.Status(
                         pulled, state.serves(link), lagging, saturated, holdsUpSource || hasSlowRelay, link.lossy)
                 : BulkFrame.Status.quiet(link.lossy);
@@ -199,7 +199,8 @@ final class SendLoad {
         boolean limited = limitedCount > 1 || (limitedCount == 1 && (withholds || 2 * chunks >= peakChunksPerPeriod));
         limitedHistory = limitedHistory << 1 | (limited ? 1 : 0);
         saturated = Integer.bitCount(limitedHistory & 0b111) >= 2;
-        // Estimate how many fresh chunks this node will forward soon. Several peers pull each of them, so a full uplink
+        // Estimate how many fresh chunks this node will forward soon. Several peers pull each fresh chunk, so a full
+        // uplink
         // forwards fewer distinct chunks than it sends.
         double clearedSoon = saturated && !state.puller.stripes().isEmpty() ? chunks / 2 : 2 * chunks;
         backlogged = !state.isSource && state.fresh.count() > 2 + clearedSoon;

@@ -26,8 +26,8 @@ final class SiteAllowance {
     private static final long LEAD_NANOS = 250_000_000;
 
     /**
-     * No slot is requested while this many instalments are unspent. This transfer is then slower than the limit
-     * permits, and other transfers and members can use the rest of the site's bandwidth.
+     * No slot is requested while this many instalments are unspent. In that case the transfer is not using the rate that the
+     * limit permits, so other transfers and members can use the rest of the site's bandwidth.
      */
     private static final int UNSPENT_INSTALMENTS_MAX = 2;
 
@@ -44,7 +44,7 @@ final class SiteAllowance {
 
     private long limitBitsPerSecond;
     private long balanceBytes;
-    private long requestNanos = Long.MIN_VALUE;
+    private long nextRequestNanos = Long.MIN_VALUE;
     private boolean requested;
 
     SiteAllowance(TransferState state, boolean inbound) {
@@ -61,7 +61,7 @@ final class SiteAllowance {
         instalments.clear();
         turns.clear();
         balanceBytes = 0;
-        requestNanos = Long.MIN_VALUE;
+        nextRequestNanos = Long.MIN_VALUE;
         requested = false;
     }
 
@@ -119,7 +119,7 @@ final class SiteAllowance {
      */
     void need(long bytes) {
         long balance = balanceBytes();
-        if (bytes <= balance || requested || state.nowNanos < requestNanos) {
+        if (bytes <= balance || requested || state.nowNanos < nextRequestNanos) {
             return;
         }
         long unit = instalmentBytes();
@@ -149,12 +149,12 @@ final class SiteAllowance {
             long dueNanos = beginNanos + (long) ((double) slot.durationNanos() * offset / slot.bytes());
             instalments.add(new Instalment(dueNanos, Math.min(unit, slot.bytes() - offset)));
         }
-        requestNanos = beginNanos + slot.durationNanos() - LEAD_NANOS;
+        nextRequestNanos = beginNanos + slot.durationNanos() - LEAD_NANOS;
     }
 
     /** When the next instalment or request is due, or {@link TreeProtocol#NEVER}. */
     long nextWakeNanos() {
-        long next = requestNanos > state.nowNanos ? requestNanos : TreeProtocol.NEVER;
+        long next = nextRequestNanos > state.nowNanos ? nextRequestNanos : TreeProtocol.NEVER;
         return instalments.isEmpty()
                 ? next
                 : Math.min(next, instalments.element().dueNanos());

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * Limits when this node takes the chunks of a planned transfer from another site.
  *
  * <p>A remote peer may be used at once if it is the planned parent or already the upstream. Any other remote peer may
- * be used only after the stripe has made no progress for a timeout, although a remote peer offers more of its chunks.
+ * be used only after the stripe has made no progress for a timeout, while a remote peer offers chunks that this node lacks.
  * This ensures that no site starves. Even a remote planned parent is replaced by a peer in this site if {@link #holder}
  * finds one that has the chunks.
  */
@@ -34,7 +34,7 @@ final class SiteBorder {
     private static final int FEW_CHUNKS = 4;
 
     /**
-     * The running timeout of a stripe of which a remote peer offers more chunks. {@code lackingCount} is the number of
+     * The running timeout of a stripe for which a remote peer offers lacking chunks. {@code lackingCount} is the number of
      * the stripe's chunks that this node has not received. The timeout restarts when that number changes.
      */
     private record Wait(int lackingCount, long endsNanos) {}

@@ -10,13 +10,13 @@ import java.util.BitSet;
  * the set of chunks that the source had at the oldest of the last {@link #PERIODS} samples, and that this node still
  * lacks. Only chunks in the backlog are pulled from the source.
  *
- * <p>A peer is <em>idle</em> if it is not saturated, and a <em>slow relay</em> is a persistently backlogged one.
+ * <p>A peer is <em>idle</em> if it is not saturated, and a <em>slow relay</em> is a relay that is persistently backlogged.
  */
 final class SourceDemand {
     /**
-     * The number of samples of the source's progress that are kept. It is also the backlog threshold, unless {@link
-     * #STEADY_PERIODS} applies: this node starts to pull from the source when the backlog would take more than this
-     * many periods to arrive at the current rate. It then continues until the backlog is empty.
+     * The number of samples of the source's progress that are kept, and also the backlog threshold unless {@link
+     * #STEADY_PERIODS} applies. This node starts to pull from the source when the backlog would take more than this
+     * many periods to arrive at the current rate. The node keeps pulling until the backlog is empty.
      */
     private static final int PERIODS = 3;
 
@@ -116,11 +116,11 @@ final class SourceDemand {
             atIdle.andNot(atSaturated);
         }
         chunks.andNot(atIdle);
-        // Chunks that no neighbour but the source has are pulled in two cases only: if this node relays chunks and has
-        // a saturated peer, or if the number of chunks that it lacks is at most the setting end-game-chunks.
-        boolean takesUnseen = (state.relays && !atSaturated.isEmpty())
+        // Chunks that only the source offers are pulled in two cases only: if this node relays chunks and has
+        // a saturated peer, or if this node lacks at most end-game-chunks chunks.
+        boolean pullsSourceOnlyChunks = (state.relays && !atSaturated.isEmpty())
                 || state.chunks.lackingCount() <= state.settings.endGameChunks();
-        if (!takesUnseen) {
+        if (!pullsSourceOnlyChunks) {
             chunks.and(atSaturated);
         }
         return chunks;

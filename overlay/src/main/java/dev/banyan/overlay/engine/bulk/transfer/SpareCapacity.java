@@ -21,9 +21,8 @@ final class SpareCapacity {
     private static final int PLANNED_WEIGHT = 16;
 
     /**
-     * The {@link #weight} of a link to a straggler. It is also the weight of a link to a peer with spare upload
-     * capacity, relative to a link to a peer whose uplink is full. It applies only while this node's own uplink is
-     * full.
+     * The {@link #weight} of a link to a straggler. A link to a peer with spare upload capacity has the same weight
+     * relative to a link to a saturated peer. The weight applies only while this node is itself saturated.
      */
     private static final int PREFERRED_WEIGHT = 3;
 
@@ -74,7 +73,7 @@ final class SpareCapacity {
     }
 
     /**
-     * Orders the links for service. A link that would send a fresh chunk to a peer that can forward it comes first. The
+     * Orders the links for service. A link that would send a fresh chunk to a peer that can forward the chunk comes first. The
      * second criterion prefers peers that have spare capacity for forwarding and, unless the chunk is fresh, peers that
      * have far fewer chunks than the others. Among equals, the peer with the fewest chunks is served first.
      */
@@ -119,7 +118,7 @@ final class SpareCapacity {
     }
 
     /**
-     * Returns how many times more of this node's uplink {@code busy} should get than the pulled or fresh chunks of
+     * Returns the intended ratio between the uplink share of {@code busy} and that of the low-priority chunks of
      * {@code link}; 0 if {@code busy} has no precedence.
      *
      * @param busy a link that has unsent chunks
@@ -127,14 +126,14 @@ final class SpareCapacity {
      */
     private int weight(BulkPeer busy, BulkPeer link) {
         int preferred = state.load.isContended() ? PREFERRED_WEIGHT : 0;
-        boolean multiplies = busy.serves() && !busy.status.saturated() && link.status.saturated();
+        boolean busyForwardsBetter = busy.serves() && !busy.status.saturated() && link.status.saturated();
         if (awaitsFresh(link)) {
-            return awaitsFresh(busy) && multiplies ? preferred : 0;
+            return awaitsFresh(busy) && busyForwardsBetter ? preferred : 0;
         }
         if (busy.downstream.toPushCount() > 0 || awaitsFresh(busy)) {
             return PLANNED_WEIGHT;
         }
-        boolean isPreferred = (multiplies || busy.load.peerTrails) && !link.load.peerTrails;
+        boolean isPreferred = (busyForwardsBetter || busy.load.peerTrails) && !link.load.peerTrails;
         return isPreferred && !busy.pullQueue.isEmpty() ? preferred : 0;
     }
 

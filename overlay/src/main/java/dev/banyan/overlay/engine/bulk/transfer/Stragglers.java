@@ -7,9 +7,9 @@ package dev.banyan.overlay.engine.bulk.transfer;
  */
 final class Stragglers {
     /**
-     * A member is a straggler if its chunk count is below the median by more than {@link #MARGIN_CHUNKS} plus the
-     * amount by which the median grows in this many periods at its average rate. No member is a straggler until that
-     * rate has been measured for this many periods. A period is the time between two calls of {@link #endPeriod}.
+     * A member is a straggler if its chunk count is below the median by more than {@code MARGIN_CHUNKS + PERIODS *
+     * chunksPerPeriod}, where {@link #chunksPerPeriod} is the average growth of the median between two calls of {@link
+     * #endPeriod}. No member is a straggler until that growth has been measured for this many periods.
      */
     private static final int PERIODS = 6;
 

@@ -5,8 +5,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Tracks the end of piped input. The source announces the end, which gives the length of the file, and each member
- * forwards it to its neighbours at once. Until a member knows the end, it rejects a last chunk that is shorter than the
- * others, and cannot complete the file.
+ * forwards the announcement to its neighbours at once. Until a member knows the end, it rejects a last chunk that is shorter
+ * than the others, and cannot complete the file.
  */
 final class StreamEnd {
     private final TransferState state;
@@ -47,11 +47,11 @@ final class StreamEnd {
 
     private boolean contradictsReceivedData(TransferHeader exact) {
         int last = exact.chunkCount() - 1;
-        boolean lastIsLonger = state.chunks.isReceived(Math.max(0, last))
+        boolean receivedLastChunkIsTooLong = state.chunks.isReceived(Math.max(0, last))
                 && exact.fileBytes() < (long) exact.chunkCount() * exact.chunkBytes();
         return state.chunks.received().length() > exact.chunkCount()
                 || state.pages.length() > exact.pageCount()
-                || lastIsLonger;
+                || receivedLastChunkIsTooLong;
     }
 
     void update() {

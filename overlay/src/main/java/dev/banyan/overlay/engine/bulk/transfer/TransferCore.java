@@ -77,8 +77,8 @@ public final class TransferCore {
      * open, but no have-map is sent and no data is accepted before {@link #recovered} or {@link #storeFailed}.
      *
      * @param learntFrom the neighbour that announced the transfer
-     * @param recipients the estimated number of recipients. The more there are, the longer a stripe must stall before
-     *     this node takes it directly from the source although the plan names another parent
+     * @param recipients the estimated number of recipients. With more recipients, a stripe must stall for longer before
+     *     this node bypasses the planned parent and takes the stripe directly from the source
      */
     public static TransferCore recovering(
             TransferHeader header, TransferSettings settings, Optional<NodeId> learntFrom, int recipients) {
@@ -140,7 +140,7 @@ public final class TransferCore {
     }
 
     /**
-     * Returns the size of the file. For piped input of unknown length, returns the end of the highest chunk that this
+     * Returns the size of the file. For piped input of unknown length, returns the end offset of the highest chunk that this
      * node or a neighbour has.
      */
     public long knownBytes() {
@@ -465,7 +465,7 @@ public final class TransferCore {
     /**
      * Reports chunks that may be on disk, in a partial copy or in an existing file at the destination path. The shell
      * compares them with their digests as the digest pages arrive. Until then, the core keeps neighbours from sending
-     * them, unless the comparison makes no progress for {@code compare-patience}.
+     * these chunks, unless the comparison makes no progress for {@code compare-patience}.
      *
      * @param chunks replaces the previous set; may still contain chunks that were reported through {@link #chunksFound}
      */
@@ -475,7 +475,7 @@ public final class TransferCore {
         return update();
     }
 
-    /** Requests the first {@code count} digest pages early, so that the shell can search a previous version. */
+    /** Requests the first {@code count} digest pages early, so that the shell can search a previous version for chunks. */
     public List<TransferEffect> pagesWanted(long nowNanos, int count) {
         state.nowNanos = nowNanos;
         earlyPages.want(count);

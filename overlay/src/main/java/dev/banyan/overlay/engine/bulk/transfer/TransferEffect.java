@@ -41,7 +41,7 @@ public sealed interface TransferEffect {
      * Compares the chunk's digest with the digest in its page. The shell responds with {@link
      * TransferCore#chunkVerified} or {@link TransferCore#chunkRejected}.
      *
-     * @param store whether a valid chunk is then written to the file, to which the shell responds with {@link
+     * @param store whether a valid chunk is then written to the file. The shell reports the write with {@link
      *     TransferCore#chunkStored} or {@link TransferCore#storeFailed}. The bytes stay in memory until that response
      *     or {@link Forget}, and while a {@link SendChunk} of the chunk is pending.
      */
@@ -125,7 +125,7 @@ public sealed interface TransferEffect {
         }
     }
 
-    /** Reports that a link that this node dialled is no longer needed, because both ends have the whole file. */
+    /** Reports that a link to a peer with the role {@code PARENT} is no longer needed, because both ends have the whole file. */
     record LinkDone(int link) implements TransferEffect {
         @Override
         public void accept(Visitor visitor) {

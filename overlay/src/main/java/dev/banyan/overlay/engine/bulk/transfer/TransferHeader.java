@@ -8,8 +8,8 @@ import java.util.Optional;
 /**
  * Describes a transfer. Every member receives the header before any of the content. The content is split into chunks of
  * equal size, of which the last may be shorter. The SHA-256 digests of {@link #chunksPerPage} chunks form one page. The
- * digest of the file is the SHA-256 of all chunk digests in order, and follows them in the last page. An empty file has
- * no chunks and no pages.
+ * digest of the file is the SHA-256 of all chunk digests in order, and is stored after the chunk digests of the last page. An
+ * empty file has no chunks and no pages.
  *
  * <p>For piped input, the header states an upper bound of the length, and the last page omits the digest of the file.
  * {@link BulkFrame.End} later delivers the length and that digest; {@link #endingAt} then returns the exact header.
@@ -34,7 +34,7 @@ public record TransferHeader(
         int stripes,
         RecipientSet recipients,
         TransferKind kind) {
-    /** Content of up to this size does not wait for larger content. */
+    /** The maximum size of <em>small</em> content, which has priority over larger content; see {@link #weight}. */
     public static final long SMALL_BYTES_MAX = 32 << 20;
 
     public static final int CHUNKS_PER_PAGE_MAX = 64;
@@ -42,7 +42,7 @@ public record TransferHeader(
     /** Bytes of one digest (SHA-256). */
     public static final int DIGEST_BYTES = 32;
 
-    /** The size of the checksums of one chunk, with which a delta transfer searches for it. */
+    /** The size of the checksums of one chunk, with which a delta transfer searches a previous version for that chunk. */
     public static final int SUM_BYTES = 8;
 
     public static final int CHUNK_BYTES_MIN = 16 * 1024;
@@ -131,6 +131,7 @@ public record TransferHeader(
         return new TransferHeader(other, member, fileName, fileBytes, metadata, chunkBytes, stripes, recipients, kind);
     }
 
+    /** Returns this header with other recipients. */
     public TransferHeader to(RecipientSet others) {
         return new TransferHeader(id, source, fileName, fileBytes, metadata, chunkBytes, stripes, others, kind);
     }
@@ -140,6 +141,7 @@ public record TransferHeader(
         return recipients.isSelection() ? to(recipients.announced()) : this;
     }
 
+    /** Returns this header with another file name and kind. */
     public TransferHeader as(String name, TransferKind other) {
         return new TransferHeader(id, source, name, fileBytes, metadata, chunkBytes, stripes, recipients, other);
     }
@@ -229,7 +231,7 @@ public record TransferHeader(
         return kind.resumeKey(id.source() + "/" + fileName, fileBytes);
     }
 
-    /** Whether both describe the same transfer, as it is announced. */
+    /** Whether both headers describe the same transfer, as it is announced. */
     public boolean agreesWith(TransferHeader other) {
         return announced().equals(other.announced());
     }
@@ -275,13 +277,13 @@ public record TransferHeader(
                 && stamp().isAfter(other.stamp());
     }
 
-    /** Whether this {@link #follows} the other and addresses all its recipients. */
+    /** Whether this transfer {@link #follows} the other, and addresses all of the other's recipients. */
     public boolean obsoletes(TransferHeader other) {
         return follows(other) && recipients.includeAll(other.recipients);
     }
 
     /**
-     * Whether the other transfer has recipients that this one lacks. It compares the {@linkplain #announced announced}
+     * Whether the other transfer has recipients that this one lacks. This method compares the {@linkplain #announced announced}
      * forms of the recipient lists, which all members know, so that all members get the same result.
      */
     public boolean omitsRecipientsOf(TransferHeader other) {
@@ -309,7 +311,7 @@ public record TransferHeader(
 
     /**
      * Returns the transfer's share of a rate limit, relative to others: 16 for small content, 4 for a download that
-     * clients have requested, and 1 for all others, including every preload. A transfer above 1 is <em>urgent</em>.
+     * clients have requested, and 1 for all others, including every preload. A transfer with a weight above 1 is <em>urgent</em>.
      */
     public int weight() {
         if (kind.distribution() == Distribution.PRELOAD) {
@@ -389,7 +391,8 @@ public record TransferHeader(
     /**
      * Validates a file name and returns it.
      *
-     * @throws IllegalArgumentException if it is not a plain name
+     * @throws IllegalArgumentException if the name is blank, too long, "." or "..", or has a slash, backslash or control
+     *     character
      */
     public static String requireFileName(String name) {
         boolean plain = !name.isBlank()

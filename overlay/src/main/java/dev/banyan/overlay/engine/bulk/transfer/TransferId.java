@@ -8,8 +8,8 @@ import java.util.Comparator;
  * source/incarnation/number}.
  *
  * @param source name of the sending node; not blank, no '/', no control character, at most 255 bytes of UTF-8
- * @param incarnation that of the source node; not negative
- * @param number counts the source's transfers in this incarnation; not negative
+ * @param incarnation the incarnation of the source node; not negative
+ * @param number the sequence number of the transfer within this incarnation; not negative
  */
 public record TransferId(String source, long incarnation, long number) implements Comparable<TransferId> {
     private static final Comparator<TransferId> ORDER = Comparator.comparing(TransferId::source)

@@ -198,7 +198,7 @@ public sealed interface TransferKind {
             return true;
         }
 
-        /** Includes the version, because the same offset belongs to different files in different versions. */
+        /** The key includes the version, because the same offset can belong to different files in different versions. */
         @Override
         default String resumeKey(String name, long fileBytes) {
             return name + "/" + fileBytes + "/" + directory().version();
@@ -223,7 +223,7 @@ public sealed interface TransferKind {
 
     /**
      * A version of a directory that is sent to a member that needs it for a deployment or a rollback. The member stores
-     * it without making it current.
+     * the version without making it current.
      */
     record Supply(DirectoryHeader directory) implements Directory {
         @Override

@@ -8,7 +8,7 @@ import java.time.Duration;
  *
  * @param windowBytes maximum bytes of one transfer that are received but not yet stored, over all its links; 1 MiB..1
  *     GiB. The transfer raises the value if it is less than four chunks, or less than two chunks per stripe
- * @param largeWindowBytesMax the limit up to which the window grows in proportion to chunks that exceed 1 MiB
+ * @param largeWindowBytesMax if the chunk size exceeds 1 MiB, the window grows in proportion to it, up to this limit
  * @param upstreamIdle how long a stripe's upstream may send nothing before a neighbour with more chunks replaces it;
  *     positive
  * @param requestWindow maximum number of outstanding chunk requests, over all links
@@ -51,7 +51,7 @@ public record TransferSettings(
 
     private static final long WINDOW_BYTES_MIN = 1L << 20;
 
-    /** A window grows only so far that this many fit into the JVM's direct memory. */
+    /** A window grows to at most the JVM's direct memory divided by this number. */
     private static final int MEMORY_WINDOWS = 32;
 
     private static final int REQUEST_WINDOW = 16;
@@ -89,7 +89,8 @@ public record TransferSettings(
                 bulk.intBetween(8, 4096, "link-limit", 64),
                 // With a higher value, a slow neighbour delays completion less, but more chunks may arrive twice.
                 bulk.intBetween(0, 64, "end-game-chunks", 16),
-                // If a plan takes longer than this to reach all members, several neighbours of the source may choose it
+                // If a plan takes longer than this to reach all members, several neighbours of the source may choose
+                // the source
                 // as their upstream for the same stripe. The source then sends those chunks more than once.
                 bulk.positiveDuration("plan-patience", Duration.ofSeconds(1)),
                 // The default is twice the time that a slow disk needs to read the chunks of one page at the largest

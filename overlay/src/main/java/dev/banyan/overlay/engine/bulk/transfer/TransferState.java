@@ -60,7 +60,7 @@ final class TransferState {
     /** The recent interval between the chunks of each stripe: a maximum that decays with each shorter interval. */
     private long[] gapNanos;
     /**
-     * The highest stripe count so far. The window is derived from it, so the window does not shrink when a new plan has
+     * The highest stripe count so far. The window is derived from this count, and therefore does not shrink when a new plan has
      * fewer stripes.
      */
     private int stripeCountMax;
@@ -96,12 +96,12 @@ final class TransferState {
         this.upstreams = new BulkPeer[header.stripes()];
         this.stripeChunks = new BitSet[header.stripes()];
         this.activeNanos = new long[header.stripes()];
-        this.arrivalNanos = never(header.stripes());
+        this.arrivalNanos = noArrivals(header.stripes());
         this.gapNanos = new long[header.stripes()];
         this.stripeCountMax = header.stripes();
     }
 
-    /** Sets the number of stripes. If it changes, every stripe loses its upstream. */
+    /** Sets the number of stripes. If the number changes, every stripe loses its upstream. */
     void setStripeCount(int stripes) {
         if (stripes == upstreams.length) {
             return;
@@ -109,7 +109,7 @@ final class TransferState {
         upstreams = new BulkPeer[stripes];
         stripeChunks = new BitSet[stripes];
         activeNanos = new long[stripes];
-        arrivalNanos = never(stripes);
+        arrivalNanos = noArrivals(stripes);
         long longest = longestGapNanos();
         gapNanos = new long[stripes];
         Arrays.fill(gapNanos, longest);
@@ -117,7 +117,7 @@ final class TransferState {
         chunks.setStripeCount(stripes);
     }
 
-    private static long[] never(int stripes) {
+    private static long[] noArrivals(int stripes) {
         long[] nanos = new long[stripes];
         Arrays.fill(nanos, Long.MIN_VALUE);
         return nanos;
@@ -174,6 +174,7 @@ final class TransferState {
         return false;
     }
 
+    /** Records that the stripe's upstream has delivered a chunk. */
     void arrived(int stripe) {
         long gap = Math.min(GAP_NANOS_MAX, nowNanos - activeNanos[stripe]);
         gapNanos[stripe] = Math.max(gap, gapNanos[stripe] - gapNanos[stripe] / GAP_DECAY);
@@ -218,21 +219,21 @@ final class TransferState {
 
     /** Returns a new set with those of the given chunks that belong to the stripe. */
     BitSet ofStripe(BitSet all, int stripe) {
-        BitSet some = (BitSet) all.clone();
-        some.and(stripeChunks(stripe));
-        return some;
+        BitSet subset = (BitSet) all.clone();
+        subset.and(stripeChunks(stripe));
+        return subset;
     }
 
     /** Returns a new set with those of the given chunks that belong to any of the stripes. */
     BitSet ofStripes(BitSet all, StripeSet stripes) {
-        BitSet some = new BitSet();
+        BitSet subset = new BitSet();
         for (int stripe = 0; stripe < stripeCount(); stripe++) {
             if (stripes.has(stripe)) {
-                some.or(stripeChunks(stripe));
+                subset.or(stripeChunks(stripe));
             }
         }
-        some.and(all);
-        return some;
+        subset.and(all);
+        return subset;
     }
 
     /** Returns the total size in bytes of the chunks that this node lacks in the given stripes. */
@@ -245,12 +246,12 @@ final class TransferState {
     }
 
     /**
-     * Returns the size in bytes of {@code count} chunks. {@code includes} tests whether the file's last chunk, which
+     * Returns the size in bytes of {@code count} chunks. {@code includesChunk} tests whether the file's last chunk, which
      * may be short, is among them.
      */
-    long bytesOf(long count, IntPredicate includes) {
+    long bytesOf(long count, IntPredicate includesChunk) {
         int last = header.chunkCount() - 1;
-        return count > 0 && includes.test(last)
+        return count > 0 && includesChunk.test(last)
                 ? (count - 1) * header.chunkBytes() + header.chunkLength(last)
                 : count * header.chunkBytes();
     }
@@ -315,8 +316,8 @@ final class TransferState {
     }
 
     /**
-     * Returns the window in bytes. It has at least four chunks, and two per stripe, so each upstream's share has room
-     * for a chunk.
+     * Returns the window in bytes. It holds at least four chunks, and at least two per stripe, so that each upstream's share
+     * has room for a chunk.
      */
     long windowBytes() {
         long scaled = Math.min(settings.windowBytes() * (header.chunkBytes() >> 20), settings.largeWindowBytesMax());
@@ -363,10 +364,10 @@ final class TransferState {
 
     /** Sends the pages from {@code first} to {@code end}, exclusive, that this node has and the peer lacks. */
     void sendPages(BulkPeer link, int first, int end) {
-        BitSet there = link.peerPages;
-        for (int page = there.nextClearBit(first); page < end; page = there.nextClearBit(page + 1)) {
+        BitSet peerPages = link.peerPages;
+        for (int page = peerPages.nextClearBit(first); page < end; page = peerPages.nextClearBit(page + 1)) {
             if (pages.get(page)) {
-                there.set(page);
+                peerPages.set(page);
                 emit(new TransferEffect.SendPage(link.number, page));
             }
         }
@@ -409,8 +410,8 @@ final class TransferState {
     }
 
     /**
-     * Returns the chunks that this pure relay wants from the peer: those that it lacks and that another downstream peer
-     * needs.
+     * Returns the chunks that this pure relay wants from the peer: those that the relay lacks and that another downstream
+     * peer needs.
      */
     BitSet wantedFrom(BulkPeer link) {
         BitSet wanted = chunks.lacking();

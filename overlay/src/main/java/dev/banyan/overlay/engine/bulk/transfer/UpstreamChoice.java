@@ -27,10 +27,10 @@ final class UpstreamChoice {
     private static final int LAST_CHOICE = 3;
     /**
      * Replaces the factors of both {@link #parentTimeoutNanos} and {@link #sourceTimeoutNanos} until this node has its
-     * first chunk. With the default setting, it lets a chunk travel 64 hops of 45 ms each.
+     * first chunk. With the default setting, the timeout lets a chunk travel 64 hops of 45 ms each.
      */
     private static final int FIRST_CHUNK_TIMEOUT_FACTOR = 3;
-    /** The factor of {@link #sourceTimeoutNanos}. */
+    /** The length of {@link #sourceTimeoutNanos} once this node has a chunk. */
     private static final int SOURCE_TIMEOUT_FACTOR = 2;
     /** Maximum number of times that the idle timeout for a {@link PureRelay} is doubled. */
     private static final int DOUBLINGS_MAX = 5;
@@ -55,14 +55,14 @@ final class UpstreamChoice {
     /** The history of one stripe since the latest plan. */
     private static final class History {
         /**
-         * The number of the link to the planned parent when that parent was last chosen as the upstream, or {@link
+         * The number of the link on which the planned parent was last chosen as the upstream, or {@link
          * #NO_LINK}. If another link is the upstream now, the stripe has <em>abandoned</em> its planned parent.
          */
         int takenAsPlanned = NO_LINK;
         /** The earliest time at which the stripe may return to the planned parent that it has abandoned. */
         long returnsNanos;
         /**
-         * The number of the stripe's chunks that the planned parent had at the last call of {@link #returnLater}.
+         * The number of the stripe's chunks that the planned parent had at the last call of {@link #postponeReturn}.
          * {@link #ownCountAtCheck} is the number that this node had then.
          */
         int parentCountAtCheck;
@@ -83,7 +83,7 @@ final class UpstreamChoice {
 
         int silentUpstreamCount;
 
-        static History[] ofEach(int stripes) {
+        static History[] forStripes(int stripes) {
             return Stream.generate(History::new).limit(stripes).toArray(History[]::new);
         }
     }
@@ -96,7 +96,7 @@ final class UpstreamChoice {
     private History[] histories;
 
     private boolean begun;
-    private boolean wasPlanned;
+    private boolean hadPlan;
     private long planDeadlineNanos;
     private long graceNanos;
     private long busyGraceNanos;
@@ -111,7 +111,7 @@ final class UpstreamChoice {
                 learntFrom.equals(Optional.of(state.header.source())),
                 SOURCE_TIMEOUT_FACTOR * timeoutNanos,
                 BUSY_GRACE_FACTOR * timeoutNanos);
-        this.histories = History.ofEach(state.stripeCount());
+        this.histories = History.forStripes(state.stripeCount());
     }
 
     void recipients(int count) {
@@ -124,12 +124,12 @@ final class UpstreamChoice {
     }
 
     /**
-     * Whether the stripe is in its <em>grace period</em>, during which this node takes it from the source only if the
+     * Whether the stripe is in its <em>grace period</em>, during which this node takes the stripe from the source only if the
      * source is the planned parent. In a large group, or on busy machines, the plan and the first chunks take many
      * seconds to reach all members. The source's tree neighbours would meanwhile each take a whole copy from the
      * source, and slow down the stripes that all other members wait for. Each chunk from the stripe's upstream restarts
-     * the grace period, so it ends only when the stripe stalls. {@link #recipients} sets its length. For a transfer
-     * that uses no plan, {@link CatchUp} sets the grace period.
+     * the grace period, which therefore ends only when the stripe stalls. {@link #recipients} sets the period's length. For a
+     * transfer that uses no plan, {@link CatchUp} sets the grace period.
      */
     boolean sparesSource(int stripe) {
         return state.nowNanos < graceEndsNanos(stripe);
@@ -151,13 +151,13 @@ final class UpstreamChoice {
     private boolean hasFailed(int stripe) {
         BulkPeer current = state.upstreams[stripe];
         return (current != null && (current.pureRelay || current.badChunks > 0))
-                || (isPlanned() && state.plannedParents.get(stripe).isEmpty());
+                || (hasPlan() && state.plannedParents.get(stripe).isEmpty());
     }
 
     void planned(List<Optional<NodeId>> parents) {
         state.plannedParents = List.copyOf(parents);
         state.setStripeCount(parents.size());
-        histories = History.ofEach(parents.size());
+        histories = History.forStripes(parents.size());
         startPlanTimeout();
     }
 
@@ -167,11 +167,11 @@ final class UpstreamChoice {
      * plan does not wait.
      */
     private void startPlanTimeout() {
-        if (!begun || !wasPlanned) {
+        if (!begun || !hadPlan) {
             // Later plans do not restart the grace period, or they could extend it indefinitely.
             graceBeganNanos = state.nowNanos;
         }
-        wasPlanned = isPlanned();
+        hadPlan = hasPlan();
         begun = true;
         planDeadlineNanos = state.header.isPlanned() ? planTimeoutFromNow() : state.nowNanos;
     }
@@ -202,7 +202,8 @@ final class UpstreamChoice {
             histories[stripe].served = false;
             if (state.puller.stripes().has(stripe)) {
                 // The stripe is now pulled. Treat its planned parent as not yet tried, and restart the grace period
-                // whenever the pulls make progress. If they stall, the stripe then returns to that parent instead of
+                // whenever the pulls make progress. If the pulls stall, the stripe then returns to that parent instead
+                // of
                 // switching to the source.
                 histories[stripe].takenAsPlanned = NO_LINK;
                 graceBeganNanos = Math.max(graceBeganNanos, state.puller.progressNanos());
@@ -213,16 +214,16 @@ final class UpstreamChoice {
             // The stripe needed no chunks until now, so the upstream's silence does not count as idle time.
             state.activeNanos[stripe] = state.nowNanos;
         }
-        noteLoss(stripe, current);
+        noteUpstreamLoss(stripe, current);
         catchUp.update(current);
-        BulkPeer better = asPlanned(stripe, current);
+        BulkPeer better = upstreamFromPlan(stripe, current);
         if (better == null) {
             better = current == null || current.suspected ? initialUpstream(stripe) : replacementFor(stripe, current);
         }
         better = catchUp.upstream(current, better == null ? current : better);
         if (better != null && better != current) {
             if (current != null && histories[stripe].takenAsPlanned == current.number) {
-                returnLater(stripe, current);
+                postponeReturn(stripe, current);
             }
             histories[stripe].silentUpstreamCount = state.activeNanos[stripe] > histories[stripe].takenNanos
                     ? 0
@@ -257,11 +258,11 @@ final class UpstreamChoice {
      * Prevents a stripe that has lost its upstream from switching to the source for one {@code plan-patience}. The plan
      * may provide another parent, and the source should not send chunks twice while this node connects to that parent.
      */
-    private void noteLoss(int stripe, @Nullable BulkPeer current) {
+    private void noteUpstreamLoss(int stripe, @Nullable BulkPeer current) {
         if (histories[stripe].takenAsPlanned != NO_LINK && !state.links.containsKey(histories[stripe].takenAsPlanned)) {
             histories[stripe].takenAsPlanned = NO_LINK;
         }
-        if (current == null && histories[stripe].served && isPlanned()) {
+        if (current == null && histories[stripe].served && hasPlan()) {
             histories[stripe].sourceNanos = planTimeoutFromNow();
         }
     }
@@ -283,8 +284,8 @@ final class UpstreamChoice {
         if (stripes.isEmpty()) {
             return;
         }
-        boolean more = stripes.count() != previous.count() || (stripes.stripes() & ~previous.stripes()) != 0;
-        if (more && (state.pureRelay || !ProgressNotifier.flush(state, link))) {
+        boolean addsStripes = stripes.count() != previous.count() || (stripes.stripes() & ~previous.stripes()) != 0;
+        if (addsStripes && (state.pureRelay || !ProgressNotifier.flush(state, link))) {
             // Without a have-map, the new upstream would push chunks that this node already has.
             state.sendMap(link);
         }
@@ -350,8 +351,8 @@ final class UpstreamChoice {
 
     /**
      * Returns the time until which a silent stripe's chunks may merely be queued, so that another upstream would send
-     * them twice. They may be unread in this node's socket ({@link ReadBacklog}). If the upstream has them, they may
-     * also be behind the other stripes that it is pushing on the same link.
+     * them twice. The chunks may be unread in this node's socket ({@link ReadBacklog}). Chunks that the upstream has may also
+     * be queued behind its other stripes on the same link.
      */
     private long excusedUntilNanos(int stripe, BulkPeer current) {
         long linkIdleNanos = current.pushedNanos + idleNanos(stripe, current);
@@ -365,7 +366,7 @@ final class UpstreamChoice {
      * is a plan, because the cycle then ends when the peer switches to its new parent.
      */
     private boolean waitsForThisNode(int stripe, BulkPeer link) {
-        return !isPlanned() && link.downstream.stripes().has(stripe) && hasNothingFor(stripe, link);
+        return !hasPlan() && link.downstream.stripes().has(stripe) && hasNothingFor(stripe, link);
     }
 
     /**
@@ -425,11 +426,11 @@ final class UpstreamChoice {
      */
     boolean mayUseSource(int stripe) {
         return !sparesSource(stripe)
-                && (!isPlanned() || state.nowNanos - state.activeNanos[stripe] >= sourceTimeoutNanos());
+                && (!hasPlan() || state.nowNanos - state.activeNanos[stripe] >= sourceTimeoutNanos());
     }
 
     /**
-     * Whether the upstream is the planned parent and has no chunks to offer yet. It may be far from the source, or be
+     * Whether the upstream is the planned parent and has no chunks to offer yet. That parent may be far from the source, or be
      * replacing its own upstream.
      */
     private boolean isWaitingPlannedParent(int stripe, BulkPeer current) {
@@ -449,7 +450,7 @@ final class UpstreamChoice {
      * is returned instead if the planned parent is remote and {@link SiteBorder#holder} finds such a peer, or if the
      * planned parent is the source and {@link #neighbourAhead} finds one.
      */
-    private @Nullable BulkPeer asPlanned(int stripe, @Nullable BulkPeer current) {
+    private @Nullable BulkPeer upstreamFromPlan(int stripe, @Nullable BulkPeer current) {
         BulkPeer planned = planned(stripe, current);
         BulkPeer holder = planned != null && planned.remote
                 ? state.border.holder(stripe, current, current != null && isIdle(stripe, current))
@@ -486,8 +487,8 @@ final class UpstreamChoice {
         }
         BitSet missing = state.ofStripe(state.chunks.missing(), stripe);
         if (current != null) {
-            boolean gives = current.isUsable() && current.offersOf(missing) > 0 && !isIdle(stripe, current);
-            return gives && !current.toSource && !current.remote ? current : null;
+            boolean canSupply = current.isUsable() && current.offersOf(missing) > 0 && !isIdle(stripe, current);
+            return canSupply && !current.toSource && !current.remote ? current : null;
         }
         List<BulkPeer> others = state.links.values().stream()
                 .filter(link -> link.isUsable() && !link.toSource && !link.remote && !link.isLeaf())
@@ -513,15 +514,15 @@ final class UpstreamChoice {
         if (current == null || state.nowNanos < histories[stripe].returnsNanos) {
             return false;
         }
-        boolean gives = planned.offersOf(state.ofStripe(state.chunks.missing(), stripe)) > 0
+        boolean canSupply = planned.offersOf(state.ofStripe(state.chunks.missing(), stripe)) > 0
                 || ((current.toSource || current.remote) && keepsUp(stripe, planned));
-        if (!gives) {
-            returnLater(stripe, planned);
+        if (!canSupply) {
+            postponeReturn(stripe, planned);
         }
-        return gives;
+        return canSupply;
     }
 
-    private void returnLater(int stripe, BulkPeer planned) {
+    private void postponeReturn(int stripe, BulkPeer planned) {
         histories[stripe].returnsNanos = planTimeoutFromNow();
         histories[stripe].parentCountAtCheck = state.heldBy(planned, stripe);
         histories[stripe].ownCountAtCheck = state.held(stripe);
@@ -529,8 +530,8 @@ final class UpstreamChoice {
 
     /**
      * Whether the planned parent will soon have as many chunks of the stripe as this node. Since the last call of
-     * {@link #returnLater}, the parent must have gained at least half as many chunks as this node, and at least half as
-     * many as it is still behind. The result is false if the parent takes the stripe from this node.
+     * {@link #postponeReturn}, the parent must have gained at least half as many chunks as this node, and at least half the
+     * number by which the parent still trails this node. The result is false if the parent takes the stripe from this node.
      */
     private boolean keepsUp(int stripe, BulkPeer planned) {
         int theirs = state.heldBy(planned, stripe);
@@ -563,7 +564,7 @@ final class UpstreamChoice {
 
     /**
      * Chooses an upstream for a stripe that has no usable one, or returns null. The last resort is a pure relay, which
-     * advertises no chunks but may deliver all.
+     * advertises no chunks but may be able to deliver any of them.
      */
     private @Nullable BulkPeer initialUpstream(int stripe) {
         if (state.nowNanos < planDeadlineNanos) {
@@ -572,15 +573,15 @@ final class UpstreamChoice {
         BitSet missing = null;
         BulkPeer relay = null;
         BulkPeer likely = null;
-        for (BulkPeer link : preferred()) {
+        for (BulkPeer link : linksByPreference()) {
             if (link.toSource && (state.nowNanos < histories[stripe].sourceNanos || sparesSource(stripe))) {
                 continue;
             }
             if (isBeyondBorder(stripe, link) || isSparedLeaf(stripe, link)) {
                 continue;
             }
-            if (isDefault(link)) {
-                if (!isPlanned()) {
+            if (isAnnouncerOrParent(link)) {
+                if (!hasPlan()) {
                     return link;
                 }
                 likely = likely == null ? link : likely;
@@ -600,19 +601,19 @@ final class UpstreamChoice {
      * chunks, because {@link Repairs} requests smaller numbers individually. If the upstream offers chunks without
      * sending them, or waits for this node, one offered chunk is enough. A pure relay is chosen only if no eligible
      * neighbour offers any. An upstream that is neither idle nor waiting is replaced only by {@link
-     * #learntFromInsteadOf}.
+     * #announcerInsteadOf}.
      */
     private @Nullable BulkPeer replacementFor(int stripe, BulkPeer current) {
         boolean isCycle = waitsForThisNode(stripe, current);
         if (!isCycle && !isIdle(stripe, current)) {
-            return isPlanned() || sparesSource(stripe) ? null : learntFromInsteadOf(stripe, current);
+            return hasPlan() || sparesSource(stripe) ? null : announcerInsteadOf(stripe, current);
         }
         BitSet missing = state.ofStripe(state.chunks.missing(), stripe);
         boolean holdsBack = current.offersOf(missing) > 0;
-        int few = holdsBack || isCycle ? 0 : state.settings.requestWindow();
-        boolean pullable = false;
+        int offersThreshold = holdsBack || isCycle ? 0 : state.settings.requestWindow();
+        boolean canRequestInstead = false;
         BulkPeer relay = null;
-        for (BulkPeer link : preferred()) {
+        for (BulkPeer link : linksByPreference()) {
             if (link.toSource && (holdsBack ? sparesSource(stripe) : !mayUseSource(stripe))) {
                 continue;
             }
@@ -621,14 +622,14 @@ final class UpstreamChoice {
                 continue;
             }
             int offers = link.offersOf(missing);
-            if (offers > few) {
+            if (offers > offersThreshold) {
                 return link;
             }
-            pullable |= offers > 0;
+            canRequestInstead |= offers > 0;
             boolean mayDeliver = link.pureRelay && !waitsForThisNode(stripe, link);
             relay = relay == null && mayDeliver ? link : relay;
         }
-        return pullable ? null : relay;
+        return canRequestInstead ? null : relay;
     }
 
     /**
@@ -636,7 +637,7 @@ final class UpstreamChoice {
      * upstream offers none; otherwise null. The switch does not wait for the idle timeout: that neighbour leads toward
      * the source, and may have been passed over only because its link opened late.
      */
-    private @Nullable BulkPeer learntFromInsteadOf(int stripe, BulkPeer current) {
+    private @Nullable BulkPeer announcerInsteadOf(int stripe, BulkPeer current) {
         for (BulkPeer link : state.links.values()) {
             if (link != current && link.isUsable() && preference(link) == 0 && !isBeyondBorder(stripe, link)) {
                 BitSet missing = state.ofStripe(state.chunks.missing(), stripe);
@@ -665,7 +666,7 @@ final class UpstreamChoice {
     /**
      * Returns the usable links in order of preference. Links of equal preference are in the order in which they opened.
      */
-    private List<BulkPeer> preferred() {
+    private List<BulkPeer> linksByPreference() {
         List<BulkPeer> order = new ArrayList<>();
         for (int preference = 0; preference <= LAST_CHOICE; preference++) {
             for (BulkPeer link : state.links.values()) {
@@ -677,11 +678,11 @@ final class UpstreamChoice {
         return order;
     }
 
-    private boolean isPlanned() {
+    private boolean hasPlan() {
         return !state.plannedParents.isEmpty();
     }
 
-    private boolean isDefault(BulkPeer link) {
+    private boolean isAnnouncerOrParent(BulkPeer link) {
         return isLearntFrom(link) || link.role == LinkRole.PARENT;
     }
 
@@ -699,7 +700,7 @@ final class UpstreamChoice {
         if (state.atFault.contains(link.peer) || link.isLeaf()) {
             return LAST_CHOICE;
         }
-        if (isPlanned()) {
+        if (hasPlan()) {
             return link.toSource || link.remote ? 2 : link.role == LinkRole.PARENT ? 1 : 0;
         }
         return isLearntFrom(link) ? 0 : link.role == LinkRole.PARENT ? 1 : 2;

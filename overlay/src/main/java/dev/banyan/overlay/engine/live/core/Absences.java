@@ -14,10 +14,14 @@ import org.jspecify.annotations.Nullable;
  * forwards the absences that it knows of towards the root. The root interrupts subscriptions if an absent member does
  * not return, or if streams were forgotten (are no longer offered) before the member returned.
  *
- * <p>A loss is the root's interruption of all subscriptions in its tree.
+ * <p>A <em>loss</em> is the root's interruption of all subscriptions in its tree. A <em>coverage message</em> ({@link
+ * RecoveryMessage.Coverage}) travels down the tree, and states whether the root is missing any member.
  */
 final class Absences {
-    /** The root declares a loss after this absence: an outage of one minute, plus ample time for the trees to merge. */
+    /**
+     * The root declares a loss once an absence has lasted this long. It allows for an outage of one minute, plus ample time
+     * for the trees to merge.
+     */
     private static final long RETURN_TIMEOUT_NANOS = 120_000_000_000L;
 
     /**
@@ -72,7 +76,7 @@ final class Absences {
     private long lastContactNanos = Long.MAX_VALUE;
 
     private @Nullable PeerLink parent;
-    private @Nullable PeerLink coveredBy;
+    private @Nullable PeerLink coverageLink;
     private int ownEvictions;
     private boolean wasEvicted;
     private boolean leaving;
@@ -85,7 +89,7 @@ final class Absences {
 
     void rootChanged() {
         if (state.root) {
-            dropDelivered();
+            dropDeliveredAbsences();
             rootSinceNanos = state.elapsedNanos();
             reviewNanos = state.nowNanos;
             noteFormerRootAbsent(state.self);
@@ -139,9 +143,9 @@ final class Absences {
     }
 
     /**
-     * Whether this node is a leaving root and a child has yet to confirm the coverage message that says so. The root
-     * waits for the confirmation, because the tree protocol's own leave notice could otherwise reach the child first,
-     * and the child would then report the root as absent.
+     * Whether this node is a leaving root and a child has yet to confirm the coverage message that announces its departure.
+     * The root waits for the confirmation, because the tree protocol's own leave notice could otherwise reach the child
+     * first, and the child would then report the root as absent.
      */
     boolean awaitsFarewell() {
         return farewellNanos != Long.MAX_VALUE
@@ -154,7 +158,7 @@ final class Absences {
         // If the root's process has ended, the root need not be reported as absent. This holds only if the link was not
         // suspect (silent for too long); otherwise the root may have sent messages that never arrived.
         if (processGone && !link.suspected && known != null && known.root().equals(link.peer)) {
-            adopt(new RecoveryMessage.Coverage(
+            adoptCoverage(new RecoveryMessage.Coverage(
                     known.root(), known.partial(), true, known.losses(), 0, known.retainNanos()));
         }
         if (!link.refusedStreams.isEmpty() && (processGone || link.leaving)) {
@@ -164,8 +168,9 @@ final class Absences {
 
     /**
      * Handles an announced stream for which this node has no room. If its low watermark is above zero, messages were
-     * acknowledged that subscribers which depend on this node may lack. The root must then interrupt all subscriptions
-     * if the stream came from a child; otherwise this node interrupts the topic in its subtree.
+     * acknowledged that subscribers which depend on this node may lack. In that case, if the stream came from a child, the
+     * root must interrupt all subscriptions. If it came from a parent, this node interrupts the topic's subscriptions in its
+     * subtree.
      */
     void refused(PeerLink link, LiveFrame.StreamAnnounced stream) {
         if (link.isChild() && link.refusedStreams.size() < state.settings.streamLimit()) {
@@ -213,7 +218,7 @@ final class Absences {
         if (from != state.parent || state.root) {
             return;
         }
-        if (from != coveredBy) {
+        if (from != coverageLink) {
             coverage = null;
             absent.clear();
             if (wasEvicted) {
@@ -245,7 +250,7 @@ final class Absences {
     }
 
     private void note(NodeId member, Absence absence) {
-        dropDelivered();
+        dropDeliveredAbsences();
         Absence known = absent.getOrDefault(member, absence);
         Absence merged = new Absence(
                 Math.min(known.sinceNanos(), absence.sinceNanos()),
@@ -275,7 +280,7 @@ final class Absences {
         }
     }
 
-    private void dropDelivered() {
+    private void dropDeliveredAbsences() {
         if (parent != null && state.nowNanos - parentSinceNanos > DELIVERY_NANOS) {
             absent.values().removeIf(absence -> state.nowNanos - absence.notedNanos() > DELIVERY_NANOS);
         }
@@ -308,10 +313,10 @@ final class Absences {
             return;
         }
         reportIfLate(from, message.root());
-        coveredBy = from;
+        coverageLink = from;
         noteFormerRootAbsent(message.root());
         coverageLossNanos = state.elapsedNanos() - message.lossAgeNanos();
-        adopt(new RecoveryMessage.Coverage(
+        adoptCoverage(new RecoveryMessage.Coverage(
                 message.root(), message.partial(), message.ended(), message.losses(), 0, message.retainNanos()));
     }
 
@@ -321,7 +326,7 @@ final class Absences {
      * absence of a member that it has never known.
      */
     private void reportIfLate(PeerLink from, NodeId root) {
-        PeerLink former = coveredBy;
+        PeerLink former = coverageLink;
         RecoveryMessage.Coverage known = coverage;
         if (former == null || former == from || known == null) {
             return;
@@ -341,7 +346,7 @@ final class Absences {
     /**
      * Handles a parent's notice that streams were dropped from an archive before their retention time was over. If such
      * a stream ended after this node lost contact with its former parent, the subscriptions to the topic in this
-     * subtree are interrupted. This cannot be left to the root, which does not interrupt them if it still has the
+     * subtree are interrupted. This cannot be left to the root, which interrupts no subscription if it still has the
      * stream in its own archive.
      *
      * <p>The notice is ignored here once the current parent has confirmed this node's request for the topic.
@@ -356,7 +361,7 @@ final class Absences {
         }
     }
 
-    private void adopt(RecoveryMessage.Coverage next) {
+    private void adoptCoverage(RecoveryMessage.Coverage next) {
         if (next.equals(coverage)) {
             return;
         }
@@ -381,7 +386,7 @@ final class Absences {
     }
 
     /**
-     * Interrupts the local subscriptions that were ready at the time of the loss. Returns false if it is already known.
+     * Interrupts the local subscriptions that were ready at the time of the loss. Returns false if the loss is already known.
      */
     private boolean interruptOnce(Loss loss) {
         if (loss.number() <= lossesSeen.getOrDefault(loss.root(), 0L)) {
@@ -451,7 +456,7 @@ final class Absences {
             farewellNanos = Long.MAX_VALUE;
         }
         if (parent != state.parent) {
-            dropDelivered();
+            dropDeliveredAbsences();
             parent = state.parent;
             parentSinceNanos = state.nowNanos;
             absent.forEach(this::forward);
@@ -462,7 +467,7 @@ final class Absences {
         if (state.root) {
             tickAsRoot();
         }
-        boolean detached = !state.root && (parent == null || (coverage != null && parent != coveredBy));
+        boolean detached = !state.root && (parent == null || (coverage != null && parent != coverageLink));
         if (detached != state.detached) {
             state.detached = detached;
             fetches.retryAll();
@@ -489,26 +494,26 @@ final class Absences {
         // successor.
         boolean partial = leaving ? state.partial : !absent.isEmpty() || roster.isAnybodyMissing();
         coverageLossNanos = lossNanos;
-        adopt(new RecoveryMessage.Coverage(
+        adoptCoverage(new RecoveryMessage.Coverage(
                 state.self, partial, leaving, losses, 0, state.settings.retain().toNanos()));
     }
 
     private void review() {
         reviewNanos = Long.MAX_VALUE;
-        TreeSet<String> names = new TreeSet<>(List.of(state.self.name()));
+        TreeSet<String> presentNames = new TreeSet<>(List.of(state.self.name()));
         if (!absent.isEmpty()) {
             LinkedHashSet<String> absentNames = new LinkedHashSet<>();
             absent.keySet().forEach(member -> absentNames.add(member.name()));
             roster.memberRecords().stream()
                     .map(LiveMembershipRecord::node)
                     .filter(member -> absentNames.contains(member.name()) && roster.isPresent(member))
-                    .forEach(member -> names.add(member.name()));
+                    .forEach(member -> presentNames.add(member.name()));
         }
-        overdue.entrySet().removeIf(entry -> settleIfBack(entry.getKey(), entry.getValue()));
-        absent.entrySet().removeIf(entry -> settleIfBack(entry.getKey(), entry.getValue()));
+        overdue.entrySet().removeIf(entry -> resolveIfReturned(entry.getKey(), entry.getValue()));
+        absent.entrySet().removeIf(entry -> resolveIfReturned(entry.getKey(), entry.getValue()));
         new LinkedHashMap<>(absent).forEach((member, absence) -> {
             long deadline = deadlineNanos(absence);
-            boolean restarted = names.contains(member.name());
+            boolean restarted = presentNames.contains(member.name());
             if (restarted || state.nowNanos >= deadline) {
                 absent.remove(member);
                 if (!restarted) {
@@ -529,7 +534,7 @@ final class Absences {
                 absence.sinceNanos() - state.pausedNanos + RETURN_TIMEOUT_NANOS, absence.notedNanos() + DELIVERY_NANOS);
     }
 
-    private boolean settleIfBack(NodeId member, Absence absence) {
+    private boolean resolveIfReturned(NodeId member, Absence absence) {
         if (!member.equals(state.self) && !roster.isPresent(member)) {
             return false;
         }

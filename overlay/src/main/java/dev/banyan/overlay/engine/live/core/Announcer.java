@@ -19,7 +19,8 @@ final class Announcer {
     }
 
     /**
-     * Announces a stream on a link, unless it is already announced there or {@link Channel#reannounceNanos} forbids it.
+     * Announces a stream on a link, unless it is already announced there, or was refused and the retry is not due
+     * ({@link Channel#reannounceNanos}).
      */
     void announce(StreamState stream, PeerLink link) {
         Channel channel = link.channel(stream);
@@ -109,8 +110,8 @@ final class Announcer {
      *   <li>If the log now ends before the end that was last sent to the neighbour, the neighbour is updated
      *       immediately.
      *   <li>If this node is sending the stream to the neighbour, the neighbour gets no update.
-     *   <li>If the neighbour has all the bytes of the last position sent to it, and this node does not receive the
-     *       stream from it, the neighbour is updated immediately, because it may be waiting for more bytes.
+     *   <li>If the neighbour has all the bytes of the last position sent to it, and is not this node's upstream, the
+     *       neighbour is updated immediately, because it may be waiting for more bytes.
      *   <li>Otherwise, the update waits for {@code LiveSettings.positionInterval}.
      * </ol>
      *
@@ -138,7 +139,7 @@ final class Announcer {
         }
     }
 
-    /** Records that the publisher awaits the acknowledgement of offset {@code until}, and schedules notices of that. */
+    /** Records that the publisher awaits the acknowledgement of offset {@code until}, and schedules {@code Awaited} frames. */
     void awaited(StreamState stream, long until) {
         if (until <= stream.awaited) {
             return;

@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Holds the ended streams that have left the stream table. While a stream is offered, it keeps its log, as long as
- * active streams do not need the memory. It then remains as a tombstone. Tombstones are dropped, oldest first, when
+ * active streams do not need the memory. Afterwards only a tombstone remains: the
+ * state of the stream without its log. Tombstones are dropped, oldest first, when
  * their age exceeds {@code LiveSettings.tombstoneKeep} or the archive has more than {@code banyan.live.tombstone-limit}
  * entries.
  *
@@ -58,7 +59,7 @@ final class Archive {
     private long sweepNanos = Long.MAX_VALUE;
 
     /**
-     * The latest time at which a stream that is no longer offered entered the archive, in {@link
+     * The newest archiving time among the streams that are no longer offered, in {@link
      * LiveState#elapsedNanos}. Streams without any bytes are ignored.
      */
     long forgottenNanos = LiveState.NEVER;
@@ -77,8 +78,8 @@ final class Archive {
     }
 
     /**
-     * Whether this node may have had the stream earlier and dropped its tombstone. That is assumed if it has dropped
-     * the tombstone of a stream of the same publishing node with the same or a higher number.
+     * Whether this node may have had the stream earlier and dropped its tombstone. That is assumed if this node has dropped a
+     * tombstone with the same publishing node and the same or a higher stream number.
      */
     boolean mayHaveDropped(StreamId id) {
         return id.number() <= dropped.getOrDefault(id.publisher(), 0);
@@ -143,7 +144,7 @@ final class Archive {
         return cost(stream, logBytes) <= state.memory.freeBytes() + (stream.pinned ? stream.archivedBytes : 0);
     }
 
-    /** Updates the memory charged for the log, pins or unpins it, and discards it if it is no longer needed. */
+    /** Updates the memory charged for the log, pins or unpins the log, and discards the log if it is no longer needed. */
     void account(StreamState stream) {
         boolean inUse =
                 !stream.channels.isEmpty() || stream.subscribers.stream().anyMatch(Cursor::isWaitedFor);

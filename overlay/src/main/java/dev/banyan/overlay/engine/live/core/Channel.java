@@ -25,7 +25,7 @@ final class Channel {
     /** The number of times that forged messages were found while this node received the stream from this peer. */
     int forgeries;
 
-    /** The latest low watermark from the peer as this node's parent; null if there is none. */
+    /** The latest low watermark that the peer has sent while it was this node's parent; null if there is none. */
     @Nullable
     Floor parentFloor;
 
@@ -39,7 +39,7 @@ final class Channel {
 
     /** Whether the peer's refusal of the stream is in effect, so that the peer keeps no state for the stream. */
     boolean ignored;
-    /** Whether the one immediate repetition of a refused announcement has been used. */
+    /** Whether a refused announcement has been repeated immediately, which is allowed only once. */
     boolean reannounced;
     /** The time of the peer's latest {@code Ignored}. */
     long ignoredNanos;
@@ -65,11 +65,12 @@ final class Channel {
     long least = Extent.NOBODY;
     StreamPosition most = StreamPosition.START;
     int demoted;
+    /** The value of {@link #least} when {@link SlowWatch} began to measure the subtree's progress. */
     long watchedLeast;
     /** Whether the child is excluded: it is too slow, or it wants the topic but has refused this closed stream. */
     boolean excluded;
 
-    /** Whether the stream seems active here, although the peer may have ended it because the publisher seemed gone. */
+    /** Whether this node considers the stream active. The peer may nevertheless have ended it as lost. */
     boolean isStreamActive() {
         return link.isChild() ? !stream.isEnded() : stream.isPublishedBelow();
     }

@@ -23,7 +23,7 @@ final class Cursor {
     /** The last stall ({@link StreamState#stallNumber}) for which this reader was reported as the cause. */
     long reportedStall;
 
-    /** The memory that the ended stream adds to the subscription's backlog; otherwise 0. */
+    /** The memory that the stream adds to the subscription's backlog if the stream has ended; otherwise 0. */
     long backlogBytes;
 
     /** Whether the cursor is in its outlet's queue of cursors that have bytes to send or deliver. */
@@ -50,7 +50,7 @@ final class Cursor {
 
     /**
      * Records that a {@link #demoted} reader is reading {@code bytes} more bytes. The demotion ends if the reader
-     * reaches the end of the log. It also ends if the reader has read steadily for one grace period ({@code
+     * reaches the end of the log. The demotion also ends if the reader has read steadily for one grace period ({@code
      * banyan.live.slow-grace}), at a rate of at least {@code banyan.live.slow-progress} bytes per period.
      */
     void recordProgress(long bytes, long nowNanos, LiveSettings settings) {

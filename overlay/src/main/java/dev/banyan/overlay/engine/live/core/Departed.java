@@ -10,7 +10,7 @@ import java.util.Optional;
  */
 public record Departed(NodeId member, Optional<StreamId> stream, Cause cause) {
     public enum Cause {
-        /** The root evicted the member, which had no path to it for longer than {@code banyan.live.orphan-grace}. */
+        /** The root evicted the member, which had no path to the root for longer than {@code banyan.live.orphan-grace}. */
         STRUCK,
         /** The member has left the group, or its process has ended. */
         GONE,

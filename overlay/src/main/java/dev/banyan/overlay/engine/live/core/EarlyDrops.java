@@ -6,17 +6,17 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records the topics of which the {@link Archive} dropped a stream that it should still offer. Until that stream would
- * have expired, new neighbours are sent {@link RecoveryMessage.Dropped} in place of the offer, and new subscriptions to
+ * Records each topic for which the {@link Archive} has dropped a stream before its retention time was over. Until that stream
+ * would have expired, new neighbours are sent {@link RecoveryMessage.Dropped} in place of the offer, and new subscriptions to
  * the topic that start at a message number are interrupted.
  */
 final class EarlyDrops {
     /**
      * A received record is stored and forwarded only if it is newer than the known record by at least this much. The
-     * age in a message excludes its time in transit, so a record appears slightly newer after each hop. Without this
-     * margin, it could circulate forever while parent links temporarily form a cycle.
+     * age in a message excludes its time in transit, so a record appears slightly newer after each hop. Without this margin,
+     * a record could circulate forever while parent links temporarily form a cycle.
      */
-    private static final long NEWS_NANOS = 1_000_000_000;
+    private static final long NEWER_MARGIN_NANOS = 1_000_000_000;
 
     /** The key into which the oldest records are merged when there are more than {@code banyan.live.topic-limit}. */
     private static final Optional<String> ANY_TOPIC = Optional.empty();
@@ -53,7 +53,7 @@ final class EarlyDrops {
                 subscription.interrupt(state);
             }
         }
-        if (nanos < firstArchivedNanos.getOrDefault(message.topic(), LiveState.NEVER) + NEWS_NANOS) {
+        if (nanos < firstArchivedNanos.getOrDefault(message.topic(), LiveState.NEVER) + NEWER_MARGIN_NANOS) {
             return;
         }
         record(message.topic(), nanos);

@@ -49,17 +49,18 @@ final class Endings {
      */
     void endedReceived(PeerLink from, LiveFrame.Ended ended) {
         StreamState stream = state.streams.get(ended.stream());
-        if (stream == null || (stream.isEnded() && !isNews(stream, ended))) {
+        if (stream == null || (stream.isEnded() && !replacesEnd(stream, ended))) {
             return;
         }
         if (stream.forgetting && from.isChild()) {
             // The ancestors have already forgotten the stream, so ignore the notice for now. Once this node has
-            // archived the stream too, it answers the child's next progress report with Ignored. If the publisher is in
+            // archived the stream too, this node answers the child's next progress report with Ignored. If the
+            // publisher is in
             // the child's subtree, the child responds by announcing the stream once more.
             return;
         }
         if (ended.cause() != EndCause.LOST || !stream.isPublishedBelow()) {
-            boolean isMore = stream.isEnded() && stream.end < ended.last().offset();
+            boolean endsLater = stream.isEnded() && stream.end < ended.last().offset();
             end(stream, ended.last(), ended.cause(), from);
             if (stream.forgetting) {
                 // A root had ordered this node to forget the stream while that root considered the stream lost. Cancel
@@ -69,7 +70,7 @@ final class Endings {
                 stream.allowReannouncement();
                 announcer.announceToNeighbours(stream);
             }
-            if (isMore) {
+            if (endsLater) {
                 // Subscriptions that stopped at the earlier end have more to read.
                 subscribers.streamBegan(stream);
             }
@@ -83,9 +84,9 @@ final class Endings {
     }
 
     /**
-     * Whether a notice replaces the known end. The end of a closed stream is final; that of a lost one is provisional.
+     * Whether a notice replaces the known end. The end of a closed stream is final; the end of a lost stream is provisional.
      */
-    private static boolean isNews(StreamState stream, LiveFrame.Ended ended) {
+    private static boolean replacesEnd(StreamState stream, LiveFrame.Ended ended) {
         return stream.endCause == EndCause.LOST
                 && (ended.cause() == EndCause.CLOSED
                         || stream.end < ended.last().offset());
@@ -100,8 +101,8 @@ final class Endings {
             // The notice is normally not sent back to the neighbour that it came from. The exception is a child that
             // reported the stream as lost. That child may have archived the stream meanwhile, and then reactivated it
             // because it took this node's announcement as a sign that the publisher had returned.
-            boolean isNews = channel.link != from || (channel.link.isChild() && cause == EndCause.LOST);
-            if (isNews && channel.ownAlias != 0) {
+            boolean shouldNotify = channel.link != from || (channel.link.isChild() && cause == EndCause.LOST);
+            if (shouldNotify && channel.ownAlias != 0) {
                 state.send(channel.link, new LiveFrame.Ended(stream.id, last, cause));
             }
         }
@@ -111,11 +112,11 @@ final class Endings {
      * At the root: ends a stream whose publisher has been missing for {@code banyan.live.orphan-grace}, at the last
      * message that any member has. Also resumes a lost stream whose publisher has returned.
      *
-     * @param calmSinceNanos the last time at which this node was waiting for members to attach, either because they
+     * @param lastFrozenNanos the last time at which this node was waiting for members to attach, either because they
      *     were disconnected or because it had recently become the root. No stream is ended until {@code
      *     LiveSettings.endSettle} after that time
      */
-    void endIfLost(StreamState stream, long calmSinceNanos) {
+    void endIfLost(StreamState stream, long lastFrozenNanos) {
         boolean present = stream.isPublishedBelow();
         if (present && stream.isEnded() && stream.endCause == EndCause.LOST) {
             resume(stream);
@@ -125,27 +126,27 @@ final class Endings {
             return;
         }
         Long since = missedSince.putIfAbsent(stream.id, state.nowNanos);
-        if (since != null && !stream.appending && state.nowNanos >= endNanos(since, calmSinceNanos)) {
+        if (since != null && !stream.appending && state.nowNanos >= endNanos(since, lastFrozenNanos)) {
             missedSince.remove(stream.id);
             end(stream, reports.extent(stream, 0).most(), EndCause.LOST, null);
         }
     }
 
-    void endMissing(long calmSinceNanos) {
+    void endMissing(long lastFrozenNanos) {
         for (StreamId id : List.copyOf(missedSince.keySet())) {
             StreamState stream = state.streams.get(id);
             if (stream == null) {
                 missedSince.remove(id);
             } else {
-                endIfLost(stream, calmSinceNanos);
+                endIfLost(stream, lastFrozenNanos);
             }
         }
     }
 
     /**
-     * Handles a parent's notice that a lost stream has resumed. If this node knows that the stream was closed, it
-     * instead notifies the parent again that the stream was closed. The parent may have ignored the first notice,
-     * because it had marked the stream for archiving.
+     * Handles a parent's notice that a lost stream has resumed. If this node knows that the stream was closed, it repeats its
+     * {@code Ended} notice to the parent instead. The parent may have ignored the first notice, because the parent had marked
+     * the stream for archiving.
      */
     void resumedReceived(PeerLink parent, StreamId id) {
         StreamState stream = state.streams.get(id);
@@ -170,16 +171,16 @@ final class Endings {
         announcer.announceToNeighbours(stream);
     }
 
-    private long endNanos(long sinceNanos, long calmSinceNanos) {
+    private long endNanos(long sinceNanos, long lastFrozenNanos) {
         long grace = state.settings.orphanGrace().toNanos();
         long settle = state.settings.endSettle().toNanos();
-        return Math.max(sinceNanos + grace, calmSinceNanos + settle);
+        return Math.max(sinceNanos + grace, lastFrozenNanos + settle);
     }
 
-    long nextWakeNanos(long calmSinceNanos) {
+    long nextWakeNanos(long lastFrozenNanos) {
         long next = Long.MAX_VALUE;
         for (long since : missedSince.values()) {
-            next = Math.min(next, endNanos(since, calmSinceNanos));
+            next = Math.min(next, endNanos(since, lastFrozenNanos));
         }
         return next;
     }
@@ -356,7 +357,7 @@ final class Endings {
             stream.search.tried.remove(from);
             state.touch(stream);
         }
-        if (known == null || isNews(stream, end)) {
+        if (known == null || replacesEnd(stream, end)) {
             stream.endAt(retained.last(), retained.cause());
             state.archive.add(stream, retained.ageNanos());
             subscribers.queueArchived(stream);
@@ -420,7 +421,7 @@ final class Endings {
         return stream.endCause != EndCause.LOST || !active;
     }
 
-    /** Moves a lost stream from the archive back into the stream table. It keeps its log if there is memory for it. */
+    /** Moves a lost stream from the archive back into the stream table. The log is kept if there is enough memory. */
     void revive(StreamState stream, TopicState topic) {
         fetches.cancel(stream);
         if (!stream.pinned && !state.archive.hasRoomFor(stream, stream.have - stream.stored)) {
@@ -436,6 +437,7 @@ final class Endings {
         }
     }
 
+    /** Whether the stream is in the archive. */
     boolean isDead(StreamId id) {
         return state.archive.get(id) != null;
     }

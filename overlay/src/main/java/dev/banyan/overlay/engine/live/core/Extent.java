@@ -4,9 +4,9 @@ package dev.banyan.overlay.engine.live.core;
  * The progress of a subtree's members in a stream, as a node reports it to its parent.
  *
  * @param stream the reporting node's alias for the stream
- * @param least the offset up to which all members that want the stream and are not demoted have it; {@link #NOBODY} if
+ * @param least the lowest offset reached by any member that wants the stream and is not demoted; {@link #NOBODY} if
  *     there is no such member; 0 while the progress is uncertain, for example because a child has not reported yet
- * @param most the last message that any member has
+ * @param most the position of the last message that any member has
  * @param published whether the publisher's node is in the subtree and still stores the stream
  * @param demoted the number of demoted members that want the stream; at most {@link SubscriberCount#MEMBERS_MAX}
  */

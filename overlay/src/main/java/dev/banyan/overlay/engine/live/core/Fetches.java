@@ -13,13 +13,13 @@ import org.jspecify.annotations.Nullable;
  * subtree contains the publisher, then its parent. A neighbour that lacks the messages searches among its other
  * neighbours before it answers.
  *
- * <p>If no member has the messages, subscriptions get a gap. The gap is postponed while a member is cut off, because
- * that member may return with the messages, unless the publication times are unknown ({@link Timeline#dated}).
+ * <p>If no member has the messages, subscriptions get a gap. If the publication times are known ({@link Timeline#dated}), the
+ * gap is postponed while a member is cut off, because that member may return with the messages.
  */
 final class Fetches {
     private static final long ROOM_TIMEOUT_NANOS = 10_000_000_000L;
     private static final long RETRY_NANOS = 100_000_000;
-    private static final long NOTHING = Long.MAX_VALUE;
+    private static final long NO_MESSAGE = Long.MAX_VALUE;
 
     private final LiveState state;
     private final Subscribers subscribers;
@@ -143,20 +143,22 @@ final class Fetches {
             search.tried.clear();
         }
         preferNewChild(stream, search);
-        if (search.asked == null && wanted != NOTHING) {
+        if (search.asked == null && wanted != NO_MESSAGE) {
             askNext(stream, search, wanted);
         }
         answerRequests(stream, search);
         boolean exhausted = search.asked == null;
-        boolean silent = exhausted && wanted != NOTHING && isSilentTowardsPublisher(stream);
+        boolean silent = exhausted && wanted != NO_MESSAGE && isSilentTowardsPublisher(stream);
         if (silent) {
             retryNanos = Math.min(retryNanos, state.nowNanos + RETRY_NANOS);
         }
-        boolean over = exhausted && !silent && (wanted == NOTHING || !state.partial || !stream.timeline.dated);
+        boolean isSearchOver =
+                exhausted && !silent && (wanted == NO_MESSAGE || !state.partial || !stream.timeline.dated);
         for (SubscriptionState subscription : List.copyOf(search.subscriptions)) {
             long first = subscription.firstWanted(stream);
-            // Only a subscription that was promised this stream waits for members that are cut off.
-            boolean starts = over || has(stream, first) || (exhausted && !subscription.isPromised(stream));
+            // Only a subscription that was promised this stream (see SubscriptionState.isPromised) waits for members
+            // that are cut off.
+            boolean starts = isSearchOver || has(stream, first) || (exhausted && !subscription.isPromised(stream));
             if (starts) {
                 search.subscriptions.remove(subscription);
                 subscribers.beginArchived(subscription, stream);
@@ -165,7 +167,7 @@ final class Fetches {
                 subscription.fetched(state, stream);
             }
         }
-        if (over) {
+        if (isSearchOver) {
             giveUp(stream);
         } else if (exhausted) {
             suspendReaders(stream, search);
@@ -197,8 +199,8 @@ final class Fetches {
     }
 
     /**
-     * Reports the stream as lost to the subscriptions that have read all available bytes. They resume once the
-     * remaining messages have been found, or once it is certain that no member has them.
+     * Reports the stream as lost to the subscriptions that have read all available bytes. These subscriptions resume once the
+     * remaining messages have been found, or once it is certain that no member has those messages.
      */
     private void suspendReaders(StreamState stream, Search search) {
         for (Cursor cursor : List.copyOf(stream.subscribers)) {
@@ -226,14 +228,14 @@ final class Fetches {
     }
 
     private static long firstLacking(StreamState stream, Search search) {
-        long first = stream.subscribers.isEmpty() ? NOTHING : stream.last.number() + 1;
+        long first = stream.subscribers.isEmpty() ? NO_MESSAGE : stream.last.number() + 1;
         for (long number : search.requests.values()) {
             first = Math.min(first, number);
         }
         for (SubscriptionState subscription : search.subscriptions) {
             first = Math.min(first, subscription.firstWanted(stream));
         }
-        return has(stream, first) ? NOTHING : first;
+        return has(stream, first) ? NO_MESSAGE : first;
     }
 
     private void askNext(StreamState stream, Search search, long fromNumber) {
@@ -272,7 +274,7 @@ final class Fetches {
 
     private void answerRequests(StreamState stream, Search search) {
         for (PeerLink link : List.copyOf(search.requests.keySet())) {
-            long fromNumber = search.requests.getOrDefault(link, NOTHING);
+            long fromNumber = search.requests.getOrDefault(link, NO_MESSAGE);
             boolean undecided = (state.detached && link.isChild()) || isSilentTowardsPublisher(stream);
             // If a parent and its child ask each other, the child answers without waiting, which avoids a deadlock.
             boolean exhausted = (search.asked == null && !undecided) || (search.asked == link && !link.isChild());

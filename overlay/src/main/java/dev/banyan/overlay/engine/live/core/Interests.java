@@ -21,7 +21,10 @@ final class Interests {
     /** The topics that are {@link TopicState#kept}. */
     private final LinkedHashSet<TopicState> kept = new LinkedHashSet<>();
 
-    /** While a child's topic is refused, the subscriptions to it in the child's subtree are interrupted this often. */
+    /**
+     * While a child's request for a topic is refused, the subscriptions to that topic in the child's subtree are interrupted
+     * at this interval.
+     */
     private static final long REMINDER_NANOS = 10_000_000_000L;
 
     private long reminderNanos = Long.MAX_VALUE;
@@ -159,8 +162,8 @@ final class Interests {
     }
 
     /**
-     * Fails the subscriptions to a pattern that an ancestor has refused, here and in the subtree. They would otherwise
-     * miss messages without notice.
+     * Fails the subscriptions to a pattern that an ancestor has refused, here and in the subtree. These subscriptions would
+     * otherwise miss messages without notice.
      */
     void refuse(LiveFrame.PatternRefused refusal) {
         TopicState pattern = state.topics.get(refusal.pattern().key());
@@ -239,7 +242,8 @@ final class Interests {
             }
             for (PeerLink link : state.links.values()) {
                 announceStreams(topic, link);
-                // A child is never sent a pattern. It announces all of its streams to this node anyway, so this node
+                // A child is never sent a pattern. The child announces all of its streams to this node anyway, so this
+                // node
                 // can do the matching and request each matching topic by name.
                 if (link.isChild() && !topic.isPattern()) {
                     updateInterest(topic, link, news);

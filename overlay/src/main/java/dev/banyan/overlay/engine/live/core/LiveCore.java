@@ -37,8 +37,8 @@ public final class LiveCore {
 
     /**
      * The time before which this node must not leave the group, or {@link Long#MAX_VALUE} if there is no such
-     * restriction. It is set when this node, having archived streams of its own while it was a root, attaches to a
-     * parent. The members of the tree that it has joined then have time to request those streams.
+     * restriction. The time is set when a former root attaches to a parent, if the node archived locally published streams
+     * while it was the root. The members of its new tree then have time to request those streams.
      */
     private long handOverNanos = Long.MAX_VALUE;
 
@@ -140,7 +140,7 @@ public final class LiveCore {
      *
      * @param alias the peer's alias for the stream
      * @param offset the stream offset of the first byte
-     * @param handle the shell's identifier for the bytes, which that effect repeats
+     * @param handle the shell's identifier for the bytes, which is passed back in the {@code Append} or {@code Drop}
      */
     public List<LiveEffect> dataReceived(long nowNanos, int link, int alias, long offset, int bytes, long handle) {
         state.nowNanos = nowNanos;
@@ -306,7 +306,7 @@ public final class LiveCore {
     }
 
     /**
-     * Discards a stream's log and receives the stream again, because a subscription has found forged messages in it.
+     * Discards a stream's log and receives the stream again, because a subscription has found forged messages in the log.
      * Messages may then be delivered twice, so use this only for topics whose subscriptions all ignore duplicates.
      */
     public List<LiveEffect> forgeryFound(long nowNanos, StreamId id) {
@@ -465,7 +465,7 @@ public final class LiveCore {
         fetches.tick();
         absences.tick();
         interests.tick();
-        timers();
+        runDueTimers();
         shareMemory();
         settleTopics();
         settleTouched();
@@ -486,7 +486,10 @@ public final class LiveCore {
         announcer.flush();
     }
 
-    /** Settles the touched streams. Sending or delivering bytes touches a stream again, as its log may release them. */
+    /**
+     * Settles the touched streams. Sending or delivering bytes touches a stream again, because its log may then release those
+     * bytes.
+     */
     private void settleTouched() {
         while (state.isAnythingTouched()) {
             for (StreamState stream = state.pollTouched(); stream != null; stream = state.pollTouched()) {
@@ -504,7 +507,7 @@ public final class LiveCore {
         }
     }
 
-    private void timers() {
+    private void runDueTimers() {
         if (state.nowNanos < state.timedNanos) {
             return;
         }

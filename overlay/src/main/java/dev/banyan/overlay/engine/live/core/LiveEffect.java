@@ -211,7 +211,7 @@ public sealed interface LiveEffect {
 
     /**
      * Reports that the stream is stalled by a subscription with the policy {@link SlowPolicy#BLOCK}. This effect is
-     * emitted once per stall by the subscription's node, and by each of its ancestors at which the subscription holds
+     * emitted once per stall by the subscription's node, and by each ancestor of that node at which the subscription holds
      * up the stream.
      *
      * @param receiver the child whose subtree contains the subscription, or this node if the subscription is local
@@ -224,7 +224,7 @@ public sealed interface LiveEffect {
         }
     }
 
-    /** Reports that a neighbour has found this node too slow, and no longer waits for it to receive the stream. */
+    /** Reports that a neighbour has found this node too slow, and no longer waits for this node to receive the stream. */
     record DemotedHere(NodeId neighbour, StreamId stream) implements LiveEffect {
         @Override
         public void accept(Visitor visitor) {
@@ -253,7 +253,7 @@ public sealed interface LiveEffect {
         }
     }
 
-    /** Interrupts the subscription, which continues. */
+    /** Notifies the subscription that it may have missed messages. Delivery continues. */
     record SubscriptionInterrupted(long subscription) implements LiveEffect {
         @Override
         public void accept(Visitor visitor) {

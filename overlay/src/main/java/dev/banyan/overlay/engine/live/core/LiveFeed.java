@@ -51,7 +51,7 @@ public final class LiveFeed {
         }
     }
 
-    /** Queues an input that reports appended bytes, ahead of the other kinds. */
+    /** Queues an input that reports appended bytes, ahead of all inputs from {@link #add}. */
     public void appended(Call input) {
         if (!closed) {
             appends.add(input);

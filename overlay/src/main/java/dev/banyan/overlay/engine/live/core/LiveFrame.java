@@ -12,8 +12,8 @@ public sealed interface LiveFrame {
     void accept(Visitor visitor);
 
     /**
-     * Announces a stream and the range of its bytes that the sender has. Every stream is announced to the parent. It is
-     * announced to a child if the child's subtree wants its topic, and to any neighbour in answer to that neighbour's
+     * Announces a stream and the range of its bytes that the sender has. Every stream is announced to the parent. A stream is
+     * announced to a child if the child's subtree wants the topic, and to any neighbour in answer to that neighbour's
      * announcement. A later announcement on the same link replaces the earlier one.
      *
      * @param low the first message boundary from which the sender can serve the stream; beyond {@code have} if the
@@ -38,7 +38,7 @@ public sealed interface LiveFrame {
         }
     }
 
-    /** Updates the ranges that the sender has of the streams that it has announced. */
+    /** Updates the range of bytes in the sender's log, for streams that the sender has announced. */
     record Positions(List<HeldRange> held) implements LiveFrame {
         public Positions {
             held = List.copyOf(held);
@@ -65,7 +65,7 @@ public sealed interface LiveFrame {
 
     /**
      * From child to parent: a {@link Grant} for a stream that the parent has not announced yet, sent by a child that is
-     * not receiving the stream from any neighbour. It saves a round trip after the loss of a parent, and has no effect
+     * not receiving the stream from any neighbour. The frame saves a round trip after the loss of a parent, and has no effect
      * if the parent cannot serve from {@code from}. The child either accepts the bytes, or answers the parent's
      * announcement with {@link Revoke}.
      *
@@ -129,7 +129,7 @@ public sealed interface LiveFrame {
      */
     record PatternRefused(TopicFilter pattern, NodeId member, Cause cause) implements LiveFrame {
         public enum Cause {
-            /** No longer sent; it keeps the code of the next cause in place. */
+            /** No longer sent. The constant remains so that the wire code of {@link #TOPIC_LIMIT} does not change. */
             OLDER_VERSION,
             /** The member has reached its topic limit. */
             TOPIC_LIMIT
@@ -254,7 +254,7 @@ public sealed interface LiveFrame {
      *
      * <p>If the sender later announces that stream itself, the recipient repeats its own announcement. A recipient that
      * knows the stream to be active also repeats its announcement once immediately, and periodically after that,
-     * because the sender may have refused it in the mistaken belief that the publisher is gone.
+     * because the sender may have refused the stream in the mistaken belief that the publisher is gone.
      *
      * @param alias the alias under which the recipient announced the stream
      */

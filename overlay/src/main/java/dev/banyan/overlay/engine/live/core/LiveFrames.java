@@ -31,8 +31,8 @@ final class LiveFrames {
         frame.accept(new Reader(link));
     }
 
-    void dataReceived(int number, int alias, long offset, int bytes, long handle) {
-        PeerLink link = state.links.get(number);
+    void dataReceived(int linkNumber, int alias, long offset, int bytes, long handle) {
+        PeerLink link = state.links.get(linkNumber);
         if (link == null) {
             drop(handle, bytes, DropReason.LINK_CLOSED);
             return;
@@ -116,7 +116,7 @@ final class LiveFrames {
                 return;
             }
             boolean finished = parts.endings().isFinished(frame.stream(), !link.isChild() || frame.publisherBelow());
-            StreamState stream = finished ? null : known(frame);
+            StreamState stream = finished ? null : findOrAdmit(frame);
             if (stream == null) {
                 link.ignoreNextAlias();
                 state.send(link, new LiveFrame.Ignored(frame.alias()));
@@ -143,7 +143,7 @@ final class LiveFrames {
             state.touch(stream);
         }
 
-        private @Nullable StreamState known(LiveFrame.StreamAnnounced frame) {
+        private @Nullable StreamState findOrAdmit(LiveFrame.StreamAnnounced frame) {
             StreamState known = state.streams.get(frame.stream());
             if (known != null) {
                 return known;
@@ -231,13 +231,13 @@ final class LiveFrames {
                                         + " to " + frame.until());
                 return;
             }
-            if (channel != null && isServedFrom(channel, frame.from())) {
+            if (channel != null && canServeFrom(channel, frame.from())) {
                 channel.out.openAt(frame.from(), frame.until());
                 state.touch(channel.stream);
             }
         }
 
-        private boolean isServedFrom(Channel channel, long from) {
+        private boolean canServeFrom(Channel channel, long from) {
             StreamState stream = channel.stream;
             return stream.held
                     && channel != stream.upstream
@@ -363,8 +363,7 @@ final class LiveFrames {
                 link.removeOwnAlias(channel);
                 // The peer has refused the stream, possibly because it wrongly concluded that the publisher is gone. If
                 // this node considers the stream still active (Channel.isStreamActive), it therefore announces the
-                // stream once
-                // more without delay. A second refusal means that the peer has no room for the stream.
+                // stream once more without delay. A second refusal means that the peer has no room for the stream.
                 channel.ignored = channel.reannounced || !channel.isStreamActive();
                 channel.ignoredNanos = state.nowNanos;
                 channel.reannounced = true;

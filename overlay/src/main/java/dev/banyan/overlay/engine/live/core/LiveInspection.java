@@ -70,7 +70,8 @@ public record LiveInspection(LiveCore core) {
     }
 
     /**
-     * At the root: whether the low watermark ignores a missing member, because it was excluded when it disconnected.
+     * At the root: whether the low watermark ignores a missing member, because the member was already excluded when it
+     * disconnected.
      */
     public boolean isGivenUp(StreamId id, NodeId member) {
         return core.roster.isGivenUp(member, id);

@@ -21,13 +21,12 @@ import java.util.stream.Stream;
 final class LiveReports {
     private static final int ENTRY_BYTES = 40;
     /**
-     * The minimum number of stream bytes between two reports that counts as steady traffic, under which reports are
-     * sent less often. Fewer bytes are typically a message or two, whose publisher may be waiting for an
-     * acknowledgement.
+     * At least this many stream bytes between two reports count as steady traffic, during which reports are sent less often.
+     * Fewer bytes are typically a message or two, whose publisher may be waiting for an acknowledgement.
      */
     private static final long FLOW_BYTES_MIN = 65_536;
 
-    private static final int FLOWS_PER_WINDOW = 8;
+    private static final int WINDOW_DIVISOR = 8;
 
     /** The minimum interval between reports, and between the root's low watermarks, while no change is urgent. */
     static final long CALM_NANOS = 50_000_000;
@@ -44,10 +43,13 @@ final class LiveReports {
     private final TreeMap<String, SubscriberCount> reportedCounts = new TreeMap<>();
     private final LinkedHashMap<StreamState, Extent> reportedExtents = new LinkedHashMap<>();
     private final List<Departed> departed = new ArrayList<>();
-    /** The latest demotions in this subtree. A new parent gets them again: the former may not have forwarded them. */
-    private final LinkedHashSet<Departed> lastDemoted = new LinkedHashSet<>();
+    /**
+     * The latest demotions in this subtree. They are repeated to a new parent, because the former parent may not have
+     * forwarded them.
+     */
+    private final LinkedHashSet<Departed> recentDemotions = new LinkedHashSet<>();
 
-    private long links;
+    private long parentLinkCount;
     private boolean hasReported;
     private int reportedHeight;
     private long dueNanos;
@@ -70,7 +72,7 @@ final class LiveReports {
 
     /** Schedules a report of the full state for a new parent link. */
     void reportFullState() {
-        links++;
+        parentLinkCount++;
         state.involved |= hasReported;
         PeerLink parent = Objects.requireNonNull(state.parent);
         state.earlyDrops.offer(null, parent);
@@ -135,7 +137,7 @@ final class LiveReports {
     void forget(StreamState stream) {
         streamNews.remove(stream);
         reportedExtents.remove(stream);
-        lastDemoted.removeIf(member -> member.stream().equals(Optional.of(stream.id)));
+        recentDemotions.removeIf(member -> member.stream().equals(Optional.of(stream.id)));
     }
 
     void excluded(Channel child) {
@@ -165,7 +167,7 @@ final class LiveReports {
 
     /**
      * Called at the root. Returns the members that the stream's acknowledgements must list as demoted, at most {@code
-     * departedLimit} of them. They include members whose request for the topic an ancestor has refused.
+     * departedLimit} of them. They include members whose request for the topic was refused by an ancestor.
      */
     List<Departed> omitted(StreamState stream) {
         List<NodeId> refused = refusals.members(stream.id.topic());
@@ -222,7 +224,7 @@ final class LiveReports {
     }
 
     private void departed(Departed member) {
-        remember(lastDemoted, member);
+        remember(recentDemotions, member);
         member.stream().map(state.streams::get).ifPresent(stream -> remember(stream.omitted, member.member()));
         if (departed.size() < state.settings.departedLimit()) {
             departed.add(member);
@@ -269,7 +271,8 @@ final class LiveReports {
                 channel.excluded &= !hasCaughtUp(channel);
                 state.touch(channel.stream);
             } else if (child.isPeerAlias(extent.stream())) {
-                // This node has archived or refused the stream, but it is active at the child. This node may have
+                // This node has archived or refused the stream, but the stream is active at the child. This node may
+                // have
                 // wrongly concluded that the publisher is gone, so send Ignored, which makes the child announce the
                 // stream again.
                 state.send(child, new LiveFrame.Ignored(extent.stream()));
@@ -397,7 +400,7 @@ final class LiveReports {
         }
         List<LiveMembershipRecord> memberRecords = new ArrayList<>();
         if (!hasReported) {
-            memberRecords.add(new LiveMembershipRecord(state.self, links, Optional.of(parent.peer), false));
+            memberRecords.add(new LiveMembershipRecord(state.self, parentLinkCount, Optional.of(parent.peer), false));
         }
         memberRecords.addAll(roster.takeNews(Integer.MAX_VALUE));
         List<SubscriberCount> topics = takeTopics(parent);
@@ -405,11 +408,11 @@ final class LiveReports {
         List<Departed> latest = takeDeparted();
         // The first report to a parent repeats all recent demotions. The parent may not know them: for example,
         // demotions that happened while this node was the root were sent only to its children.
-        List<Departed> gone = hasReported ? latest : List.copyOf(lastDemoted);
+        List<Departed> gone = hasReported ? latest : List.copyOf(recentDemotions);
         hasReported = true;
         reportedHeight = height();
         refusals.sendWith(new LiveFrame.Report(reportedHeight, memberRecords, topics, extents, gone), parent);
-        pace((long) ENTRY_BYTES * (1 + memberRecords.size() + topics.size() + extents.size()));
+        scheduleNextReport((long) ENTRY_BYTES * (1 + memberRecords.size() + topics.size() + extents.size()));
     }
 
     /**
@@ -425,7 +428,7 @@ final class LiveReports {
         return false;
     }
 
-    private void pace(long bytes) {
+    private void scheduleNextReport(long bytes) {
         long byRate = bytes * SECOND_NANOS / state.settings.reportBytesPerSecond();
         long most = state.settings.reportIntervalMax().toNanos();
         dueNanos = state.nowNanos + Math.max(state.settings.reportInterval().toNanos(), Math.min(byRate, most));
@@ -440,16 +443,16 @@ final class LiveReports {
         if (!hasReported || !topicNews.isEmpty() || roster.hasNews() || !departed.isEmpty()) {
             return dueNanos;
         }
-        return !urgent ? calmDueNanos : isFlow() ? flowDueNanos : dueNanos;
+        return !urgent ? calmDueNanos : isSteadyTraffic() ? flowDueNanos : dueNanos;
     }
 
     /**
      * Whether the stream bytes since the last report count as steady traffic: at least {@link #FLOW_BYTES_MIN}, but
      * less than an eighth of a stream's flow-control window. More traffic could fill the window before the next report.
      */
-    private boolean isFlow() {
+    private boolean isSteadyTraffic() {
         long bytes = state.flowBytes - reportedFlowBytes;
-        return bytes >= FLOW_BYTES_MIN && bytes < state.settings.windowBytes() / FLOWS_PER_WINDOW;
+        return bytes >= FLOW_BYTES_MIN && bytes < state.settings.windowBytes() / WINDOW_DIVISOR;
     }
 
     private List<SubscriberCount> takeTopics(PeerLink parent) {
@@ -467,7 +470,7 @@ final class LiveReports {
             }
             SubscriberCount reported = reportedCounts.getOrDefault(name, none);
             // Withdraw a request only after the parent has confirmed it. A late confirmation could otherwise be
-            // mistaken for that of the next request.
+            // mistaken for the confirmation of the next request.
             boolean waitsForAnswer = now.members() == 0 && !parent.synced.contains(name);
             if (!now.equals(reported) && !waitsForAnswer) {
                 topics.add(now);
@@ -509,7 +512,10 @@ final class LiveReports {
         return Math.min(height, LiveFrame.Report.HEIGHT_MAX);
     }
 
-    /** Whether this subtree has ever used a topic. Until then it sends no reports, so the root does not wait for it. */
+    /**
+     * Whether this subtree has ever used a topic. Until then this node sends no reports, and the root does not wait for the
+     * subtree.
+     */
     private boolean usesTopics() {
         return hasReported
                 || state.involved

@@ -23,7 +23,7 @@ final class LiveRootDuty {
     private final Deque<Departed> departed = new ArrayDeque<>();
 
     private long rootSinceNanos;
-    private long calmSinceNanos;
+    private long lastFrozenNanos;
     private long floorsDueNanos;
     /** Replaces {@link #floorsDueNanos} while no change is urgent. */
     private long calmFloorsDueNanos;
@@ -50,7 +50,7 @@ final class LiveRootDuty {
 
     void began() {
         rootSinceNanos = state.nowNanos;
-        calmSinceNanos = state.nowNanos;
+        lastFrozenNanos = state.nowNanos;
         frozen = true;
         newTerm();
         allChanged();
@@ -111,9 +111,8 @@ final class LiveRootDuty {
      * Sends departures to the children.
      *
      * @param news the departures that every child receives
-     * @param repeated demotions that were sent before. A child receives one again only if {@link
-     *     Channel#leadsToReceipts} indicates that the stream's publisher, which needs them for its acknowledgements, is
-     *     in that child's subtree
+     * @param repeated demotions that were sent before. The stream's publisher needs them for its acknowledgements, so they
+     *     are repeated only to a child whose subtree may contain the publisher ({@link Channel#leadsToReceipts})
      */
     private void sendDepartures(List<Departed> news, List<Departed> repeated) {
         receipts.departed(news);
@@ -122,15 +121,15 @@ final class LiveRootDuty {
             if (!link.isChild()) {
                 continue;
             }
-            List<Departed> told = new ArrayList<>(news);
+            List<Departed> toSend = new ArrayList<>(news);
             for (Departed member : repeated) {
                 Channel channel = link.channels.get(member.stream().orElseThrow());
                 if (channel != null && channel.leadsToReceipts()) {
-                    told.add(member);
+                    toSend.add(member);
                 }
             }
-            if (!told.isEmpty()) {
-                state.send(link, new LiveFrame.Evicted(told));
+            if (!toSend.isEmpty()) {
+                state.send(link, new LiveFrame.Evicted(toSend));
             }
         }
     }
@@ -143,22 +142,23 @@ final class LiveRootDuty {
     }
 
     /**
-     * Applies the low watermark that a parent has sent. The offset of a former parent remains valid because watermarks
-     * never decrease. Its subscriber count is used only with a new offset, whose acknowledgements must report that count.
+     * Applies the low watermark that a parent has sent. An offset from a former parent remains valid, because watermarks
+     * never decrease. A former parent's subscriber count is used only if its offset advances the watermark, because the
+     * resulting acknowledgements must report that count.
      */
     void adoptFloor(Channel channel) {
-        Floor told = channel.parentFloor;
-        if (told == null) {
+        Floor received = channel.parentFloor;
+        if (received == null) {
             return;
         }
         StreamState stream = channel.stream;
-        if (channel.link == state.parent || told.offset() > stream.rootFloor) {
-            stream.members = told.members();
+        if (channel.link == state.parent || received.offset() > stream.rootFloor) {
+            stream.members = received.members();
         }
-        stream.rootFloor = Math.max(stream.rootFloor, told.offset());
-        stream.floor = Math.max(stream.floor, told.offset());
+        stream.rootFloor = Math.max(stream.rootFloor, received.offset());
+        stream.floor = Math.max(stream.floor, received.offset());
         if (channel.link == state.parent) {
-            stream.frozen = told.frozen();
+            stream.frozen = received.frozen();
         }
         receipts.floorChanged(stream);
         announcer.floorChanged(stream);
@@ -190,15 +190,15 @@ final class LiveRootDuty {
             urgent = false;
             moveFloors();
         }
-        if (state.nowNanos >= endings.nextWakeNanos(calmSinceNanos)) {
-            endings.endMissing(calmSinceNanos);
+        if (state.nowNanos >= endings.nextWakeNanos(lastFrozenNanos)) {
+            endings.endMissing(lastFrozenNanos);
         }
     }
 
     private void updateFrozen() {
-        boolean now = roster.isAnybodyMissing() || isNew();
+        boolean now = roster.isAnybodyMissing() || isNewRoot();
         if (now) {
-            calmSinceNanos = state.nowNanos;
+            lastFrozenNanos = state.nowNanos;
         }
         if (now != frozen) {
             frozen = now;
@@ -207,7 +207,7 @@ final class LiveRootDuty {
     }
 
     /** Whether this root is so new that some members may not have attached to it yet. */
-    private boolean isNew() {
+    private boolean isNewRoot() {
         return state.nowNanos < settledNanos();
     }
 
@@ -225,7 +225,7 @@ final class LiveRootDuty {
             Extent extent = reports.extent(stream, 0);
             long most = extent.most().offset();
             long least = extent.least() == Extent.NOBODY ? most : extent.least();
-            boolean waits = frozen && (isNew() || roster.awaitsMissing(stream.id));
+            boolean waits = frozen && (isNewRoot() || roster.awaitsMissing(stream.id));
             long floor = waits ? stream.floor : Math.max(stream.floor, least);
             int members = Math.max(0, stream.topic.audience().members() - extent.demoted());
             if (roster.staleCounts.holdsBack(stream) || (least == 0 && floor > 0)) {
@@ -238,7 +238,7 @@ final class LiveRootDuty {
             List<Departed> omitted = moves ? reports.omitted(stream) : List.of();
             if (!omitted.isEmpty()) {
                 // Before the new watermark, send the list of the members that the root did not wait for. The watermark
-                // triggers acknowledgements to the publisher, and each of them must include the list.
+                // triggers acknowledgements to the publisher, and each acknowledgement must include the list.
                 sendDepartures(List.of(), omitted);
             }
             if (moves || members != stream.members || waits != stream.frozen) {
@@ -250,7 +250,7 @@ final class LiveRootDuty {
                 receipts.floorChanged(stream);
                 state.touch(stream);
             }
-            endings.endIfLost(stream, calmSinceNanos);
+            endings.endIfLost(stream, lastFrozenNanos);
             endings.forgetIfAllHaveIt(stream, most, frozen);
         }
     }
@@ -263,8 +263,8 @@ final class LiveRootDuty {
         if (!state.root) {
             return roster.nextEvictionNanos();
         }
-        long next = Math.min(roster.nextEvictionNanos(), endings.nextWakeNanos(calmSinceNanos));
-        if (frozen && isNew()) {
+        long next = Math.min(roster.nextEvictionNanos(), endings.nextWakeNanos(lastFrozenNanos));
+        if (frozen && isNewRoot()) {
             next = Math.min(next, settledNanos());
         }
         return changedStreams.isEmpty() ? next : Math.min(next, nextFloorsNanos());

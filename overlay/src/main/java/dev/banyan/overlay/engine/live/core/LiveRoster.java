@@ -38,6 +38,7 @@ final class LiveRoster extends SubtreeRoster<LiveMembershipRecord> {
         return false;
     }
 
+    /** Whether the stream's low watermark no longer waits for the missing member; see {@link #givenUp}. */
     boolean isGivenUp(NodeId member, StreamId stream) {
         SortedSet<StreamId> streams = givenUp.get(member);
         return streams != null && streams.contains(stream);
@@ -73,7 +74,7 @@ final class LiveRoster extends SubtreeRoster<LiveMembershipRecord> {
         if (known.isEmpty()) {
             return;
         }
-        // Skip the members below the child that were already missing before its link closed. The closed link does not
+        // Skip the descendants that were already missing before the child's link closed. The closed link does not
         // change whether low watermarks wait for them.
         List<NodeId> below = state.root && !tooSlowFor.isEmpty()
                 ? coveredBy(child).stream().filter(node -> !isMissing(node)).toList()

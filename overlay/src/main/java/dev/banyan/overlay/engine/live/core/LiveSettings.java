@@ -22,11 +22,11 @@ import java.time.Duration;
  * @param tombstoneLimit the maximum number of ended streams that are remembered; 1..1000000
  * @param tombstoneKeep how long an ended stream is remembered
  * @param retain how long an archived stream is offered; positive
- * @param slowGrace how long a slow reader may hold up a stream. A child gets this time once more for each level of the
- *     tree below it; positive
+ * @param slowGrace how long a slow reader may hold up a stream. For a child, the time is multiplied by one plus the height of
+ *     its subtree; positive
  * @param slowProgressBytes a reader that is behind and reads fewer bytes than this within {@code slowGrace} counts as
  *     slow; 1..1 GiB
- * @param orphanGrace how long the root waits for a member that has no path to it; positive
+ * @param orphanGrace how long the root waits for a member that has no path to the root; positive
  * @param endSettle how long the root waits for further reports before it ends the stream of a publisher that is gone.
  *     The time starts when the root stops waiting for disconnected members
  * @param reportInterval the minimum time between two reports; positive

@@ -21,7 +21,7 @@ final class LiveState {
      * The last {@code 1 / RESERVE} of the stream table is reserved. A topic whose ended streams already fill more than
      * half of the table may not use that part for new streams from this node or its children.
      */
-    private static final int RESERVE = 4;
+    private static final int RESERVE_DIVISOR = 4;
 
     static final class Counters {
         long duplicateBytes;
@@ -70,7 +70,7 @@ final class LiveState {
     /** When {@link #partial} last became true. */
     long partialSinceNanos;
 
-    /** Whether this node has ever known that no member is disconnected. */
+    /** Whether this node has, at any time, known the tree to contain all members. */
     boolean wasComplete;
 
     /**
@@ -94,10 +94,10 @@ final class LiveState {
     final Archive archive = new Archive(this);
     final EarlyDrops earlyDrops = new EarlyDrops(this);
 
-    /** The subscriptions to check for archived or deferred streams that they can now start reading. */
+    /** The subscriptions that may now be able to start reading an archived or deferred stream. */
     final LinkedHashSet<SubscriptionState> catchingUp = new LinkedHashSet<>();
 
-    /** Whether a parent has ever confirmed a request. A root without that does not know which streams predate it. */
+    /** Whether a parent has ever confirmed a request. If not, a root cannot tell which streams began before it joined. */
     boolean wasConfirmed;
     /** The term of the current low watermarks; null before the first. */
     @Nullable
@@ -232,7 +232,7 @@ final class LiveState {
      * Checks that there is room for a stream, which the caller then passes to {@link #add}.
      *
      * @param fromBelow whether the stream comes from this node or a child, so that its publisher can be made to wait.
-     *     Only then does {@link #RESERVE} apply.
+     *     Only then does {@link #RESERVE_DIVISOR} apply.
      * @return the stream's topic; null if there is no room
      */
     @Nullable
@@ -245,7 +245,7 @@ final class LiveState {
     }
 
     /**
-     * Whether a new stream of the topic must be refused to leave room for other topics; see {@link #RESERVE}. Ended
+     * Whether a new stream of the topic must be refused to leave room for other topics; see {@link #RESERVE_DIVISOR}. Ended
      * streams accumulate in the table when a slow subscriber with the policy {@link SlowPolicy#BLOCK} has not read
      * them. Ended streams that are waiting for disconnected members do not count against the topic.
      */
@@ -253,7 +253,7 @@ final class LiveState {
         int limit = settings.streamLimit();
         TopicState topic = topics.get(name);
         return topic != null
-                && streams.size() >= limit - limit / RESERVE
+                && streams.size() >= limit - limit / RESERVE_DIVISOR
                 && topic.streams.values().stream()
                                 .filter(stream -> stream.isEnded() && !stream.frozen)
                                 .count()
@@ -290,7 +290,10 @@ final class LiveState {
         return known;
     }
 
-    /** Whether members are cut off for longer than a change of parent takes, so that acknowledgements no longer wait for them. */
+    /**
+     * Whether members have been cut off for longer than a change of parent takes, so that acknowledgements no longer wait for
+     * them.
+     */
     boolean isPartitioned() {
         return partial
                 && (!wasComplete

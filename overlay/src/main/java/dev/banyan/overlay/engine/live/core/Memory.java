@@ -11,7 +11,7 @@ final class Memory {
     private long usedBytes;
     private int streams;
 
-    /** The memory of the pinned logs in the {@link Archive}. Its other logs are evicted when open streams need room. */
+    /** The memory of the pinned logs in the {@link Archive}. Unpinned logs are evicted when open streams need room. */
     long pinnedBytes;
     /** Whether a stream wants more memory than is available. */
     boolean isShort;
@@ -23,6 +23,7 @@ final class Memory {
         this.sharedBytes = settings.sharedBytes();
     }
 
+    /** Counts a stream whose log has been opened. */
     void began() {
         streams++;
     }

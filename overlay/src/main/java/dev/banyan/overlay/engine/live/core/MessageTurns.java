@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Limits the number of partially delivered messages of a subscription, so that all of them fit into the subscriber's
  * reassembly buffer. A cursor may deliver part of a message only while it holds one of a limited number of turns. Only
- * {@link #next} and {@link #admitLowest} can exceed the limit. No turns are needed while the subscription reads no more
- * streams than there are turns, and no cursor holds one.
+ * {@link #next} and {@link #admitLowest} can give out turns beyond the limit. Turns are not used while no cursor holds one
+ * and the number of streams that the subscription reads is within the limit.
  */
 final class MessageTurns {
     /** The assumed size of the reassembly buffer, which is {@code TopicSettings.unfinishedLimitBytes}. */
@@ -20,8 +20,8 @@ final class MessageTurns {
 
     private final int limit;
 
-    /** The cursors that hold a turn, each with the offset at which it ends or {@link StreamPosition#UNKNOWN}. */
-    private final LinkedHashMap<Cursor, Long> begun = new LinkedHashMap<>();
+    /** The cursors that hold a turn, each with the offset at which its turn ends, or {@link StreamPosition#UNKNOWN}. */
+    private final LinkedHashMap<Cursor, Long> turnEnds = new LinkedHashMap<>();
 
     private final LinkedHashSet<Cursor> waiting = new LinkedHashSet<>();
 
@@ -39,26 +39,26 @@ final class MessageTurns {
      * until {@link #next} or {@link #admitLowest} gives it a turn.
      */
     int take(Cursor cursor, int bytes, int streamCount) {
-        if (streamCount <= limit && begun.isEmpty()) {
+        if (streamCount <= limit && turnEnds.isEmpty()) {
             return bytes;
         }
         if (cursor.offset + bytes == cursor.stream.last.offset()) {
             remove(cursor);
             return bytes;
         }
-        if (!begun.containsKey(cursor) && (begun.size() >= limit || !waiting.isEmpty())) {
+        if (!turnEnds.containsKey(cursor) && (turnEnds.size() >= limit || !waiting.isEmpty())) {
             waiting.add(cursor);
             return 0;
         }
-        long end = begun.getOrDefault(cursor, StreamPosition.UNKNOWN);
+        long end = turnEnds.getOrDefault(cursor, StreamPosition.UNKNOWN);
         if (end <= cursor.offset) {
             end = cursor.stream.boundaryAfter(cursor.offset);
         }
         if (end > cursor.offset && end <= cursor.offset + bytes) {
-            begun.remove(cursor);
+            turnEnds.remove(cursor);
             return (int) (end - cursor.offset);
         }
-        begun.put(cursor, end);
+        turnEnds.put(cursor, end);
         return bytes;
     }
 
@@ -69,11 +69,11 @@ final class MessageTurns {
      */
     @Nullable
     Cursor next(boolean idle) {
-        if (waiting.isEmpty() || (begun.size() >= limit && !idle)) {
+        if (waiting.isEmpty() || (turnEnds.size() >= limit && !idle)) {
             return null;
         }
         for (Cursor cursor : waiting) {
-            if (begun.size() < limit || cursor.stream.last.offset() > cursor.offset) {
+            if (turnEnds.size() < limit || cursor.stream.last.offset() > cursor.offset) {
                 admit(cursor);
                 return cursor;
             }
@@ -99,11 +99,11 @@ final class MessageTurns {
 
     private void admit(Cursor cursor) {
         waiting.remove(cursor);
-        begun.put(cursor, StreamPosition.UNKNOWN);
+        turnEnds.put(cursor, StreamPosition.UNKNOWN);
     }
 
     void remove(Cursor cursor) {
         waiting.remove(cursor);
-        begun.remove(cursor);
+        turnEnds.remove(cursor);
     }
 }

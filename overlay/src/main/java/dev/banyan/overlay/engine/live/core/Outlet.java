@@ -67,7 +67,7 @@ abstract class Outlet {
     }
 
     /**
-     * Returns a cursor that {@link #allow} had made wait and that may now continue, or null.
+     * Returns a cursor that {@link #allow} has blocked and that may now continue, or null.
      *
      * @param idle whether no other cursor of this outlet is queued
      */

@@ -17,7 +17,7 @@ final class PeerLink extends Outlet {
     final LinkedHashMap<StreamId, Channel> channels = new LinkedHashMap<>();
     /** The topics that this node has asked this child to send up, for itself or for another neighbour. */
     final TreeSet<String> requestedTopics = new TreeSet<>();
-    /** The topics and patterns whose request on this link has been confirmed. */
+    /** The topics and patterns for which a request on this link has been confirmed. */
     final TreeSet<String> synced = new TreeSet<>();
     /**
      * The channels that need a position update at once. Those in {@link #stale} wait for {@link #positionsDueNanos}.
@@ -42,7 +42,7 @@ final class PeerLink extends Outlet {
     /** Whether the child is leaving the group permanently. */
     boolean leaving;
 
-    /** Whether the peer has sent a {@link RecoveryMessage}, which shows that its version supports them. */
+    /** Whether the peer has sent a {@link RecoveryMessage}, which shows that its version supports these messages. */
     boolean recovers;
 
     /** The peer's last {@code Acknowledged} for an unknown stream, kept for the {@code Retained} that follows it. */
@@ -71,8 +71,8 @@ final class PeerLink extends Outlet {
     /** The arrival time of the last control frame, in {@link LiveState#elapsedNanos}. */
     long lastFrameNanos;
 
-    private int aliases;
-    private int peerAliases;
+    private int lastOwnAlias;
+    private int lastPeerAlias;
 
     PeerLink(int number, NodeId peer, LinkRole role, int unsentLimitBytes) {
         this.number = number;
@@ -96,9 +96,9 @@ final class PeerLink extends Outlet {
     }
 
     void assignOwnAlias(Channel channel) {
-        aliases++;
-        byOwnAlias.put(aliases, channel);
-        channel.ownAlias = aliases;
+        lastOwnAlias++;
+        byOwnAlias.put(lastOwnAlias, channel);
+        channel.ownAlias = lastOwnAlias;
     }
 
     /** Removes this node's alias for a stream that the peer no longer knows. */
@@ -109,27 +109,27 @@ final class PeerLink extends Outlet {
 
     /** Whether {@code alias} is the one that the peer must assign next. Aliases are consecutive. */
     boolean isNextPeerAlias(int alias) {
-        return alias == peerAliases + 1;
+        return alias == lastPeerAlias + 1;
     }
 
     boolean isPeerAlias(int alias) {
-        return alias > 0 && alias <= peerAliases;
+        return alias > 0 && alias <= lastPeerAlias;
     }
 
     boolean isOwnAlias(int alias) {
-        return alias > 0 && alias <= aliases;
+        return alias > 0 && alias <= lastOwnAlias;
     }
 
     /** Skips the peer's next alias, whose stream this node has refused. */
     void ignoreNextAlias() {
-        peerAliases++;
+        lastPeerAlias++;
     }
 
     void bindPeerAlias(Channel channel) {
-        peerAliases++;
+        lastPeerAlias++;
         byPeerAlias.remove(channel.peerAlias);
-        byPeerAlias.put(peerAliases, channel);
-        channel.peerAlias = peerAliases;
+        byPeerAlias.put(lastPeerAlias, channel);
+        channel.peerAlias = lastPeerAlias;
     }
 
     /** Returns the channel with the peer's alias; null if this node has refused the stream or removed its channel. */

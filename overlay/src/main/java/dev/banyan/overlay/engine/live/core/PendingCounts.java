@@ -9,12 +9,12 @@ import java.util.TreeMap;
 
 /**
  * Keeps this node among a topic's subscribers until the messages that arrived for a cancelled subscription are
- * acknowledged. An acknowledgement counts the subscribers at the time when the low watermark passes its message. It
- * would otherwise omit a subscriber that ends as soon as it has the message, and a publisher that requires this
- * subscriber would fail.
+ * acknowledged. An acknowledgement counts the subscribers at the time when the low watermark passes its message. Without this
+ * class, the count would omit a subscription that is cancelled as soon as it has the message, and a publisher that requires
+ * this subscriber would fail.
  *
- * <p>The count applies to the whole topic. It therefore ends early if another message arrives, which the subscription
- * will never receive.
+ * <p>A node is counted for a whole topic, not per message. The pending count therefore ends early if another message arrives,
+ * because the cancelled subscription will never receive that message.
  */
 final class PendingCounts {
     /** Limits the wait for a stalled watermark. By default, the publisher has given up after this time. */
@@ -22,7 +22,7 @@ final class PendingCounts {
 
     /** @param offsets the offset up to which this node had each stream at the cancellation */
     private record Pending(Map<StreamId, Long> offsets, long untilNanos) {
-        boolean holds(TopicState topic, long nowNanos) {
+        boolean stillApplies(TopicState topic, long nowNanos) {
             boolean isAwaited = false;
             for (StreamState stream : topic.streams.values()) {
                 if (stream.have > offsets.getOrDefault(stream.id, 0L)) {
@@ -44,7 +44,7 @@ final class PendingCounts {
     /** Called before the subscription is removed. */
     void cancelled(SubscriptionState subscription) {
         for (TopicState topic : subscription.topic.covered()) {
-            // The removal would erase the evidence that the subscription has missed messages.
+            // Keep no count if messages were missed here. Once the subscription is removed, nothing would record that.
             if (topic.streams.values().stream().anyMatch(StreamState::isMissedHere)) {
                 pending.remove(topic);
                 topic.isCountPending = false;
@@ -53,14 +53,14 @@ final class PendingCounts {
             Map<StreamId, Long> offsets = new TreeMap<>();
             topic.streams.forEach((id, stream) -> offsets.put(id, stream.have));
             Pending count = new Pending(offsets, state.nowNanos + WAIT_MAX.toNanos());
-            if (count.holds(topic, state.nowNanos)) {
+            if (count.stillApplies(topic, state.nowNanos)) {
                 pending.put(topic, count);
                 topic.isCountPending = true;
             }
         }
     }
 
-    /** Ends the counts that no longer hold. Must run before a new message is reported or acknowledged. */
+    /** Ends the counts that no longer apply. Must run before a new message is reported or acknowledged. */
     void tick() {
         if (pending.isEmpty()) {
             return;
@@ -69,7 +69,7 @@ final class PendingCounts {
         while (entries.hasNext()) {
             Map.Entry<TopicState, Pending> entry = entries.next();
             TopicState topic = entry.getKey();
-            if (!entry.getValue().holds(topic, state.nowNanos)) {
+            if (!entry.getValue().stillApplies(topic, state.nowNanos)) {
                 entries.remove();
                 topic.isCountPending = false;
                 state.touch(topic);

@@ -37,7 +37,10 @@ final class Receipts {
             this.sameRoot = rootKnown;
         }
 
-        /** Drops members that are {@code GONE} if the subscriber count shows that they were not subscribers. */
+        /**
+         * Returns the departed members, omitting those that are {@code GONE} if the subscriber count shows that they were not
+         * subscribers.
+         */
         List<Departed> departedSubscribers() {
             return departed.stream()
                     .filter(gone -> gone.cause() != Departed.Cause.GONE || mayLackSubscriber || !sameRoot)
@@ -52,7 +55,7 @@ final class Receipts {
      *
      * @param root the root of the tree when the receipt was requested; the new term must be from this root
      * @param untilNanos the time before which the new term must arrive. A new root waits for a grace period before it
-     *     advances any low watermark, so a node that became the root after the request cannot do so before this time
+     *     advances any low watermark, so a node that became the root after the request cannot advance one before this time
      */
     private record FirstTerm(NodeId root, long untilNanos) {}
 
@@ -101,7 +104,7 @@ final class Receipts {
     void departed(List<Departed> members) {
         for (Departed member : members) {
             if (member.stream().isEmpty()) {
-                waiting.values().forEach(queue -> name(member, queue));
+                waiting.values().forEach(queue -> addToAll(member, queue));
                 waiting.keySet().stream()
                         .filter(id -> reportedCounts.getOrDefault(id, 0) == 0)
                         .forEach(this::mayLackSubscriber);
@@ -130,11 +133,11 @@ final class Receipts {
         add(member, demotions.members());
         Deque<Waiting> queue = waiting.get(stream.id);
         if (queue != null) {
-            name(member, queue);
+            addToAll(member, queue);
         }
     }
 
-    private void name(Departed member, Deque<Waiting> queue) {
+    private void addToAll(Departed member, Deque<Waiting> queue) {
         queue.forEach(receipt -> add(member, receipt.departed));
     }
 

@@ -20,7 +20,7 @@ public sealed interface RecoveryMessage {
 
     /**
      * The publication times of a stream's messages. A node sends this message before it announces the stream to a
-     * neighbour. It also sends it before the {@link LiveFrame.TopicSynced} or {@link LiveFrame.PatternSynced} that
+     * neighbour. The message also precedes the {@link LiveFrame.TopicSynced} or {@link LiveFrame.PatternSynced} that
      * confirms a child's request for the stream's topic.
      *
      * @param dated whether the marks originate from the publisher; if false, they only state when a relaying node saw
@@ -76,7 +76,7 @@ public sealed interface RecoveryMessage {
 
     /**
      * Answers {@link Fetch} with the range of the stream that the sender can serve. The receiver may start the transfer
-     * with {@link LiveFrame.Grant}. Whether it does so or not, it must send {@link LiveFrame.Revoke} when it is done.
+     * with {@link LiveFrame.Grant}. Even if it starts no transfer, the receiver must finish with {@link LiveFrame.Revoke}.
      *
      * @param alias the sender's next alias on this link
      * @param low the message boundary at which the range starts

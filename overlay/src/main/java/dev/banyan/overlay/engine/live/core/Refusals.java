@@ -12,8 +12,8 @@ import java.util.stream.Stream;
  * its ancestors has refused at {@code banyan.live.topic-limit}.
  *
  * <p>The root never learns of such a subscription, so each node reports the refusals instead, and the topic's
- * acknowledgements list the member as demoted. If there are more than {@link #REFUSALS_MAX} refusals, at most that many
- * members are reported, for all topics.
+ * acknowledgements list the member as demoted. If there are more than {@link #REFUSALS_MAX} refusals, each member is reported
+ * once, as refused for every topic, up to the same limit.
  */
 final class Refusals {
     private static final int REFUSALS_MAX = 1024;
@@ -70,8 +70,8 @@ final class Refusals {
     }
 
     /**
-     * Sends the parent new refusals, the report, and then withdrawals. This order ensures that the root always either
-     * knows of a member's refusal or counts the member as a subscriber.
+     * Sends to the parent, in this order, the new refusals, the report, and the withdrawn refusals. This order ensures that
+     * the root always either knows of a member's refusal or counts the member as a subscriber.
      */
     void sendWith(LiveFrame.Report report, PeerLink parent) {
         refresh();
@@ -121,7 +121,8 @@ final class Refusals {
         List<NodeId> members = child.refusedTopics.isEmpty() ? List.of() : roster.coveredBy(child.peer);
         Collection<String> topics = anyTopic ? List.of(ANY_TOPIC) : child.refusedTopics.keySet();
         return Stream.concat(
-                child.refusals.stream().map(told -> anyTopic ? new Refusal(ANY_TOPIC, told.member()) : told),
+                child.refusals.stream()
+                        .map(reported -> anyTopic ? new Refusal(ANY_TOPIC, reported.member()) : reported),
                 members.stream().flatMap(member -> topics.stream().map(topic -> new Refusal(topic, member))));
     }
 }

@@ -1,21 +1,24 @@
 package dev.banyan.overlay.engine.live.core;
 
 /**
- * Decides which bytes a log keeps, and how much credit the stream's source, the local publisher or the upstream, gets.
+ * Decides which bytes a log keeps, and how much credit the stream's source (the local publisher or the upstream) gets.
  *
  * <p>Bytes are needed until all readers and subscribing members that are not demoted have them. Up to
  * {@code banyan.live.replay} older bytes are kept for late subscribers while memory allows. The window grows with its
  * usage ({@link StreamState#use}), up to the stream's share of the {@link Memory}.
  */
 final class Retention {
-    private static final int STEPS = 16;
-    private static final int MARKS = 128;
+    private static final int STEPS_PER_WINDOW = 16;
+    private static final int MARKS_PER_WINDOW = 128;
 
-    /** The most releasable bytes that accumulate. Small steps are cheap, because a release sends no frame. */
+    /**
+     * The maximum number of unneeded bytes that accumulate before a release. Small steps are cheap, because a release sends
+     * no frame.
+     */
     private static final long RELEASE_STEP_BYTES_MAX = 262_144;
 
     /** A stream's initial window, as a multiple of the minimum window. */
-    private static final int FIRST_WINDOW = 4;
+    private static final int INITIAL_WINDOW_FACTOR = 4;
     /** The window grows to this multiple of its usage, so that the source gets more credit before it runs out. */
     private static final int WINDOW_TO_USE = 4;
     /**
@@ -34,7 +37,7 @@ final class Retention {
 
     /** Returns the minimum distance between the message boundaries that a log remembers, which bounds their number. */
     long markStepBytes() {
-        return Math.max(1, Math.min(state.settings.windowBytes(), state.memory.shareBytes()) / MARKS);
+        return Math.max(1, Math.min(state.settings.windowBytes(), state.memory.shareBytes()) / MARKS_PER_WINDOW);
     }
 
     /** Releases the bytes that are no longer needed, then extends the credit. */
@@ -65,8 +68,8 @@ final class Retention {
         boolean tight = state.memory.reach(stream) <= top;
         // If memory is short, release all bytes that are not needed, even in the middle of a large message. The minimum
         // window is counted from the first byte in the log, so old bytes would use it up.
-        long must = tight ? needed : Math.min(needed, top - state.memory.shareBytes());
-        long preferred = tight ? needed : Math.max(needed - state.settings.replayBytes(), must);
+        long required = tight ? needed : Math.min(needed, top - state.memory.shareBytes());
+        long preferred = tight ? needed : Math.max(needed - state.settings.replayBytes(), required);
         if (!tight && (state.partial || state.nowNanos < state.catchUpUntilNanos)) {
             // Keep more old bytes for members that are disconnected from the root or are catching up after their
             // return. Leave a quarter of the stream's memory share free. If the share were full, memory would count as
@@ -74,10 +77,10 @@ final class Retention {
             preferred = Math.min(preferred, top - state.memory.shareBytes() * 3 / 4);
         }
         long step = tight ? 1 : Math.min(RELEASE_STEP_BYTES_MAX, stepBytes(stream));
-        if (Math.max(preferred, must) - stream.stored < step && needed < stream.have) {
+        if (Math.max(preferred, required) - stream.stored < step && needed < stream.have) {
             return;
         }
-        if (stream.release(preferred, must)) {
+        if (stream.release(preferred, required)) {
             state.memory.update(stream);
             state.emit(new LiveEffect.Release(stream.id, stream.stored));
             leaveBehind(stream, GapReason.SLOW);
@@ -102,7 +105,7 @@ final class Retention {
         }
     }
 
-    /** Moves the local subscribers that are beyond the end of an emptied log back to its start, with a gap. */
+    /** Moves the local subscribers that are beyond the end of an emptied log back to the log's start, with a gap. */
     void rewindSubscribers(StreamState stream) {
         for (Cursor subscriber : stream.subscribers) {
             if (subscriber.open && subscriber.offset > stream.have) {
@@ -149,7 +152,7 @@ final class Retention {
 
     /** Returns the window for the given usage. It grows only with usage, which leaves memory for other streams. */
     private long windowFor(long use) {
-        long window = FIRST_WINDOW * state.settings.minimumWindowBytes();
+        long window = INITIAL_WINDOW_FACTOR * state.settings.minimumWindowBytes();
         while (window < WINDOW_TO_USE * use && window < state.settings.frozenWindowBytes()) {
             window *= 2;
         }
@@ -157,7 +160,7 @@ final class Retention {
     }
 
     /**
-     * Reclaims memory from a stream while memory is short. Shrinks the window to fit its recent usage, revokes the
+     * Reclaims memory from a stream while memory is short. Shrinks the window to fit the recent usage, revokes the
      * upstream's excess credit, and queues the stream for an {@link #update}. Bytes in flight beyond the reduced credit
      * are dropped on arrival and sent again later.
      *
@@ -220,6 +223,6 @@ final class Retention {
     }
 
     private long stepBytes(StreamState stream) {
-        return Math.max(1, Math.min(stream.windowBytes, windowBytesMax(stream)) / STEPS);
+        return Math.max(1, Math.min(stream.windowBytes, windowBytesMax(stream)) / STEPS_PER_WINDOW);
     }
 }

@@ -55,7 +55,7 @@ final class SlowWatch {
         boolean waiting = false;
         for (Cursor subscriber : List.copyOf(stream.subscribers)) {
             if (subscriber.isWaitedFor() && isSlow(subscriber.offset, subscriber.watchedOffset, stream)) {
-                acted |= slowSubscriber(subscriber, stalledNanos);
+                acted |= handleSlowSubscriber(subscriber, stalledNanos);
             }
         }
         for (Channel channel : new ArrayList<>(stream.channels)) {
@@ -112,7 +112,7 @@ final class SlowWatch {
         }
     }
 
-    /** Reports a slow reader that {@link SlowPolicy#BLOCK} protects, once per stall, so that operators can find it. */
+    /** Reports, once per stall, a slow reader that cannot be demoted because of {@link SlowPolicy#BLOCK}. */
     private void reportBlocking(NodeId receiver, Cursor reader, long stalledNanos) {
         if (reader.reportedStall != reader.stream.stallNumber) {
             reader.reportedStall = reader.stream.stallNumber;
@@ -120,7 +120,7 @@ final class SlowWatch {
         }
     }
 
-    private boolean slowSubscriber(Cursor cursor, long stalledNanos) {
+    private boolean handleSlowSubscriber(Cursor cursor, long stalledNanos) {
         SubscriptionState subscription = (SubscriptionState) cursor.outlet;
         if (subscription.excuse(state, cursor)) {
             return false;

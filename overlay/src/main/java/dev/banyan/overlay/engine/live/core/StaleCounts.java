@@ -16,12 +16,11 @@ import org.jspecify.annotations.Nullable;
  * Finds the members that a child's subscriber counts still include although they have moved or restarted, and that
  * acknowledgements would count twice.
  *
- * <p>Counts are sums, so they cannot be deduplicated. Instead, this class tracks each child's claims: the members that
- * it reports in its subtree. A claim is current if the {@link LiveRoster} attributes the member to that child, or if
- * the roster is full and does not know the member. At most one claim per node name is current, and none for this node's
- * own name. All other claims are stale, until they become current, the child withdraws them, or its link closes. A
- * stale claim holds back the low watermarks of the streams that the child's subtree subscribes to, unless the child is
- * excluded.
+ * <p>Counts are sums, so they cannot be deduplicated. Instead, this class tracks each child's claims: the members that the
+ * child reports in its subtree. A claim is current if the {@link LiveRoster} attributes the member to that child, or if the
+ * roster is full and does not know the member. At most one claim per node name is current, and none for this node's own name.
+ * All other claims are stale, until they become current, the child withdraws them, or its link closes. A stale claim holds
+ * back the low watermarks of the streams that the child's subtree subscribes to, unless the child is excluded.
  */
 final class StaleCounts {
     /**
@@ -108,10 +107,10 @@ final class StaleCounts {
      * Re-evaluates the claims that have changed, and marks the claims that have been stale for too long as overdue.
      * Must run before this node reports its subscriber counts.
      *
-     * @param uncounted called when a claim becomes overdue, with the claimed member and each stream from whose
+     * @param onOverdue called when a claim becomes overdue, with the claimed member and each stream from whose
      *     subscriber count that member is now subtracted
      */
-    void tick(BiConsumer<NodeId, StreamState> uncounted) {
+    void tick(BiConsumer<NodeId, StreamState> onOverdue) {
         if (!changedNames.isEmpty()) {
             changedNames.forEach(this::evaluate);
             changedNames.clear();
@@ -123,7 +122,7 @@ final class StaleCounts {
             changed = true;
             state.streams.values().stream()
                     .filter(stream -> isCounted(claim, stream))
-                    .forEach(stream -> uncounted.accept(claim.member(), stream));
+                    .forEach(stream -> onOverdue.accept(claim.member(), stream));
         }
         if (changed) {
             changed = false;

@@ -10,7 +10,7 @@ public record StreamPosition(long number, long offset) implements Comparable<Str
     /** The start of a stream. */
     public static final StreamPosition START = new StreamPosition(0, 0);
 
-    /** Stands for an unknown offset elsewhere. It is not a valid {@link #offset} of a position. */
+    /** The value that other classes use for an unknown offset. It is not a valid {@link #offset} of a position. */
     public static final long UNKNOWN = -1;
 
     public StreamPosition {

@@ -20,11 +20,10 @@ final class StreamState {
     final Timeline timeline = new Timeline();
 
     /**
-     * Whether the stream may be older than this node's process. It is set if the stream already had messages when this
-     * node learned of it, and this node was then the root and had never been told by a parent which streams exist on a
-     * topic. This happens after a restart. If the publication times are also unknown ({@link Timeline#dated}), a
-     * subscription that starts at a given message number assumes that all known messages were published before the
-     * subscription began.
+     * Whether the stream may be older than this node's process. The flag is set if the stream already had messages when this
+     * node learned of it, and this node was then a root that had never had a topic confirmed by a parent, as happens after a
+     * restart. If the publication times are also unknown ({@link Timeline#dated}), a subscription that starts at a given
+     * message number assumes that all known messages were published before the subscription began.
      */
     boolean inherited;
 
@@ -55,7 +54,7 @@ final class StreamState {
     /**
      * The low watermark as received from the root. Only this value completes acknowledgements. An acknowledgement must
      * list the members that the root did not wait for, and the root sends that list before each watermark. {@link
-     * #floor} may be higher, because neighbours' announcements also raise it, and they come without the list.
+     * #floor} may be higher, because neighbours' announcements also raise it, and announcements do not carry the list.
      */
     long rootFloor;
 
@@ -68,7 +67,7 @@ final class StreamState {
     boolean frozen;
     int members;
 
-    /** The highest final low watermark that this node has recorded on archiving or a neighbour has reported. */
+    /** The highest final low watermark known, either recorded by this node when it archived the stream or reported by a neighbour. */
     RecoveryMessage.@Nullable Acknowledged acknowledged;
 
     @Nullable
@@ -91,9 +90,10 @@ final class StreamState {
     StreamPosition finalPosition = StreamPosition.START;
 
     EndCause endCause = EndCause.CLOSED;
+    /** Whether the stream is marked for archiving; see {@link LiveFrame.Forget}. */
     boolean forgetting;
 
-    /** Whether a local subscription has deferred this stream because it {@link SubscriptionState#isFlooded}. */
+    /** Whether a local subscription has deferred this stream because the subscription {@link SubscriptionState#isFlooded}. */
     boolean skippedHere;
 
     /**
@@ -105,7 +105,7 @@ final class StreamState {
     /** The start of the current stall, or {@link #NOT_STALLED}. */
     long stalledSinceNanos = NOT_STALLED;
 
-    /** The sequence number of the current stall, with which a blocking reader is reported only once per stall. */
+    /** The sequence number of the current stall. It ensures that a blocking reader is reported only once per stall. */
     long stallNumber = 1;
 
     /** The time at which {@link SlowWatch} next checks the readers, if the stream is still stalled. */
@@ -122,13 +122,13 @@ final class StreamState {
     /** The highest result of {@link #use} since the node last redistributed its memory among the streams. */
     long peakUse;
 
-    private long sliceSinceNanos;
-    private long sliceFrom;
+    private long intervalStartNanos;
+    private long intervalStartOffset;
 
     /** Whether the stream is archived. If so, {@link #topic} may have been removed from {@link LiveState#topics}. */
     boolean archived;
 
-    /** The time at which the first node to offer the stream archived it; {@link #archivedNanos} is this node's. */
+    /** When the stream was archived by the node that first offered it. {@link #archivedNanos} is when this node archived it. */
     long firstArchivedNanos;
 
     long archivedNanos;
@@ -144,7 +144,10 @@ final class StreamState {
      */
     long closedForSerial;
 
-    /** Subscriptions up to this serial may have read the stream: this node may have dropped its tombstone. */
+    /**
+     * Subscriptions up to this serial may already have read the stream, because this node may have dropped an earlier
+     * tombstone of it.
+     */
     long doubtfulForSerial;
 
     /** The link numbers of the children from which the archived stream can be requested. */
@@ -268,7 +271,7 @@ final class StreamState {
         child.publisherBelow = below;
     }
 
-    /** Allows one more immediate announcement to neighbours that may have refused the stream as lost by mistake. */
+    /** Allows one more immediate announcement to each neighbour, which may have wrongly refused the stream as lost. */
     void allowReannouncement() {
         channels.forEach(channel -> channel.reannounced = false);
     }
@@ -326,11 +329,11 @@ final class StreamState {
      * Returns the window's usage: the bytes beyond {@code needed} or those added in this interval, whichever is more.
      */
     long use(long needed, long nowNanos, long intervalNanos) {
-        if (nowNanos - sliceSinceNanos >= intervalNanos || sliceFrom > have) {
-            sliceSinceNanos = nowNanos;
-            sliceFrom = have;
+        if (nowNanos - intervalStartNanos >= intervalNanos || intervalStartOffset > have) {
+            intervalStartNanos = nowNanos;
+            intervalStartOffset = have;
         }
-        long use = Math.max(have - needed, have - sliceFrom);
+        long use = Math.max(have - needed, have - intervalStartOffset);
         peakUse = Math.max(peakUse, use);
         return use;
     }
@@ -342,7 +345,7 @@ final class StreamState {
         last = at;
         stored = at.offset();
         have = at.offset();
-        sliceFrom = have;
+        intervalStartOffset = have;
         limit = Math.max(limit, have);
         nextEnd = StreamPosition.UNKNOWN;
         appending = false;
@@ -422,20 +425,21 @@ final class StreamState {
 
     /**
      * Releases bytes from the start of the log, preferably up to a message boundary. A large message is cut only if
-     * {@code must} requires it and the end of the message is known.
+     * {@code required} requires it and the end of the message is known.
      *
      * @param preferred the offset below which whole messages may be released
-     * @param must the offset below which bytes must be released; at most {@link #needed}, and 0 if there is no such
+     * @param required the offset below which bytes must be released; at most {@link #needed}, and 0 if there is no such
      *     requirement
      * @return whether any bytes were released
      */
-    boolean release(long preferred, long must) {
+    boolean release(long preferred, long required) {
         StreamPosition boundary = boundaryAtOrBelow(preferred);
-        // The boundary is beyond 'wish' if the log starts in the middle of a large message. No whole message can be
+        // The boundary is beyond 'preferred' if the log starts in the middle of a large message. No whole message can
+        // be
         // released then.
         long target = boundary.offset() <= preferred ? Math.max(stored, boundary.offset()) : stored;
-        if (must > target) {
-            target = nextEnd == StreamPosition.UNKNOWN ? Math.min(must, Math.max(target, last.offset())) : must;
+        if (required > target) {
+            target = nextEnd == StreamPosition.UNKNOWN ? Math.min(required, Math.max(target, last.offset())) : required;
         }
         if (target <= stored) {
             return false;

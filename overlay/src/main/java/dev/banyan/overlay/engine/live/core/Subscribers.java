@@ -106,7 +106,7 @@ final class Subscribers {
         }
     }
 
-    /** Starts the topic's subscriptions on a stream that has a new log, or continues after it had ended. */
+    /** Starts the topic's subscriptions on a stream that has a new log, or that has resumed after its end. */
     void streamBegan(StreamState stream) {
         if (stream.held) {
             stream.topic.subscriptions.values().forEach(subscription -> begin(subscription, stream));
@@ -137,8 +137,9 @@ final class Subscribers {
     }
 
     /**
-     * Queues an archived stream for the subscriptions that lack some of its messages, for {@link #catchUp}. A ready
-     * subscription that may already have read it ({@link StreamState#doubtfulForSerial}) is interrupted instead.
+     * Queues an archived stream for each subscription that lacks some of its messages; {@link #catchUp} processes the queue.
+     * A ready subscription that may already have read the stream ({@link StreamState#doubtfulForSerial}) is interrupted
+     * instead.
      */
     void queueArchived(StreamState stream) {
         for (TopicState topic : state.patterns.covering(stream.id.topic())) {
@@ -221,7 +222,7 @@ final class Subscribers {
         return true;
     }
 
-    /** Returns whether no subscription needs the log. The backlog of each one that does becomes full. */
+    /** Returns true if no subscription needs the log. Marks the backlog of each subscription that needs it as full. */
     private boolean releaseReaders(StreamState stream) {
         boolean free = true;
         for (Cursor cursor : stream.subscribers) {

@@ -8,9 +8,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * A local subscription to a topic or a pattern. It is given bytes as far as the application has granted credit.
  *
- * <p>Its backlog consists of the ended streams that stay in memory because it has yet to read them. The backlog becomes
- * full when it reaches its limit on streams or exceeds its limit on bytes, or when the archive has no room for one of
- * its streams.
+ * <p>The <em>backlog</em> consists of the ended streams that stay in memory because the subscription has yet to read them.
+ * The backlog becomes full when it reaches the limit on streams or exceeds the limit on bytes, or when the archive has no
+ * room for one of these streams.
  */
 final class SubscriptionState extends Outlet {
     /** The backlog may occupy {@code 1 / BACKLOG_SHARE} of the memory that all streams share. */
@@ -29,7 +29,7 @@ final class SubscriptionState extends Outlet {
     /** For each stream, the latest gap that has not been reported yet. */
     private final LinkedHashMap<StreamId, LiveEffect.GapFound> gaps = new LinkedHashMap<>();
 
-    /** The last known message, at the time of becoming ready, of each stream that was not yet being read. */
+    /** For each stream that was not yet being read when the subscription became ready, its last known message number then. */
     private final LinkedHashMap<StreamId, Long> lastWhenReady = new LinkedHashMap<>();
 
     /** The positions at which to resume the streams that were reported as lost; at most {@code tombstone-limit}. */
@@ -129,8 +129,8 @@ final class SubscriptionState extends Outlet {
     }
 
     /**
-     * Whether the stream predates the subscription's readiness and its publication times are unknown. The last
-     * announced message number does not help, because a node of an older version announces none without a log.
+     * Whether the stream predates the subscription's readiness and its publication times are unknown. The announced number of
+     * the last message cannot be used instead, because a node of an older version announces no number if it has no log.
      */
     private boolean isOfUnknownAge(StreamState stream) {
         return !stream.timeline.dated && (!ready || lastWhenReady.containsKey(stream.id));
@@ -158,7 +158,7 @@ final class SubscriptionState extends Outlet {
         return applies ? start.number() : 1;
     }
 
-    /** Starts reading a stream. If it has ended and this node has no log, all wanted messages become a gap. */
+    /** Starts reading a stream. If the stream has ended and this node has no log, all wanted messages become a gap. */
     Cursor open(LiveState state, StreamState stream) {
         long from = firstWanted(stream);
         StreamPosition at = stream.held ? stream.boundaryBefore(from) : stream.finalPosition;
@@ -209,7 +209,7 @@ final class SubscriptionState extends Outlet {
         }
     }
 
-    /** Whether reports count only the bytes that this subscription has read, which delays the acknowledgements. */
+    /** Whether this node reports the subscription's read position instead of the log's end, which delays acknowledgements. */
     boolean holdsBack() {
         return policy == SlowPolicy.BLOCK && backlogFullNanos != LiveState.NEVER;
     }
@@ -298,7 +298,7 @@ final class SubscriptionState extends Outlet {
     }
 
     /**
-     * Reports a gap. A stream's gaps are coalesced without credit, so that they do not accumulate for a stuck reader.
+     * Reports a gap. While the subscription has no credit, the gaps of a stream are coalesced, so that they do not accumulate.
      */
     void missed(LiveState state, LiveEffect.GapFound gap) {
         gaps.put(gap.stream(), gap);

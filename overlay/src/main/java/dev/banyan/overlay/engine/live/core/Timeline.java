@@ -14,8 +14,8 @@ import java.util.List;
 final class Timeline {
     private static final long RESOLUTION_NANOS = 10_000_000;
 
-    /** The monotonic clocks of two nodes are assumed to differ in rate by less than one part in {@code DRIFT}. */
-    private static final int DRIFT = 1000;
+    /** The monotonic clocks of two nodes are assumed to differ in rate by less than one part in {@code DRIFT_DIVISOR}. */
+    private static final int DRIFT_DIVISOR = 1000;
 
     private static final class Point {
         long number;
@@ -71,7 +71,7 @@ final class Timeline {
         dated |= history.dated();
         List<Point> all = new ArrayList<>(points);
         for (RecoveryMessage.Mark mark : history.marks()) {
-            all.add(new Point(mark.number(), nowNanos - mark.ageNanos() + mark.ageNanos() / DRIFT));
+            all.add(new Point(mark.number(), nowNanos - mark.ageNanos() + mark.ageNanos() / DRIFT_DIVISOR));
         }
         all.sort(Comparator.comparingLong(point -> point.nanos));
         points.clear();
@@ -94,9 +94,9 @@ final class Timeline {
 
     /**
      * Removes points until at most {@link RecoveryMessage#MARKS_MAX} remain. The first and the last point are always
-     * kept. Among the others, each step removes the point with the smallest ratio of the time between its two
-     * neighbours to its own age. The last point of a burst of messages tends to be kept, because the next point is much
-     * later.
+     * kept. Among the others, each step removes the point with the smallest ratio {@code span / age}, where the span is the
+     * time between the two adjacent points. The last point of a burst of messages tends to be kept, because the next point is
+     * much later.
      */
     private void thin(long nowNanos) {
         while (points.size() > RecoveryMessage.MARKS_MAX) {

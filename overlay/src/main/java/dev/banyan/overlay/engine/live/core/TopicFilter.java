@@ -27,7 +27,7 @@ public record TopicFilter(String text) {
     /**
      * Validates a pattern.
      *
-     * @throws IllegalArgumentException if it is invalid; the message says why
+     * @throws IllegalArgumentException if the pattern is invalid; the message says why
      */
     public TopicFilter {
         StreamId.checkedTopic(text);
@@ -63,7 +63,7 @@ public record TopicFilter(String text) {
         return key.startsWith(KEY_PREFIX) ? new TopicFilter(key.substring(KEY_PREFIX.length())) : null;
     }
 
-    /** Returns whether a key is a topic's name, or stands for a pattern that matches it. */
+    /** Returns whether {@code key} equals {@code topic}, or stands for a pattern that matches {@code topic}. */
     public static boolean selects(String key, String topic) {
         TopicFilter pattern = ofKey(key);
         return pattern == null ? key.equals(topic) : pattern.matches(topic);
@@ -121,7 +121,7 @@ public record TopicFilter(String text) {
         return compare(key, true);
     }
 
-    private boolean compare(String key, boolean all) {
+    private boolean compare(String key, boolean mustCover) {
         if (!key.startsWith(KEY_PREFIX)) {
             return matches(key);
         }
@@ -129,9 +129,9 @@ public record TopicFilter(String text) {
         String[] other = display(key).split("\\.", -1);
         for (int i = 0; i < Math.min(own.length, other.length); i++) {
             if (own[i].equals(REST) || other[i].equals(REST)) {
-                return !all || own[i].equals(REST);
+                return !mustCover || own[i].equals(REST);
             }
-            if (!own[i].equals(ONE) && !own[i].equals(other[i]) && (all || !other[i].equals(ONE))) {
+            if (!own[i].equals(ONE) && !own[i].equals(other[i]) && (mustCover || !other[i].equals(ONE))) {
                 return false;
             }
         }

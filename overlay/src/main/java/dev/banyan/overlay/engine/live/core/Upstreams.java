@@ -50,7 +50,7 @@ final class Upstreams {
     /**
      * Repeats the grant if a position update shows that the upstream has more data than this node. A neighbour sends no
      * position updates while it is sending data, so the update suggests that the upstream has rejected the last grant.
-     * The upstream rejects a grant that starts at bytes that it has already sent and freed. Those bytes have arrived
+     * The upstream rejects a grant that starts at bytes that the upstream has already sent and released. Those bytes have arrived
      * here by now, so a new grant starts after them and can succeed.
      */
     void positionReceived(Channel channel) {
@@ -80,7 +80,8 @@ final class Upstreams {
     }
 
     /**
-     * Returns when the idle upstream may be replaced by a neighbour with more data; {@link Long#MAX_VALUE} if none has.
+     * Returns when the idle upstream may be replaced by a neighbour with more data; {@link Long#MAX_VALUE} if there is no
+     * such neighbour.
      */
     long nextWakeNanos(StreamState stream) {
         Channel current = stream.upstream;
@@ -230,7 +231,8 @@ final class Upstreams {
     }
 
     /**
-     * Revokes the credit from {@link #grantAhead} once the parent has announced the stream, unless it is the upstream.
+     * Revokes the credit from {@link #grantAhead} once the parent has announced the stream, unless the parent is now the
+     * upstream.
      */
     private void resolveGrantAhead(StreamState stream) {
         Channel ahead = stream.ahead;
