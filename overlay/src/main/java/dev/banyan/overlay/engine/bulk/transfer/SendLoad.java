@@ -200,8 +200,7 @@ final class SendLoad {
         limitedHistory = limitedHistory << 1 | (limited ? 1 : 0);
         saturated = Integer.bitCount(limitedHistory & 0b111) >= 2;
         // Estimate how many fresh chunks this node will forward soon. Several peers pull each fresh chunk, so a full
-        // uplink
-        // forwards fewer distinct chunks than it sends.
+        // uplink forwards fewer distinct chunks than it sends.
         double clearedSoon = saturated && !state.puller.stripes().isEmpty() ? chunks / 2 : 2 * chunks;
         backlogged = !state.isSource && state.fresh.count() > 2 + clearedSoon;
         periodEndsNanos = ++idlePeriods > IDLE_PERIODS ? TreeProtocol.NEVER : state.nowNanos + PERIOD_NANOS;

@@ -90,8 +90,7 @@ public record TransferSettings(
                 // With a higher value, a slow neighbour delays completion less, but more chunks may arrive twice.
                 bulk.intBetween(0, 64, "end-game-chunks", 16),
                 // If a plan takes longer than this to reach all members, several neighbours of the source may choose
-                // the source
-                // as their upstream for the same stripe. The source then sends those chunks more than once.
+                // the source as their upstream for the same stripe. The source then sends those chunks more than once.
                 bulk.positiveDuration("plan-patience", Duration.ofSeconds(1)),
                 // The default is twice the time that a slow disk needs to read the chunks of one page at the largest
                 // chunk size. With a shorter timeout, more chunks are sent again where disks are busy.

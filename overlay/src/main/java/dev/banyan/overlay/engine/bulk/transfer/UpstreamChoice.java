@@ -203,8 +203,7 @@ final class UpstreamChoice {
             if (state.puller.stripes().has(stripe)) {
                 // The stripe is now pulled. Treat its planned parent as not yet tried, and restart the grace period
                 // whenever the pulls make progress. If the pulls stall, the stripe then returns to that parent instead
-                // of
-                // switching to the source.
+                // of switching to the source.
                 histories[stripe].takenAsPlanned = NO_LINK;
                 graceBeganNanos = Math.max(graceBeganNanos, state.puller.progressNanos());
             }

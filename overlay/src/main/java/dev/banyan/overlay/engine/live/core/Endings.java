@@ -55,8 +55,7 @@ final class Endings {
         if (stream.forgetting && from.isChild()) {
             // The ancestors have already forgotten the stream, so ignore the notice for now. Once this node has
             // archived the stream too, this node answers the child's next progress report with Ignored. If the
-            // publisher is in
-            // the child's subtree, the child responds by announcing the stream once more.
+            // publisher is in the child's subtree, the child responds by announcing the stream once more.
             return;
         }
         if (ended.cause() != EndCause.LOST || !stream.isPublishedBelow()) {

@@ -243,8 +243,7 @@ final class Interests {
             for (PeerLink link : state.links.values()) {
                 announceStreams(topic, link);
                 // A child is never sent a pattern. The child announces all of its streams to this node anyway, so this
-                // node
-                // can do the matching and request each matching topic by name.
+                // node can do the matching and request each matching topic by name.
                 if (link.isChild() && !topic.isPattern()) {
                     updateInterest(topic, link, news);
                 }

@@ -272,9 +272,8 @@ final class LiveReports {
                 state.touch(channel.stream);
             } else if (child.isPeerAlias(extent.stream())) {
                 // This node has archived or refused the stream, but the stream is active at the child. This node may
-                // have
-                // wrongly concluded that the publisher is gone, so send Ignored, which makes the child announce the
-                // stream again.
+                // have wrongly concluded that the publisher is gone, so send Ignored, which makes the child announce
+                // the stream again.
                 state.send(child, new LiveFrame.Ignored(extent.stream()));
             }
         }

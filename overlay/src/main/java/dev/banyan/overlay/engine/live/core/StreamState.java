@@ -435,8 +435,7 @@ final class StreamState {
     boolean release(long preferred, long required) {
         StreamPosition boundary = boundaryAtOrBelow(preferred);
         // The boundary is beyond 'preferred' if the log starts in the middle of a large message. No whole message can
-        // be
-        // released then.
+        // be released then.
         long target = boundary.offset() <= preferred ? Math.max(stored, boundary.offset()) : stored;
         if (required > target) {
             target = nextEnd == StreamPosition.UNKNOWN ? Math.min(required, Math.max(target, last.offset())) : required;
