@@ -10,10 +10,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Takes a member through the steps of one activation: drain, switch and hook, health gate, and return to service. Part of {@link Follower}. */
 final class Activation {
-    /** The total run time of a hook that is no longer needed, so that one that is about to finish is not killed. */
+    /** A hook that is no longer needed may still run until this time after its start, so that a nearly finished hook is not killed. */
     private static final long GRACE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-    /** The time that a rollback allows for draining, which the faulty version may keep from finishing. */
+    /** The time that a rollback allows for draining. It is limited because the faulty version may never finish draining. */
     private static final long ROLLBACK_DRAIN_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     private static final Follower.Result CANCELLED =
@@ -21,7 +21,7 @@ final class Activation {
 
     enum Step {
         DRAINING,
-        /** The follower decides whether the switch follows. */
+        /** The {@link Follower} decides whether to proceed with the switch. */
         DRAINED,
         SWITCHING,
         CHECKING,
@@ -38,12 +38,12 @@ final class Activation {
     private final Follower.Actions actions;
 
     private Step step = Step.DRAINED;
-    private long stepNanos;
+    private long stepStartNanos;
     private boolean cancelled;
     private @Nullable HealthGate gate;
     private Follower.Result result = Follower.Result.OK;
 
-    /** @param drainedBy the version that has drained the member; its after-healthy hook runs if the target has none */
+    /** @param drainedBy the version whose hook drained the member; its after-healthy hook runs if {@code target} has no such hook */
     Activation(
             Installed target,
             Optional<Content> drainedBy,
@@ -69,7 +69,7 @@ final class Activation {
 
     private void enter(long nowNanos, Step next) {
         step = next;
-        stepNanos = nowNanos;
+        stepStartNanos = nowNanos;
         cancelled = false;
     }
 
@@ -94,7 +94,7 @@ final class Activation {
             enter(nowNanos, Step.CHECKING);
             gate = new HealthGate(nowNanos, intent, programs.checkThreshold());
         } else {
-            passed(nowNanos);
+            returnToService(nowNanos);
         }
     }
 
@@ -105,29 +105,29 @@ final class Activation {
     void checked(long nowNanos, Follower.Result outcome) {
         result = outcome;
         switch (Objects.requireNonNull(gate).checked(nowNanos, outcome.failure().isEmpty())) {
-            case HEALTHY -> passed(nowNanos);
+            case HEALTHY -> returnToService(nowNanos);
             case FAILED -> enter(nowNanos, Step.ENDED);
             case PENDING -> {}
         }
     }
 
-    private void passed(long nowNanos) {
-        Optional<Content> returning = Stream.concat(Stream.of(target.content()), drainedBy.stream())
+    private void returnToService(long nowNanos) {
+        Optional<Content> hookOwner = Stream.concat(Stream.of(target.content()), drainedBy.stream())
                 .filter(version -> programs.has(Follower.Program.AFTER_HEALTHY, version))
                 .findFirst();
-        if (returning.isPresent()) {
+        if (hookOwner.isPresent()) {
             enter(nowNanos, Step.RETURNING);
-            actions.run(Follower.Program.AFTER_HEALTHY, target.of(returning.get()), intent);
+            actions.run(Follower.Program.AFTER_HEALTHY, target.of(hookOwner.get()), intent);
         } else {
             enter(nowNanos, Step.ENDED);
         }
     }
 
     /**
-     * Starts a health check or ends a hook if that is due, and returns the next due time.
+     * Starts a health check or cancels the running hook if either is due, and returns the time of the next poll.
      *
      * @param isWithdrawn whether the member is to leave this version
-     * @param isUrgent whether such a hook is ended without a grace period
+     * @param isUrgent whether the hook of a withdrawn version or the drain of a rollback is cancelled without a grace period
      */
     long poll(long nowNanos, boolean isWithdrawn, boolean isUrgent) {
         if (step == Step.CHECKING) {
@@ -136,7 +136,7 @@ final class Activation {
         if (cancelled || !(isWithdrawn || (step == Step.DRAINING && target.rollback()))) {
             return TreeProtocol.NEVER;
         }
-        long dueNanos = stepNanos + (isWithdrawn ? GRACE_NANOS : ROLLBACK_DRAIN_NANOS);
+        long dueNanos = stepStartNanos + (isWithdrawn ? GRACE_NANOS : ROLLBACK_DRAIN_NANOS);
         if (!isUrgent && nowNanos < dueNanos) {
             return dueNanos;
         }

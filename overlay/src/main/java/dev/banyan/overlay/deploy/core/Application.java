@@ -12,13 +12,13 @@ import java.util.stream.Stream;
 /**
  * The hooks and images that belong to a version. They are part of the signed record. The components are JSON fields on disk.
  *
- * @param hooks programs with their arguments, by the keys of the project file
+ * @param hooks programs with their arguments, by their keys in the project file
  * @param images in the order in which the operator has named them
  */
 public record Application(SortedMap<String, List<String>> hooks, List<Image> images) {
     public static final Application NONE = new Application(new TreeMap<>(), List.of());
 
-    /** The key of the program whose output accompanies a failure. */
+    /** The key in {@link #hooks} of the program whose output is added to the report of a failure. */
     public static final String FAILURE_OUTPUT = "failure-output";
 
     /** The compressed size of a digest and its separators. */
@@ -65,7 +65,7 @@ public record Application(SortedMap<String, List<String>> hooks, List<Image> ima
                 .list(images, (fields, image) -> fields.text(image.repository()).text(image.digest()));
     }
 
-    /** Estimates their size in a compressed record, where repetitions are almost free. */
+    /** Estimates the size of these applications in a compressed record, where repeated text takes almost no space. */
     static int recordBytes(Collection<Application> all) {
         Stream<String> texts = all.stream()
                 .flatMap(one -> Stream.concat(

@@ -8,8 +8,8 @@ import java.util.stream.Stream;
 /**
  * A version and the members that it is deployed to.
  *
- * @param fingerprint equal for versions that differ only in their file times; empty if an earlier release has deployed it
- * @param except selectors of the members from which a rollback has withdrawn it
+ * @param fingerprint equal for versions that differ only in their file times; empty if an earlier release of Banyan deployed the version
+ * @param except selectors of the members from which a rollback has withdrawn the version
  */
 public record Assignment(String selector, Content content, String fingerprint, List<String> except) {
     public static final int EXCEPTIONS_MAX = 32;
@@ -39,7 +39,7 @@ public record Assignment(String selector, Content content, String fingerprint, L
                         && content.application().equals(other.content.application()));
     }
 
-    /** The assignment for the members outside a scope; empty if there can be none. */
+    /** Excludes the members that match the selector {@code scope}. Empty if no member can remain, or if {@link #except} is full. */
     Optional<Assignment> withdrawnFrom(String scope) {
         if (Selectors.contradict(selector, scope) || except.stream().anyMatch(one -> Selectors.implies(scope, one))) {
             return Optional.of(this);

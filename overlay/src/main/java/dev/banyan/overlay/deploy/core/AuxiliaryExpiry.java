@@ -7,14 +7,15 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * Decides which {@link AuxiliaryImages} of one repository expire with a push or a removal. A referrer expires with the last image that contains its
- * subject, and a manifest that was pushed by digest with the last index that contains it. Of the orphans, which belong to no image, the newest are kept.
+ * Decides which {@link AuxiliaryImages} of one repository expire with a push or a removal. A referrer expires with the last image that contains
+ * its subject. A manifest that was pushed by digest expires with the last index that lists it. An orphan is an auxiliary image that belongs to
+ * no image; the newest orphans are kept.
  *
- * @param layouts looks into the images on this node
+ * @param layouts tells which manifests the images on this node contain
  * @param isNeeded whether an image is exempt from expiry
  */
 public record AuxiliaryExpiry(Layouts layouts, Predicate<PushedImage> isNeeded) {
-    /** The time that a client has to push the index of a manifest, or the subject of a referrer, however many others it pushes meanwhile. */
+    /** The minimum time for which an orphan is kept, so that its client can push the index or subject to which it belongs. */
     static final Duration GRACE = Duration.ofHours(1);
 
     @FunctionalInterface
@@ -27,14 +28,14 @@ public record AuxiliaryExpiry(Layouts layouts, Predicate<PushedImage> isNeeded) 
      * Returns the further images to remove.
      *
      * @param remaining the images of a repository and its side repositories after the change, the newest first
-     * @param removed those that the change removes
-     * @param limit only images whose selector implies this one are removed
-     * @param keep the number of orphans with exactly this selector to keep
+     * @param removed the images that the push or removal itself removes
+     * @param limit a selector; only images whose own selector implies it are removed
+     * @param keep the number of orphans to keep among those whose selector equals {@code limit}
      */
     public List<PushedImage> after(List<PushedImage> remaining, List<PushedImage> removed, String limit, int keep) {
         List<PushedImage> live = new ArrayList<>(remaining);
         List<PushedImage> gone = new ArrayList<>(removed);
-        // A signature of an SBOM expires in the round after the SBOM.
+        // Expiry cascades: if an SBOM expires in one iteration, its signature expires in the next.
         while (true) {
             List<PushedImage> orphans = live.stream()
                     .filter(image -> AuxiliaryImages.isAuxiliary(image.tag())
@@ -57,7 +58,10 @@ public record AuxiliaryExpiry(Layouts layouts, Predicate<PushedImage> isNeeded) 
         }
     }
 
-    /** An image that only another deployer has may contain the subject, unless it was pushed much later. */
+    /**
+     * Whether an auxiliary image belongs to a live image. A tagged image of which this node has no copy is assumed to contain the subject,
+     * unless it was pushed long after the auxiliary image.
+     */
     private boolean isAttached(PushedImage image, List<PushedImage> live) {
         return live.stream().noneMatch(other -> other.replaces(image))
                 && live.stream()
@@ -66,7 +70,7 @@ public record AuxiliaryExpiry(Layouts layouts, Predicate<PushedImage> isNeeded) 
                                         () -> !AuxiliaryImages.isAuxiliary(other.tag()) && !isLongAfter(other, image)));
     }
 
-    /** Whether an image has the manifest to which an auxiliary one belongs. */
+    /** Whether {@code holder} contains the manifest to which the auxiliary {@code image} belongs; empty if unknown. */
     private Optional<Boolean> containsSubject(PushedImage holder, PushedImage image) {
         if (holder.tag().equals(image.tag())) {
             return Optional.of(false);

@@ -8,8 +8,9 @@ import java.util.regex.Pattern;
 /**
  * The names of manifests that are not tagged images: those pushed by digest, referrers, and the fallback tags of referrers.
  *
- * <p>They are recorded like tags, so that every release stores and relays them. Each kind has a side repository, such as {@code shop/_referrers}, which is
- * no valid name in a registry. The newest version of a repository is the base of its next patch, and must not be a signature or another platform.
+ * <p>They are recorded like tags, so that every release of Banyan stores and relays them. Each kind is recorded in a side repository, such as
+ * {@code shop/_referrers}, whose name is not valid in a registry. They are kept apart because the newest version of a repository is the base of
+ * its next patch, and a signature or the image of another platform would be a useless base.
  */
 public final class AuxiliaryImages {
     static final String SEPARATOR = "/_";
@@ -48,7 +49,7 @@ public final class AuxiliaryImages {
         return UNTAGGED.matcher(tag).matches() || REFERRER.matcher(tag).matches();
     }
 
-    /** Whether a tag is generated or a fallback tag. Such tags do not count as images to keep. */
+    /** Whether a tag is generated or a fallback tag. Such tags do not count towards the number of images that a repository keeps. */
     public static boolean isAuxiliary(String tag) {
         return isGenerated(tag) || FALLBACK.matcher(tag).matches();
     }
@@ -72,7 +73,7 @@ public final class AuxiliaryImages {
         return repository + SEPARATOR + (subjectOf(tag).isPresent() ? "referrers" : "digests-" + platform);
     }
 
-    /** The repository that users know, for itself or one of its side repositories. */
+    /** Maps a side repository to the repository that it belongs to. Any other name is returned unchanged. */
     public static String ownerOf(String repository) {
         int end = repository.indexOf(SEPARATOR);
         return end < 0 ? repository : repository.substring(0, end);

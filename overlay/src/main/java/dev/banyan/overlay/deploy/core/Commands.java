@@ -10,7 +10,7 @@ import java.util.TreeSet;
 /**
  * The commands of an operator. Each returns the generation to add to the ledger, or throws {@link CommandRefusedException}.
  *
- * @param survey taken just before, with the selector that applies after the command
+ * @param survey taken just before the command, with the selector that applies after the command
  */
 public record Commands(String name, String self, Ledger ledger, Survey survey) {
     private static final int NAMES_MAX = 5;
@@ -23,7 +23,7 @@ public record Commands(String name, String self, Ledger ledger, Survey survey) {
      */
     public record Stamp(String id, long createdMillis, String message) {}
 
-    /** Checks that most targets follow a generation that this node knows. Otherwise they would ignore its command, or lose their stable version. */
+    /** Checks that most targets follow a generation that this node knows. Otherwise they would ignore the command or lose their stable version. */
     public void requireUpToDate() {
         List<String> tokens = survey.targets().values().stream()
                 .map(Report::token)
@@ -70,10 +70,10 @@ public record Commands(String name, String self, Ledger ledger, Survey survey) {
         }
         if (running != null && !supersede) {
             throw new CommandRefusedException("generation " + running.intent().number() + " of " + name + " "
-                    + obstacle(running) + "resume it, roll it back, or deploy with --supersede");
+                    + describeUnfinished(running) + "resume it, roll it back, or deploy with --supersede");
         }
-        // A node that is cut off may add only one generation. With two, its number would exceed that of a rollback on
-        // the other side.
+        // A node that is cut off may add only one generation. A second generation would have a higher number than a
+        // rollback on the other side of the partition, and would override it.
         if (!gate.isReachable(responding, known)
                 && !ledger.head().map(Commands::isReplicated).orElse(true)) {
             throw new CommandRefusedException("cannot deploy " + name + ": only " + responding + " of " + known
@@ -91,8 +91,8 @@ public record Commands(String name, String self, Ledger ledger, Survey survey) {
         }
     }
 
-    /** Describes an unfinished rollout, and advises waiting only if it can end without an operator. */
-    private String obstacle(Generation running) {
+    /** Describes an unfinished rollout for an error message. The text advises waiting only if the rollout can end without an operator. */
+    private String describeUnfinished(Generation running) {
         String driver = running.progress().turn().driver();
         if (survey.is(driver, Report.Flag.DRIVES)) {
             return "is still being rolled out by " + driver + "; wait for it, ";
@@ -106,7 +106,7 @@ public record Commands(String name, String self, Ledger ledger, Survey survey) {
                         : ", and too few targets respond for a takeover; ");
     }
 
-    /** Fails if a migration may still run on an absent member, because the next one could overlap with it. */
+    /** Fails if a migration may still run on an absent member, because the next migration could then run concurrently. */
     private void requireNoMigration(Migration migration) {
         if (migration.state() == Migration.State.UNKNOWN
                 || (migration.state() == Migration.State.RUNNING
@@ -116,7 +116,7 @@ public record Commands(String name, String self, Ledger ledger, Survey survey) {
         }
     }
 
-    /** Whether a finished rollout has shown that enough targets have its record. */
+    /** Whether the rollout of a generation has finished, and got far enough to prove that enough targets have its record. */
     private static boolean isReplicated(Generation head) {
         return head.intent().kind() == Intent.Kind.DEPLOY
                 && (head.phase() == Progress.Phase.COMPLETE
@@ -128,7 +128,7 @@ public record Commands(String name, String self, Ledger ledger, Survey survey) {
         return new Selection(name, ledger, survey, selector);
     }
 
-    /** The shared paths after a deployment that shares and unshares the given ones. */
+    /** The shared paths after a deployment that adds the paths in {@code share} and removes those in {@code unshare}. */
     public Sharing sharing(List<String> share, List<String> unshare) {
         Sharing before = ledger.sharing();
         for (String path : Sharing.minus(unshare, before.shared())) {
@@ -152,7 +152,7 @@ public record Commands(String name, String self, Ledger ledger, Survey survey) {
     /**
      * Starts a rollout, which this node drives.
      *
-     * @param unshare the paths that stop being shared; all others that are shared are added to those of the version
+     * @param unshare the paths that stop being shared; all other currently shared paths are added to the shared paths of {@code version}
      */
     public Generation deploy(
             Stamp stamp, Assignment version, List<String> unshare, Strategy strategy, boolean supersede) {
@@ -199,7 +199,7 @@ public record Commands(String name, String self, Ledger ledger, Survey survey) {
                 && survey.with(Report.Flag.STRANDED).containsAll(survey.in(Report.State.FAILED))) {
             return head;
         }
-        // The members that a partial rollback leaves alone remain targets.
+        // After a partial rollback, the members outside its scope remain targets.
         boolean isPartial = request.scope()
                 .filter(scope -> head.phase() == Progress.Phase.COMPLETE
                         && !Selectors.implies(head.selector(), scope)
@@ -226,14 +226,14 @@ public record Commands(String name, String self, Ledger ledger, Survey survey) {
 
     private Sharing restoredSharing(Assignment target) {
         Sharing all = ledger.sharing().share(target.content().shared());
-        // Members keep the paths beyond the limit on their own.
+        // Paths beyond the limit can be omitted, because each member remembers the paths that it shares.
         return new Sharing(all.shared().stream().limit(Sharing.PATHS_MAX).toList(), all.unshared());
     }
 
     /**
-     * The version that a promotion from this deployment deploys.
+     * The version to deploy when this deployment is promoted to another environment.
      *
-     * @param digits the beginning of the ID of a version that was stable; empty for the current one, which must have succeeded
+     * @param digits the beginning of the ID of a version that was stable; empty for the current version, whose rollout must have succeeded
      */
     public Assignment promoted(Optional<String> digits) {
         Generation head = live();
@@ -284,12 +284,12 @@ public record Commands(String name, String self, Ledger ledger, Survey survey) {
                         last.selector(),
                         false,
                         restoredSharing(last.intent().assignment())));
-        return new Generation(intent, initial(Progress.Phase.COMPLETE, 0, Targets.NONE));
+        return new Generation(intent, initialProgress(Progress.Phase.COMPLETE, 0, Targets.NONE));
     }
 
     /** Lets the open wave finish, and starts no other. */
     public Generation pause() {
-        Generation head = unfinished("pause");
+        Generation head = requireUnfinished("pause");
         Progress progress = head.progress();
         return head.phase().isDriven()
                 ? head.with(progress.commandedBy(self, Progress.Phase.PAUSED, progress.waves(), progress.targets()))
@@ -297,12 +297,12 @@ public record Commands(String name, String self, Ledger ledger, Survey survey) {
     }
 
     /**
-     * Makes this node the driver. Promotes a rollout that is held after its canaries, and retries the members of one that has failed.
+     * Makes this node the driver. Promotes a rollout that is held after its canaries, and retries the failed members of a failed rollout.
      *
      * @param forgetOffline whether the targets that do not respond stop counting towards the reachable share
      */
     public Generation resume(boolean forgetOffline, Migration.Decision decision) {
-        Generation head = unfinished("resume");
+        Generation head = requireUnfinished("resume");
         Progress progress = head.phase() == Progress.Phase.FAILED || decision == Migration.Decision.RETRY
                 ? head.progress().retried()
                 : head.progress();
@@ -313,10 +313,10 @@ public record Commands(String name, String self, Ledger ledger, Survey survey) {
         Set<String> switched = new TreeSet<>(targets.switched());
         head.progress().failures().forEach(failure -> switched.remove(failure.member()));
         return head.with(progress.commandedBy(self, Progress.Phase.RUNNING, waves, targets.withSwitched(switched))
-                .with(resumed(progress, decision)));
+                .with(migrationAfterResume(progress, decision)));
     }
 
-    private Migration resumed(Progress progress, Migration.Decision decision) {
+    private Migration migrationAfterResume(Progress progress, Migration.Decision decision) {
         Migration migration = progress.migration();
         String member = migration.member();
         boolean isUnknown = migration.state() == Migration.State.UNKNOWN;
@@ -367,7 +367,7 @@ public record Commands(String name, String self, Ledger ledger, Survey survey) {
                         name + " is not deployed; 'banyan deployment list' lists the deployments"));
     }
 
-    private Generation unfinished(String verb) {
+    private Generation requireUnfinished(String verb) {
         Generation head = live();
         if (head.phase().isFinal()) {
             throw new CommandRefusedException(
@@ -407,10 +407,11 @@ public record Commands(String name, String self, Ledger ledger, Survey survey) {
     private Generation start(Intent intent, Progress.Phase phase, int limit) {
         return new Generation(
                 intent,
-                new Commands(name, self, ledger, survey.running(intent.desired())).initial(phase, limit, targets()));
+                new Commands(name, self, ledger, survey.running(intent.desired()))
+                        .initialProgress(phase, limit, targets()));
     }
 
-    private Progress initial(Progress.Phase phase, int limit, Targets targets) {
+    private Progress initialProgress(Progress.Phase phase, int limit, Targets targets) {
         Migration last = ledger.head().map(head -> head.progress().migration()).orElse(Migration.UNSUPPORTED);
         return new Progress(
                 new Progress.Turn(1, self, 0),
@@ -423,7 +424,7 @@ public record Commands(String name, String self, Ledger ledger, Survey survey) {
                 phase.isFinal() ? last.in(Migration.State.DONE) : last.planned(survey, targets, 0));
     }
 
-    /** Only a rollout that has succeeded shows that the members that missed it are gone, and not just cut off. */
+    /** The targets of a new generation. Absent targets age only after a successful rollout; otherwise they may be merely cut off, not gone. */
     private Targets targets() {
         return ledger.head()
                 .map(head ->

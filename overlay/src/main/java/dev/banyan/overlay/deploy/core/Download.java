@@ -7,13 +7,13 @@ import java.util.concurrent.TimeUnit;
 
 /** A member's attempts to download the files of one version. Guarded by its {@link Downloads}. */
 final class Download {
-    /** Failed downloads after which the member reports a failure. It continues to try. */
+    /** The number of failed downloads after which the member reports a failure. It continues to try. */
     private static final int ERRORS_MAX = 3;
 
-    /** Unanswered requests after which a rollback uses a modified copy, and a pull turns to another source. */
+    /** The number of unanswered requests after which a rollback uses a modified copy, and a pull turns to another source. */
     private static final int EXPECTED_REQUESTS_MAX = 3;
 
-    /** Unanswered requests after which the member reports that an image is unavailable. */
+    /** The number of unanswered requests after which the member reports that an image is unavailable. */
     private static final int REQUESTS_MAX = 24;
 
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(30);
@@ -45,14 +45,15 @@ final class Download {
         failedHolders.clear();
     }
 
-    /** Merges the need for a version. Of several versions with the same files, the greatest need wins. */
-    void want(Content version, SupplyPlan.Need own) {
-        if (own.compareTo(need) >= 0) {
+    /** Records the need for a version. If several versions have these files, the version with the greatest need is kept. */
+    void want(Content version, SupplyPlan.Need versionNeed) {
+        if (versionNeed.compareTo(need) >= 0) {
             content = version;
-            need = own;
+            need = versionNeed;
         }
     }
 
+    /** Returns whether a request is due, and if so counts it as sent. */
     boolean request(long nowNanos) {
         if (nowNanos < nextRequestNanos) {
             return false;
@@ -85,8 +86,10 @@ final class Download {
     }
 
     SupplyPlan.Demand demand(long nowNanos) {
-        SupplyPlan.Need idle = need == SupplyPlan.Need.LACKING && nowNanos < retryNanos ? SupplyPlan.Need.NONE : need;
-        return new SupplyPlan.Demand(receiving ? SupplyPlan.Need.RECEIVING : idle, List.copyOf(failedHolders));
+        SupplyPlan.Need needUnlessReceiving =
+                need == SupplyPlan.Need.LACKING && nowNanos < retryNanos ? SupplyPlan.Need.NONE : need;
+        return new SupplyPlan.Demand(
+                receiving ? SupplyPlan.Need.RECEIVING : needUnlessReceiving, List.copyOf(failedHolders));
     }
 
     /** Whether a download is likely to succeed soon. */
@@ -94,6 +97,7 @@ final class Download {
         return receiving || (requests <= EXPECTED_REQUESTS_MAX && !hasFailed());
     }
 
+    /** Whether the files are arriving, or are expected and no attempt has failed. */
     boolean isImminent() {
         return receiving || (isExpected() && failedHolders.isEmpty());
     }

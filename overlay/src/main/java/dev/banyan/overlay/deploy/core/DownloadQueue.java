@@ -8,14 +8,14 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which repositories a member downloads at once. Repositories that share a layer, or whose layers are unknown, take turns, so that the layer
+ * Decides which repositories a member downloads concurrently. Repositories that share a layer, or whose layers are unknown, take turns, so that the layer
  * arrives only once. A repository whose download does not start loses its turn. A pure state machine; its methods synchronize on it.
  */
 public final class DownloadQueue {
-    /** Long enough for a request and its repetition. */
+    /** The time after which a turn is lost if no download has started. It allows for a request and one retry. */
     static final long TURN_NANOS = Downloads.REQUEST_NANOS + Downloads.REQUEST_NANOS / 2;
 
-    /** The repositories at the head of the queue that may have a turn. */
+    /** The number of repositories at the head of the queue that may have a turn. */
     static final int TURNS_MAX = 8;
 
     private static final class Entry {
@@ -34,7 +34,7 @@ public final class DownloadQueue {
     /** The repositories that lack an image, in order of arrival. */
     private final Map<String, Entry> entries = new LinkedHashMap<>();
 
-    /** Queues a repository unless it is queued, and returns whether it has a turn. */
+    /** Queues a repository unless it is already queued, and returns whether it has a turn. */
     public synchronized boolean take(long nowNanos, String name) {
         entries.computeIfAbsent(name, absent -> new Entry());
         for (String other : head()) {

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
  * have the same files. A pure state machine; its methods synchronize on it, because any thread may report a transfer.
  */
 public final class Downloads {
-    /** The interval at which a member asks for content. One request makes the root serve all members that lack it. */
+    /** The interval at which a member asks for content. One request makes the root serve all members that lack the content. */
     public static final long REQUEST_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     /** By {@link #key}, the most urgent first. */
@@ -25,7 +25,7 @@ public final class Downloads {
         return content.files().version();
     }
 
-    /** Sets the versions that the member needs, the most urgent first, each with the result of looking for it. */
+    /** Sets the versions that the member needs, the most urgent first. {@code needs} tells whether the member lacks a version. */
     public synchronized void want(long nowNanos, List<Content> versions, Function<Content, SupplyPlan.Need> needs) {
         Map<String, Download> next = new LinkedHashMap<>();
         downloads.values().forEach(download -> download.need = SupplyPlan.Need.NONE);
@@ -57,7 +57,7 @@ public final class Downloads {
         return lackingDownloads().map(download -> download.content).toList();
     }
 
-    /** Counts a request for a version, and returns true, if one is due. */
+    /** Returns whether a request for a version is due, and if so counts it as sent. */
     synchronized boolean request(long nowNanos, Content content) {
         return downloads
                 .computeIfAbsent(key(content), key -> new Download(nowNanos, content))
@@ -65,8 +65,8 @@ public final class Downloads {
     }
 
     /**
-     * The version to request now, if they are downloaded one at a time so that each arrives as a difference from the others.
-     * One that no member offers does not block the rest.
+     * Chooses the version to request now, and counts the request. Versions are downloaded one at a time, so that each can arrive as a delta
+     * from the earlier ones. A version that no member offers does not block the others.
      */
     public synchronized Optional<Content> requestNext(long nowNanos) {
         return lackingDownloads()
@@ -77,7 +77,7 @@ public final class Downloads {
                 .map(download -> download.content);
     }
 
-    /** Accepts a transfer, and returns its version; empty unless that is lacking and not yet arriving. */
+    /** Accepts a transfer, and returns its version; empty unless the announced version is lacking and not yet arriving. */
     public synchronized Optional<Content> accept(Predicate<Content> isAnnounced) {
         Optional<Download> accepted = lackingDownloads()
                 .filter(download -> !download.receiving && isAnnounced.test(download.content))
@@ -106,7 +106,7 @@ public final class Downloads {
                 .map(download -> download.content);
     }
 
-    /** Whether a version is arriving, or is the {@link #current} one and has not failed. */
+    /** Whether a version is the {@link #current} one, and is either arriving or expected soon with no failed attempt. */
     public synchronized boolean isImminent(Content content) {
         return current().equals(Optional.of(content))
                 && read(content, Download::isImminent).orElse(false);

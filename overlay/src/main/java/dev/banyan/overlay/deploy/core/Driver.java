@@ -19,22 +19,22 @@ import org.jspecify.annotations.Nullable;
  * <p>A pure state machine: one thread, time and a survey in, the next progress out.
  */
 public final class Driver {
-    /** The time after which a member that does not activate or respond has failed. It outlasts the repair of the tree. */
+    /** The time after which a member that does not activate or respond counts as failed. It exceeds the time to repair the tree. */
     public static final Duration SILENCE_TIMEOUT = Duration.ofSeconds(30);
 
-    /** The highest number of failures that a rollout may tolerate, because the record names them. */
+    /** The highest number of failures that a rollout may tolerate. The limit exists because the record names each failed member. */
     public static final int FAILURES_MAX = 200;
 
-    /** A member must also miss this many surveys, so that a stall of the driver's own process fails no member. */
+    /** A member must also miss this many surveys, so that a stall of the driver's own process marks no member as failed. */
     private static final int MISSED_SURVEYS_MIN = 3;
 
-    /** Failures whose cause is stored in the record. The others are only named. */
+    /** The number of failures whose cause is stored in the record. For the others, the record only names the member. */
     private static final int EXPLAINED_MAX = 3;
 
-    /** Stands for the members of an inherited wave that are silent and whose names did not fit into the record. */
+    /** A placeholder for the silent members of a wave that a former driver opened, if their names did not fit into the record. */
     private static final String UNNAMED = "(unnamed member)";
 
-    /** The sets of targets that a driver remembers: its first one, and the latest. */
+    /** The maximum size of {@link #targetSets}. The first set and the most recent sets are kept. */
     private static final int TARGET_SETS_MAX = 32;
 
     private record Silence(long sinceNanos, int surveys) {
@@ -42,7 +42,7 @@ public final class Driver {
             return new Silence(sinceNanos, surveys + 1);
         }
 
-        boolean isOver(long nowNanos) {
+        boolean hasTimedOut(long nowNanos) {
             return surveys >= MISSED_SURVEYS_MIN && nowNanos - sinceNanos >= SILENCE_TIMEOUT.toNanos();
         }
     }
@@ -50,7 +50,7 @@ public final class Driver {
     private final Set<String> deployers;
     private final Map<String, Silence> silences = new TreeMap<>();
 
-    /** The targets of each record that this driver has seen. A successor counts those of the last record that has reached it. */
+    /** The targets of each record that this driver has seen. A successor counts the targets of whichever record it received last. */
     private final List<Set<String>> targetSets = new ArrayList<>();
 
     /** The members of the open wave, and those among them that have not finished. */
@@ -60,7 +60,7 @@ public final class Driver {
     /** The members that have passed their health gate. */
     private final Set<String> switched = new TreeSet<>();
 
-    /** The members of undecided health that delay the next step. Valid only in the survey after {@link #awaitedStep}. */
+    /** The members whose undecided health delays the rollout. Valid only in the step that directly follows {@link #awaitedStep}. */
     private Set<String> awaited = new TreeSet<>();
 
     private long awaitedStep;
@@ -74,12 +74,12 @@ public final class Driver {
     /** Whether so many targets have learned of this driver's takeover that the former driver can start no wave. */
     private boolean hasFenced;
 
-    /** @param deployers the names in {@code banyan.deploy.from}, in any case */
+    /** @param deployers the names in {@code banyan.deploy.from}, in upper or lower case */
     public Driver(Set<String> deployers) {
         this.deployers = deployers;
     }
 
-    /** Returns the progress to record; empty if the rollout has to wait. The generation must be in a watched phase. */
+    /** Returns the progress to record; empty if the rollout has to wait. The generation must be in a phase that {@code isWatched()}. */
     public Optional<Progress> step(long nowNanos, Generation head, Survey raw) {
         steps++;
         Survey survey = raw.relativeTo(head);
@@ -95,7 +95,7 @@ public final class Driver {
         trackSwitched(progress, survey);
         Targets targets = progress.targets().updated(survey).withSwitched(switched);
         rememberTargets(progress.targets().counted());
-        // A successor may count any earlier set of targets, so new targets must not compensate for silent ones.
+        // A successor may compute its quorum from any earlier set of targets, so enough of every set must respond.
         boolean lacksQuorum = isDeployerSilent(survey)
                 && !targetSets.stream().allMatch(set -> Quorum.reachesShare(gate, set, survey));
         if (isCutOff(gate, targets, survey) || lacksQuorum || mayHaveSuccessor(quorum, survey)) {
@@ -151,7 +151,7 @@ public final class Driver {
     private void trackWave(Generation head, Survey survey) {
         Waves waves = head.progress().waves();
         if (waves.count() != waveNumber) {
-            open(
+            openWave(
                     waves.count(),
                     head.progress().targets().missed().entrySet().stream()
                             .filter(target ->
@@ -206,7 +206,7 @@ public final class Driver {
         boolean isBusy = report.is(Report.Flag.MIGRATING) || report.state() == Report.State.FETCHING;
         migratorSilence = migratorSilence == null || isBusy ? new Silence(nowNanos, 0) : migratorSilence.continued();
         boolean isDone = report.is(Report.Flag.MIGRATED);
-        if (!isDone && !report.is(Report.Flag.MIGRATION_UNKNOWN) && !migratorSilence.isOver(nowNanos)) {
+        if (!isDone && !report.is(Report.Flag.MIGRATION_UNKNOWN) && !migratorSilence.hasTimedOut(nowNanos)) {
             return Optional.empty();
         }
         return Optional.of(progress.step(
@@ -218,8 +218,8 @@ public final class Driver {
     }
 
     /**
-     * Whether each member whose health was undecided when the next step became due has recovered or failed. A later failed check or single missed survey
-     * does not count, because a large fleet always has some.
+     * Whether each member whose health was undecided when the next step became due has since recovered or failed. Members that fail a check
+     * or miss a single survey later are not waited for, because a large fleet always has some such members.
      */
     private boolean isHealthDecided(Survey survey) {
         Set<String> undecided = new TreeSet<>(switched);
@@ -243,7 +243,7 @@ public final class Driver {
         return silence != null && silence.surveys() > 1;
     }
 
-    private void open(int number, List<String> members) {
+    private void openWave(int number, List<String> members) {
         waveNumber = number;
         waveEndNanos = OptionalLong.empty();
         wave.clear();
@@ -260,7 +260,7 @@ public final class Driver {
         return !gate.isReachable(responding, targets.known() - pending.size());
     }
 
-    /** Whether a silent deployer may have taken over with the silent targets. An abort would undo its rollout, even a successful one. */
+    /** Whether a silent deployer may have taken over, with the silent targets as its quorum. An abort would undo even its successful rollout. */
     private boolean mayHaveSuccessor(Quorum quorum, Survey survey) {
         return isDeployerSilent(survey) && quorum.others().mayTakeOver();
     }
@@ -275,25 +275,27 @@ public final class Driver {
         return survey.where(report -> report.state().follows() && report.is(Report.Flag.FORMER_DRIVER));
     }
 
-    /** The recorded failures, and those that these members report. */
+    /** The recorded failures, plus the failures that {@code members} report in the survey. */
     static List<Failure> withReported(Generation head, List<String> members, Survey survey) {
-        Map<String, Failure> failures = recorded(head);
+        Map<String, Failure> failures = recordedFailures(head);
         survey.reports().forEach((member, report) -> {
             if (members.contains(member)) {
-                fail(failures, new Failure(member, head.progress().waves().count(), report.detail(), report.output()));
+                addFailure(
+                        failures,
+                        new Failure(member, head.progress().waves().count(), report.detail(), report.output()));
             }
         });
         return List.copyOf(failures.values());
     }
 
-    private static Map<String, Failure> recorded(Generation head) {
+    private static Map<String, Failure> recordedFailures(Generation head) {
         Map<String, Failure> failures = new LinkedHashMap<>();
         head.progress().failures().forEach(failure -> failures.put(failure.member(), failure));
         return failures;
     }
 
     private List<Failure> failures(long nowNanos, Generation head, Survey survey) {
-        Map<String, Failure> failures = recorded(head);
+        Map<String, Failure> failures = recordedFailures(head);
         Set<String> silent = new TreeSet<>(pending);
         silent.addAll(survey.in(Report.State.BEHIND));
         silent.addAll(behindTakeover(survey));
@@ -305,7 +307,7 @@ public final class Driver {
             if (state == Report.State.FAILED
                     || report.is(Report.Flag.STALLED)
                     || (state == Report.State.REFUSED && pending.contains(member))) {
-                fail(failures, member, report.detail(), report.output());
+                addFailure(failures, member, report.detail(), report.output());
             } else if (state == Report.State.ACTIVATING
                     || state == Report.State.FETCHING
                     || state == Report.State.WAITING) {
@@ -315,8 +317,8 @@ public final class Driver {
         silences.keySet().retainAll(silent);
         for (String member : silent) {
             Silence silence = silences.merge(member, new Silence(nowNanos, 1), (old, fresh) -> old.continued());
-            if (silence.isOver(nowNanos)) {
-                fail(
+            if (silence.hasTimedOut(nowNanos)) {
+                addFailure(
                         failures,
                         member,
                         survey.reports().containsKey(member)
@@ -329,11 +331,11 @@ public final class Driver {
         return List.copyOf(failures.values());
     }
 
-    private void fail(Map<String, Failure> failures, String member, String detail, List<String> output) {
-        fail(failures, new Failure(member, waveNumber, detail, output));
+    private void addFailure(Map<String, Failure> failures, String member, String detail, List<String> output) {
+        addFailure(failures, new Failure(member, waveNumber, detail, output));
     }
 
-    private static void fail(Map<String, Failure> failures, Failure failure) {
+    private static void addFailure(Map<String, Failure> failures, Failure failure) {
         if (failures.size() <= FAILURES_MAX) {
             failures.putIfAbsent(
                     failure.member(),
@@ -436,7 +438,7 @@ public final class Driver {
         List<String> members = canaries > 0
                 ? WavePlanner.canaries(staged, canaries, strategy, survey)
                 : WavePlanner.next(staged, size, strategy, survey);
-        open(waves.count() + 1, members);
+        openWave(waves.count() + 1, members);
         int limit = size == 0 && strategy.bySite() ? Math.max(waves.limit(), members.size()) : size;
         return waves.next(head.id(), members, canaries <= 0 && limit == 0, limit);
     }

@@ -14,7 +14,7 @@ import java.util.function.Predicate;
 public record Environments(SortedMap<String, Ledger> ledgers, Predicate<String> matches) {
     public static final String DEFAULT = "default";
 
-    /** The name has never been deployed. */
+    /** The environments of a name that has never been deployed. */
     public static final Environments NONE = new Environments(new TreeMap<>(), selector -> false);
 
     public static String text(String environment) {
@@ -25,7 +25,7 @@ public record Environments(SortedMap<String, Ledger> ledgers, Predicate<String> 
         return ledgers.getOrDefault(environment, Ledger.EMPTY);
     }
 
-    /** The environments that select the member, or would after an abort. */
+    /** The environments that select the member, or that would select it if their rollout were aborted. */
     public List<String> selecting() {
         return ledgers.keySet().stream()
                 .filter(environment -> ledger(environment)

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 public final class Follower {
     /** Executes the effects. Must not change the follower; results arrive later as input. */
     public interface Actions {
-        /** Looks for a version, and reads its files if {@code verify} is set. The result is {@link #inspected}. */
+        /** Looks for a version, and reads its files if {@code verify} is set. The result arrives as {@link #inspected}. */
         void inspect(long number, Content content, boolean verify);
 
         /** Requests a version that a generation needs. The request may be lost. */
@@ -29,22 +29,22 @@ public final class Follower {
         /** Sends a request to the root's {@link Permits}. May be lost. */
         void permit(Permits.Request request);
 
-        /** Stores the activation before it returns. */
+        /** Stores the activation on disk, synchronously. */
         void save(Installed installed);
 
-        /** Switches atomically and runs the hook, unless that run has a recorded result. The result is {@link #activated}. */
+        /** Switches atomically and runs the hook, unless {@link Installed#run} already has a result. The result arrives as {@link #activated}. */
         void activate(Installed installed, Intent intent);
 
-        /** Runs the hook before the switch, or the one after the health gate. The result is {@link #activated}. */
+        /** Runs the hook {@code before-switch} or {@code after-healthy}. The result arrives as {@link #activated}. */
         void run(Program hook, Installed installed, Intent intent);
 
-        /** Ends the hook that {@link #activate} or {@link #run} has started, and its children. Its result still arrives. */
+        /** Ends the hook that {@link #activate} or {@link #run} has started, and its child processes. The hook's result still arrives. */
         void cancel();
 
-        /** Stores {@link #stored} and, only if that succeeds, runs the migration. The result is {@link #migrated}. */
+        /** Stores {@link #stored} and, only if that succeeds, runs the migration. The result arrives as {@link #migrated}. */
         void migrate(Intent intent, String previousVersion);
 
-        /** Runs the health check once. The result is {@link #checked}. */
+        /** Runs the health check once. The result arrives as {@link #checked}. */
         void check(long number, Installed installed, Intent intent);
 
         /** Deletes the stored activation, and the versions too if {@code deleteFiles} is set. */
@@ -69,7 +69,7 @@ public final class Follower {
      *
      * @param checkInterval the pause between health checks outside a rollout
      * @param checkThreshold the consecutive failed checks that make the member unhealthy
-     * @param runsApplicationHooks whether it also runs those that the versions of the name bring
+     * @param runsApplicationHooks whether the member also runs the hooks that a version defines in its {@link Application}
      */
     public record Programs(
             Set<Program> configured, Duration checkInterval, int checkThreshold, boolean runsApplicationHooks) {
@@ -77,7 +77,7 @@ public final class Follower {
             return configured.contains(program);
         }
 
-        /** Whether the member runs a program for a version, its own or that of the version. */
+        /** Whether the member runs a program for a version, because either the member's settings or the version define it. */
         public boolean has(Program program, Content version) {
             return has(program)
                     || (runsApplicationHooks && version.application().defines(program));
@@ -87,7 +87,7 @@ public final class Follower {
          * The hooks of a version that the member would skip. The member's own programs are no substitute, because they may belong to
          * another application.
          *
-         * @param isFallback whether the member runs the version or must return to it, so that its own programs are better than none
+         * @param isFallback whether the member runs the version or must return to it; its own programs are then accepted as substitutes
          */
         public List<Program> unmet(Content version, boolean isFallback) {
             return Stream.of(Program.values())
@@ -97,7 +97,7 @@ public final class Follower {
                     .toList();
         }
 
-        /** Adds the flags that follow from the programs. */
+        /** Adds the flags that tell which programs the member has. */
         public Report describe(Report report) {
             return report.with(Report.Flag.CHECKED, has(Program.HOOK) || has(Program.HEALTH_CHECK))
                     .with(Report.Flag.MIGRATES, has(Program.BEFORE_ROLLOUT))
@@ -108,7 +108,7 @@ public final class Follower {
     /**
      * The state that survives a restart.
      *
-     * @param environment the one that the member follows or has last followed
+     * @param environment the environment that the member follows or has last followed
      */
     public record Stored(
             Optional<Installed> installed, Lineage lineage, String environment, List<Migrator.Run> migrations) {
@@ -116,7 +116,7 @@ public final class Follower {
         public static final Stored NONE = new Stored(Optional.empty(), Lineage.NONE, "", List.of());
 
         /**
-         * Replaces a state that was lost. The last deployment of the running version counts as an interrupted activation, so
+         * Reconstructs a stored state that was lost. The last deployment of the running version counts as an interrupted activation, so
          * that an abort or a rollback still applies to the member after the selector has changed.
          *
          * @return {@link #NONE} if no deployment applies to the member any more, so that no hook runs
@@ -182,7 +182,7 @@ public final class Follower {
     /**
      * Sets the records of the authorised authors, and the member's labels.
      *
-     * @param next their merged ledgers
+     * @param next the authors' merged ledgers, and the test of selectors against the member's labels
      * @param authorHeads the last generation of each author, by environment
      */
     public void update(Environments next, Function<String, List<Generation>> authorHeads) {
@@ -203,7 +203,7 @@ public final class Follower {
         return new FollowerSnapshot(environments, environment, isTarget, report(nowNanos));
     }
 
-    /** Whether the member is no target, and none of its hooks is running. */
+    /** Whether the member is not a target, and none of its hooks is running. */
     public boolean isIdle() {
         return !isTarget && !switcher.isActivating() && !migrator.isRunning();
     }
@@ -227,7 +227,7 @@ public final class Follower {
         }
     }
 
-    /** The versions that the member accepts from any holder, as of the last {@link #reconcile}. Any thread. */
+    /** The versions that the member accepts from any holder, as of the last {@link #reconcile}. Thread-safe. */
     public Downloads downloads() {
         return staging.downloads;
     }
@@ -254,7 +254,7 @@ public final class Follower {
         return switcher.isCheckDecisive(nowNanos);
     }
 
-    /** Records the end of the migration. Its outcome is not known if it was killed. */
+    /** Records the end of the migration. {@code isKnown} is false if the hook was killed, so that its outcome is unknown. */
     public void migrated(Result result, boolean isKnown) {
         migrator.ended(result, isKnown);
     }
@@ -264,41 +264,42 @@ public final class Follower {
         actions.save(next);
     }
 
-    /** Takes the steps that are due, and returns when to call it again at the latest, or {@link TreeProtocol#NEVER}. */
+    /** Takes the steps that are due, and returns the latest time for the next call, or {@link TreeProtocol#NEVER}. */
     public long reconcile(long nowNanos) {
         if (!stored().equals(planned)) {
-            plan();
+            updateGoal();
         }
-        Goal to = goal;
-        if (to == null) {
+        Goal currentGoal = goal;
+        if (currentGoal == null) {
             return stopFollowing(nowNanos);
         }
-        long wakeNanos = staging.reconcile(nowNanos, to, switcher.installed());
-        Migration migration = to.head().progress().migration();
-        if (to.isRollout()
+        long wakeNanos = staging.reconcile(nowNanos, currentGoal, switcher.installed());
+        Migration migration = currentGoal.head().progress().migration();
+        if (currentGoal.isRollout()
                 && migration.state() == Migration.State.RUNNING
                 && migration.member().equals(self)
-                && programs.has(Program.BEFORE_ROLLOUT, to.head().intent().desired())
-                && staging.has(to, to.head().intent().desired(), switcher.installed())) {
+                && programs.has(
+                        Program.BEFORE_ROLLOUT, currentGoal.head().intent().desired())
+                && staging.has(currentGoal, currentGoal.head().intent().desired(), switcher.installed())) {
             migrator.start(
-                    to.head(),
+                    currentGoal.head(),
                     switcher.installed().map(last -> last.content().version()).orElse(""));
         }
-        return Math.min(wakeNanos, switcher.reconcile(nowNanos, to));
+        return Math.min(wakeNanos, switcher.reconcile(nowNanos, currentGoal));
     }
 
-    private void plan() {
+    private void updateGoal() {
         planned = stored();
         Optional<Installed> installed = switcher.installed();
         // A member in two environments switches only to undo a deployment of its own environment.
         Optional<Goal> next = Goal.of(ledger(), self, installed, environments.matches())
-                .filter(to -> environments.selecting().size() < 2
-                        || (to.head().reverts()
+                .filter(currentGoal -> environments.selecting().size() < 2
+                        || (currentGoal.head().reverts()
                                 && installed
-                                        .filter(last -> to.undoes(ledger(), last, environments.matches()))
+                                        .filter(last -> currentGoal.undoes(ledger(), last, environments.matches()))
                                         .isPresent()));
         isTarget = next.isPresent();
-        goal = next.filter(to -> obstacle().isEmpty()).orElse(null);
+        goal = next.filter(currentGoal -> obstacle().isEmpty()).orElse(null);
     }
 
     /** The reason why a target must not follow the head of the ledger. */
@@ -325,7 +326,7 @@ public final class Follower {
                 && environments.matches().test(removal.selector())
                 && environments.selecting().isEmpty();
         long wakeNanos = switcher.windDown(nowNanos, ledger().head(), deletes);
-        // A member that has been removed without its files still has to delete them on request.
+        // A member that kept its files in an earlier removal must still delete them in a later purge.
         if (removal != null && isIdle() && (switcher.installed().isPresent() || lineage.precedes(removal))) {
             lineage = lineage.at(removal.id(), ledger(), heads);
             switcher.forget();

@@ -5,42 +5,46 @@ import java.util.Optional;
 import java.util.TreeSet;
 
 /**
- * A snapshot of a member's part in one name, from which any thread can respond to surveys.
+ * A snapshot of a member's {@link Follower} for one name, from which any thread can respond to surveys.
  *
- * @param environment the one that the member follows or has last followed
- * @param isTarget whether its current generation applies to the member
+ * @param environment the environment that the member follows or has last followed
+ * @param isTarget whether the current generation of that environment applies to the member
  */
 public record FollowerSnapshot(Environments environments, String environment, boolean isTarget, Report report) {
-    /** The report, if the member is a target of an environment. */
-    public Optional<Report> in(String asked) {
-        return Optional.of(report).filter(own -> isTarget && environment.equals(asked));
+    /** The report, if the member is a target in the given environment. */
+    public Optional<Report> in(String askedEnvironment) {
+        return Optional.of(report).filter(own -> isTarget && environment.equals(askedEnvironment));
     }
 
     /**
      * The response to a survey about an environment.
      *
-     * @param scope for a survey about an abort or a rollback, the selector of the members that it applies to
+     * @param scope for a survey about an abort or a rollback, the selector of the members that are to revert
      */
-    public Report respond(String asked, String selector, Optional<String> scope) {
-        if (scope.isPresent() && in(asked).isPresent()) {
+    public Report respond(String askedEnvironment, String selector, Optional<String> scope) {
+        if (scope.isPresent() && in(askedEnvironment).isPresent()) {
             return report;
         }
-        String token = environments.ledger(asked).head().map(Generation::token).orElse("");
+        String token = environments
+                .ledger(askedEnvironment)
+                .head()
+                .map(Generation::token)
+                .orElse("");
         if (!environments.matches().test(selector)) {
             boolean mayReturn = scope.filter(environments.matches()).isPresent()
                     && !report.version().isEmpty();
             return new Report(Report.State.OTHER, mayReturn ? token : "", "", "", List.of(), new TreeSet<>());
         }
         Optional<String> other = environments.selecting().stream()
-                .filter(one -> !one.equals(asked))
+                .filter(one -> !one.equals(askedEnvironment))
                 .findFirst();
         if (other.isPresent()) {
             String detail = "its labels match the environments " + Environments.text(other.get()) + " and "
-                    + Environments.text(asked) + "; change its labels or a selector";
+                    + Environments.text(askedEnvironment) + "; change its labels or a selector";
             return new Report(Report.State.REFUSED, "", report.version(), detail, List.of(), new TreeSet<>())
                     .with(Report.Flag.OVERLAP, true);
         }
-        return in(asked)
+        return in(askedEnvironment)
                 .orElseGet(
                         () -> new Report(Report.State.BEHIND, token, report.version(), "", List.of(), report.flags()));
     }

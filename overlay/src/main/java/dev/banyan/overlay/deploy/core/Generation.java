@@ -5,7 +5,7 @@ import java.util.Optional;
 
 /** An intent and the progress of its rollout. */
 public record Generation(Intent intent, Progress progress) {
-    /** Of two concurrent deployments, the one that got further wins, so a deployer that was cut off cannot displace a finished one. */
+    /** Of two concurrent deployments, the one that got further wins, so a deployer that was cut off cannot displace a finished rollout. */
     static final Comparator<Generation> ORDER = Comparator.comparingLong((Generation one) -> one.intent.number())
             .thenComparing(one -> one.intent.kind())
             .thenComparing(one -> one.phase() == Progress.Phase.COMPLETE)
@@ -25,7 +25,7 @@ public record Generation(Intent intent, Progress progress) {
         return id() + "." + progress.attempt() + (phase() == Progress.Phase.ABORTED ? "a" : "");
     }
 
-    /** The version that has passed its rollout; empty until one has, and after a removal. */
+    /** The version that has passed its rollout; empty until a version has passed, and after a removal. */
     public Optional<Content> lastStable() {
         if (intent.removes()) {
             return Optional.empty();
@@ -33,7 +33,7 @@ public record Generation(Intent intent, Progress progress) {
         return phase() == Progress.Phase.COMPLETE ? Optional.of(intent.desired()) : intent.stable();
     }
 
-    /** The selector that applies now. An abort restores that of the stable version. */
+    /** The selector that applies now. An abort restores the selector of the stable version. */
     public String selector() {
         return phase() == Progress.Phase.ABORTED ? intent.stableSelector() : intent.selector();
     }
@@ -48,7 +48,7 @@ public record Generation(Intent intent, Progress progress) {
         return intent.kind() == Intent.Kind.ROLLBACK || phase() == Progress.Phase.ABORTED;
     }
 
-    /** Whether members switch without batches and drains. A later repair is no emergency. */
+    /** Whether members switch all at once and without draining. False during a later repair, which is not urgent. */
     boolean isImmediate() {
         return intent.isImmediate() && !progress.repairs();
     }
@@ -69,7 +69,7 @@ public record Generation(Intent intent, Progress progress) {
 
     /** Merges two copies of one generation, keeping the later progress. */
     Generation merge(Generation other) {
-        // An earlier release rewrites an intent without the fields that it does not know.
+        // An earlier release of Banyan rewrites an intent without the fields that it does not know.
         boolean isComplete =
                 intent.details().isPresent() && other.intent.attribution().equals(Attribution.NONE);
         return new Generation(
@@ -77,7 +77,7 @@ public record Generation(Intent intent, Progress progress) {
                 Progress.ORDER.compare(progress, other.progress) < 0 ? other.progress : progress);
     }
 
-    /** Whether this is still the generation and the epoch in which a driver has started. */
+    /** Whether the driver of {@code started} is still in charge: the generation, epoch and driver are unchanged, and the phase is watched. */
     public boolean isDrivenAs(Generation started) {
         Progress.Turn turn = started.progress.turn();
         return id().equals(started.id())

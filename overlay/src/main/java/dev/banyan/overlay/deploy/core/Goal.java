@@ -5,11 +5,11 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * The versions that one target should have and run.
+ * The versions that one member should have and run.
  *
  * @param stable the member's own stable version; empty if none was deployed to it
- * @param target the version that the member's state refers to; empty if an abort or a rollback leaves nothing to return to
- * @param run the version to run now: the target, or another one until the member's wave
+ * @param target the version that the member should end up running, and that its report describes; empty if an abort or a rollback leaves nothing to return to
+ * @param run the version to run now: {@code target}, or another version while the member waits for its wave
  * @param admitted whether a wave tells the member to activate the target
  * @param isRollout whether the target is still being rolled out
  * @param reverts whether a switch to {@code run} undoes a deployment
@@ -31,7 +31,7 @@ record Goal(
             return Optional.empty();
         }
         Optional<Content> stable = ledger.stable().of(matches);
-        // Only the ledger that has replaced an earlier version may restore it.
+        // A member returns to its sent version only if a generation of this ledger replaced that version.
         Optional<Content> fallback = stable.or(() -> installed
                 .filter(last -> ledger.find(last.generation()).isPresent())
                 .flatMap(Installed::sent));
@@ -98,7 +98,7 @@ record Goal(
                                         && matches.test(one.intent().scope())));
     }
 
-    /** A member that an unfinished rollout has switched is not switched back just to wait for its next wave. */
+    /** Whether the member keeps a version that an unfinished rollout gave it, rather than switching back while it waits for its next wave. */
     private static boolean keepsVersion(Ledger ledger, Generation head, Installed last) {
         return ledger.find(last.generation())
                 .filter(own -> !own.phase().isFinal() && own.intent().desired().equals(last.content()))
@@ -107,14 +107,14 @@ record Goal(
     }
 
     /**
-     * Whether a modified copy of the target is downloaded again. An abort must be fast, and a rollback gives up soon, because an
-     * intact copy may no longer exist.
+     * Whether a modified copy of the target is downloaded again. An abort uses the modified copy, because it must be fast. A rollback uses it
+     * once a download is no longer expected, because an intact copy may no longer exist.
      */
     boolean replacesModified(boolean isDownloadExpected) {
         return head.progress().repairs() || isRollout || !reverts || (verifiesCopy() && isDownloadExpected);
     }
 
-    /** Whether a stored copy of the target is read before it is used. An abort and an immediate rollback must be fast. */
+    /** Whether a stored copy of the target is verified before use. An abort and an immediate rollback skip this, because they must be fast. */
     boolean verifiesCopy() {
         return head.progress().repairs()
                 || (head.phase() != Progress.Phase.ABORTED && !head.intent().isImmediate());

@@ -29,7 +29,7 @@ final class HealthGate {
     }
 
     /**
-     * Records the result of a run. A failure before the deadline only restarts the period, because a service needs time to
+     * Records the result of a run. A failure before the deadline only restarts the minimum healthy period, because a service needs time to
      * start.
      */
     Installed.Outcome checked(long nowNanos, boolean passed) {

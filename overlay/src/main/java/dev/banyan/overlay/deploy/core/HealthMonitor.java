@@ -31,17 +31,17 @@ final class HealthMonitor {
     void reset() {
         checking = false;
         failures = 0;
-        expire();
+        makeCheckDue();
     }
 
     /** Makes the next check due now. */
-    void expire() {
+    void makeCheckDue() {
         checkedNanos = OptionalLong.empty();
     }
 
-    /** Checks now, for an operator who waits until the health is decided. */
+    /** Makes a check due now, for an operator who waits for the result. {@link #isVerifying} is true until the health is decided. */
     void verify() {
-        expire();
+        makeCheckDue();
         verifying = true;
     }
 
@@ -49,7 +49,7 @@ final class HealthMonitor {
         return verifying;
     }
 
-    /** Starts a check if one is due, and returns when the next one is. */
+    /** Starts a check if one is due, and returns the time at which the next check is due. */
     long poll(long nowNanos, Installed installed, Intent intent, boolean isUrgent) {
         if (checking || !programs.has(Follower.Program.HEALTH_CHECK, installed.content())) {
             return TreeProtocol.NEVER;
@@ -65,7 +65,7 @@ final class HealthMonitor {
         return TreeProtocol.NEVER;
     }
 
-    /** Records a result, and returns whether it refers to the current service. */
+    /** Records the result of a check. Returns false, and ignores the result, if the check started before the last {@link #reset}. */
     boolean checked(long nowNanos, long number, Follower.Result result) {
         if (!checking || number != checks) {
             return false;
@@ -88,6 +88,7 @@ final class HealthMonitor {
         return failures + 1 >= programs.checkThreshold();
     }
 
+    /** Whether the health is undecided: a result is outstanding, or checks have failed but fewer times than the threshold. */
     boolean isSuspect() {
         return running.get()
                         .filter(version -> programs.has(Follower.Program.HEALTH_CHECK, version.content()))

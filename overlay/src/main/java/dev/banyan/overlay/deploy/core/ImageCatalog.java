@@ -18,10 +18,10 @@ import java.util.stream.Stream;
  * other. Immutable.
  */
 public final class ImageCatalog {
-    /** The number of images to keep of a repository and selector until a push names one: nothing expires. */
+    /** The number of images to keep for a repository and selector if no push has set a limit: nothing expires. */
     public static final int KEEP_ALL = Integer.MAX_VALUE;
 
-    /** The highest number that a push can name. */
+    /** The highest number of images to keep that a push can set. */
     public static final int KEEP_MAX = 1000;
 
     private final SortedMap<String, List<PushedImage>> repositories = new TreeMap<>();
@@ -64,7 +64,7 @@ public final class ImageCatalog {
         return all().stream().filter(image -> image.push().id() == id).toList();
     }
 
-    /** The tags and pushes with the digest of an image, the newest first. */
+    /** The entries that have the digest of an image, one for each tag and push, the newest first. */
     public List<PushedImage> pushesOf(Application.Image image) {
         return withAuxiliary(image.repository()).stream()
                 .filter(one -> one.digest().equals(image.digest()))
@@ -84,17 +84,17 @@ public final class ImageCatalog {
                                 other.overrides(image) && other.selector().isEmpty());
     }
 
-    /** A timestamp that orders a push after all known ones, even if this node's clock is behind. */
+    /** A timestamp that orders a push after all known pushes, even if this node's clock is behind. */
     public long nextMillis(long nowMillis) {
         return all().stream().mapToLong(image -> image.push().millis() + 1).reduce(nowMillis, Math::max);
     }
 
-    /** The number of images to keep, which a push inherits unless it names another. */
+    /** The number of images to keep, which a push inherits unless it sets its own limit. */
     public int keep(String repository, String selector) {
         return series(repository, selector).findFirst().map(PushedImage::keep).orElse(KEEP_ALL);
     }
 
-    /** Whether a tag is pinned, which a push inherits too. */
+    /** Whether a tag is pinned. A new push of the tag inherits this by default. */
     public boolean isPinned(String repository, String tag, String selector) {
         return series(repository, selector).anyMatch(image -> image.tag().equals(tag) && image.pinned());
     }
@@ -103,7 +103,7 @@ public final class ImageCatalog {
         return of(repository).stream().filter(image -> image.selector().equals(selector));
     }
 
-    /** The images that a push only repeats. The same index with other platforms is no repetition. */
+    /** The recorded images that a push repeats unchanged. A push of the same index with different platforms does not count. */
     public List<PushedImage> repeatedBy(List<PushedImage> added) {
         return added.stream()
                 .flatMap(image -> of(image.repository()).stream().filter(image::repeats))
@@ -119,8 +119,8 @@ public final class ImageCatalog {
     }
 
     /**
-     * The images that expire with a push, except those that deployed versions need. The current image of such an image's tag stays too, so that the tag does
-     * not return to the needed one.
+     * The images that expire with a push, except those that deployed versions need. If a tag has moved on from a needed image, the current
+     * image of that tag is kept too; otherwise the tag would revert to the needed image.
      */
     public List<PushedImage> expiredBy(
             List<PushedImage> added, Collection<Application.Image> needed, Retention retention) {
@@ -138,7 +138,7 @@ public final class ImageCatalog {
                         .toList();
     }
 
-    /** The images beyond the limit. The newest digests keep all their tags, and the newest pushes all their digests. */
+    /** The images that expire. All tags of the newest {@code keep} digests stay, as do all images of the newest {@code keep} pushes. */
     private Stream<PushedImage> surplus(PushedImage newest, Retention retention) {
         int keep = retention.keep().orElse(newest.keep());
         List<PushedImage> series = series(newest.repository(), newest.selector())
@@ -150,7 +150,8 @@ public final class ImageCatalog {
         for (int i = 0; i < series.size() && digests.size() < keep; i++) {
             digests.putIfAbsent(series.get(i).digest(), series.get(i));
         }
-        // Only the newest replaced entry of a digest is kept, because an older one could outlive its replacement.
+        // Of the entries whose tag has moved on, only the newest entry of a digest is kept. An older entry could
+        // outlive the entry that replaced it, and its tag would then revert.
         return series.stream()
                 .filter(image -> !pushes.contains(image.push()))
                 .filter(image -> isReplaced(image)
@@ -171,7 +172,7 @@ public final class ImageCatalog {
     }
 
     /**
-     * The records that a removal ends. They include the earlier images of a tag, to which it must not return; see {@link #untagged}.
+     * The entries that a removal deletes. They include the earlier images of a tag, so that the tag cannot revert to them; see {@link #untagged}.
      *
      * @param reference a tag or a digest; empty for the whole repository
      */
@@ -191,16 +192,16 @@ public final class ImageCatalog {
     /**
      * The records that keep some of the removed images available by digest. Each stays in its repository and keeps its time, so no member downloads it again.
      *
-     * @param keptByDigest among {@code removed}, the newest first
-     * @param pushIds random
+     * @param keptByDigest the images among {@code removed} that stay available, the newest first
+     * @param pushIds supplies random IDs
      */
     public List<PushedImage> untagged(
             List<PushedImage> keptByDigest, List<PushedImage> removed, String author, LongSupplier pushIds) {
-        Function<PushedImage, List<?>> copy = image -> List.of(image.repository(), image.selector(), image.content());
+        Function<PushedImage, List<?>> keyOf = image -> List.of(image.repository(), image.selector(), image.content());
         Set<List<?>> held = new LinkedHashSet<>();
-        all().stream().filter(image -> !removed.contains(image)).forEach(image -> held.add(copy.apply(image)));
+        all().stream().filter(image -> !removed.contains(image)).forEach(image -> held.add(keyOf.apply(image)));
         return keptByDigest.stream()
-                .filter(image -> held.add(copy.apply(image)))
+                .filter(image -> held.add(keyOf.apply(image)))
                 .map(image -> image.untagged(pushIds.getAsLong(), author))
                 .toList();
     }

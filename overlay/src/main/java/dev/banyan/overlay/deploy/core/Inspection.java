@@ -5,9 +5,9 @@ import java.util.Optional;
 /**
  * The result of looking for a version on a member's disk.
  *
- * @param isCurrent whether the name points to the best copy
- * @param detail the modification, or the obstacle
- * @param sent the version that the name points to, if its hook has succeeded or the member has none
+ * @param isCurrent whether the deployment's link points to the member's best copy of the version
+ * @param detail describes the modification of the copy, or the obstacle to its activation
+ * @param sent the version that the link points to, if its hook has succeeded or the member has no hook
  */
 public record Inspection(Presence presence, boolean isCurrent, String detail, Optional<Content> sent) {
     /** The condition of the best copy. */

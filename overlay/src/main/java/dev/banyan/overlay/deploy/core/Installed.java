@@ -6,11 +6,11 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * A member's last activation. It is stored before the switch, so that a restart completes it.
+ * A member's last activation. It is stored before the switch, so that the member can complete it after a restart.
  *
  * @param token the {@link Generation#token} under which the activation was started or last confirmed
  * @param generation the ID of that generation
- * @param run identifies the run of the hook; empty if none is needed, because a sent version was adopted
+ * @param run identifies the run of the hook; empty if no run is needed, because a sent version was adopted
  * @param detail the cause of a failure
  * @param sent the version that the member ran before its first deployment
  * @param previous the ID of the version that this one replaces; empty if there is none
@@ -46,7 +46,7 @@ public record Installed(
         return new Installed(content, "", "", "", Outcome.HEALTHY, "", List.of(), Optional.of(content), "", false);
     }
 
-    /** A placeholder for an activation of a generation whose outcome is unknown. */
+    /** A placeholder for an activation whose outcome is unknown. */
     static Installed interrupted(Generation generation) {
         return new Installed(
                 generation.intent().desired(),
@@ -79,9 +79,9 @@ public record Installed(
                 content, goal.token(), goal.head().id(), run, outcome, detail, output, sent, previous, rollback);
     }
 
-    /** A running version that is being drained. If the switch does not follow, it passes the health gate again, without a run of the hook. */
-    Installed drained(Optional<Content> earlier) {
+    /** This activation while its service is drained. If no switch follows, the version must pass the health gate again, but its hook does not run. */
+    Installed drained(Optional<Content> sentVersion) {
         return new Installed(
-                content, token, generation, "", Outcome.PENDING, "", List.of(), earlier, content.version(), false);
+                content, token, generation, "", Outcome.PENDING, "", List.of(), sentVersion, content.version(), false);
     }
 }

@@ -5,12 +5,12 @@ import java.util.Optional;
 /**
  * An operator's command that starts a generation. It never changes afterwards.
  *
- * @param number one more than the highest that its author knew; concurrent intents can share it
+ * @param number one more than the highest number that the author knew; concurrent intents can share it
  * @param id unique, also among concurrent intents
  * @param createdMillis the author's wall clock, for display only
- * @param stable the main version to which an abort or a rollback of this generation returns; {@link Ledger#stable} has that of each member
+ * @param stable the main version to which an abort or a rollback of this generation returns; {@link Ledger#stable} has each member's own
  * @param stableSelector the selector of that version; the same as {@code selector} if there is none
- * @param details empty if an earlier release has executed the command
+ * @param details empty if an earlier release of Banyan executed the command
  */
 public record Intent(
         long number,
@@ -42,7 +42,7 @@ public record Intent(
      *
      * @param stable the stable versions before a deployment, or after a rollback
      * @param fingerprint of the desired version, as in {@link Assignment}
-     * @param scope the selector of the members that a rollback applies to; otherwise that of the intent
+     * @param scope the selector of the members that a rollback applies to; for other kinds, the intent's selector
      * @param immediate whether a rollback switches all members at once
      * @param attribution added by format 3
      */
@@ -74,7 +74,7 @@ public record Intent(
                 Optional.of(added));
     }
 
-    /** Records the client. An intent of an earlier release, which has no details, is returned unchanged. */
+    /** Records the remote client that sent the command. An intent of an earlier release, which has no details, is returned unchanged. */
     public Intent with(Attribution by) {
         return details.map(old -> with(
                         strategy, new Details(old.stable, old.fingerprint, old.scope, old.immediate, old.sharing, by)))

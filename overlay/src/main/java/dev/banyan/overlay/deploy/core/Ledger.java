@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 /**
  * The last generations of one deployment. The order of merging does not matter, and wall clocks play no part. Immutable.
  *
- * @param generations the current one first
+ * @param generations newest first, starting with the head
  */
 public record Ledger(List<Generation> generations) {
     public static final int GENERATIONS_MAX = 20;
@@ -74,7 +74,7 @@ public record Ledger(List<Generation> generations) {
                 : base;
     }
 
-    /** Reconstructs {@link Intent.Details#stable} from the history, for a command of an earlier release. */
+    /** Reconstructs {@link Intent.Details#stable} from the history, for a command of an earlier release of Banyan. */
     private StableVersions inferred(Intent intent) {
         boolean isRollback = intent.kind() == Intent.Kind.ROLLBACK;
         StableVersions before = generations.stream()
@@ -88,7 +88,7 @@ public record Ledger(List<Generation> generations) {
         if (!isRollback) {
             return before;
         }
-        // Such a rollback has switched all its targets, even those that the version was not deployed to.
+        // In those releases, a rollback switched all its targets, even members that never had the version.
         boolean isBackwards =
                 before.first(one -> one.content().equals(intent.desired())).isPresent();
         return before.first(one -> isBackwards
@@ -101,7 +101,8 @@ public record Ledger(List<Generation> generations) {
 
     /** Every assignment that the history shows to have been stable, in the order of their deployments, the newest first. */
     Stream<Assignment> everStable() {
-        // The stable versions of the head alone would put a withdrawn deployment behind earlier ones.
+        // The completed deployments come first, because the stable versions of the head omit withdrawn deployments,
+        // which would then be listed after older ones.
         Stream<Assignment> deployed = generations.stream()
                 .filter(one -> one.intent().kind() == Intent.Kind.DEPLOY && one.phase() == Progress.Phase.COMPLETE)
                 .map(one -> one.intent().assignment());
@@ -133,7 +134,7 @@ public record Ledger(List<Generation> generations) {
                 .orElse(Application.NONE);
     }
 
-    /** The paths that the next generation inherits. A rollout shares a path with its first wave, and unshares one only if it succeeds. */
+    /** The shared paths that the next generation inherits. Sharing takes effect with the first wave of a rollout, unsharing only with its success. */
     Sharing sharing() {
         Sharing sharing = Sharing.NONE;
         for (Generation one : generations) {
@@ -147,7 +148,7 @@ public record Ledger(List<Generation> generations) {
                 head().flatMap(Generation::lastStable).map(Content::shared).orElse(List.of()));
     }
 
-    /** The versions that members retain: the desired one and, for each selector, the stable one and as many earlier ones as the rollout asks for. */
+    /** The versions that members retain: the desired version and, for each selector, the stable version and {@code keepVersions} earlier ones. */
     public List<Content> retained() {
         return live().stream()
                 .flatMap(head -> {

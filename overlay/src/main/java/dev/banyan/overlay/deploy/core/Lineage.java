@@ -5,9 +5,9 @@ import java.util.stream.Stream;
 
 /**
  * A member's position in the history of a name. If an author is revoked or no longer listed, its generations vanish and an earlier one becomes the head. The
- * member must not return to that one.
+ * member must not go back to that earlier generation.
  *
- * @param generation the ID of the generation that the member has last activated or been removed by; empty if there is none
+ * @param generation the ID of the generation that the member last activated, or of the removal that it last obeyed; empty if there is none
  * @param earlier the IDs of the generations that preceded it
  */
 public record Lineage(String generation, List<String> earlier) {
@@ -18,7 +18,7 @@ public record Lineage(String generation, List<String> earlier) {
         earlier = List.copyOf(earlier);
     }
 
-    /** Whether the ledger has fallen back to an earlier generation. */
+    /** Whether the ledger has fallen back to a generation before the member's own. */
     boolean isAheadOf(Ledger ledger) {
         return ledger.find(generation).isEmpty()
                 && ledger.head().filter(head -> earlier.contains(head.id())).isPresent();

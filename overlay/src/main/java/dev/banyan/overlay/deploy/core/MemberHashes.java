@@ -8,7 +8,7 @@ import java.util.Collections;
 import java.util.List;
 
 /**
- * A compact set of member names, as 32-bit hashes. A name that is not in a full set is mistaken for a member with a probability of 1 in 4 million.
+ * A compact set of member names, as 32-bit hashes. At the maximum size, the false-positive rate is 1 in 4 million.
  *
  * @param hashes sorted
  */

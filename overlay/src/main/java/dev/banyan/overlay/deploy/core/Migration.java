@@ -3,14 +3,14 @@ package dev.banyan.overlay.deploy.core;
 import java.util.List;
 
 /**
- * The state of a rollout's migration: the hook {@code before-rollout}, which runs on one member before the first wave. The member is chosen with the
- * command, so that all drivers agree on it.
+ * The state of a rollout's migration: the hook {@code before-rollout}, which runs on one member before the first wave. That member is chosen
+ * when the operator's command is executed, so that all drivers agree on it.
  *
  * @param member empty while no target is known to have the hook
  * @param run incremented when an operator repeats the migration
  */
 public record Migration(State state, String member, int run) {
-    /** The state of a rollout that an earlier release drives. */
+    /** The state of a rollout that an earlier release of Banyan drives. */
     public static final Migration UNSUPPORTED = new Migration(State.UNSUPPORTED, "", 0);
 
     /** The names are part of the stored format. */
@@ -36,7 +36,10 @@ public record Migration(State state, String member, int run) {
         return new Migration(next, member, run);
     }
 
-    /** Chooses among the targets that have the hook. The member is kept if it responds or no other does, so that successive migrations do not overlap. */
+    /**
+     * Plans a run on a target that has the hook. To keep migrations from overlapping, the previous member is chosen again if it responds, or
+     * if it is offline and no other such target responds.
+     */
     Migration planned(Survey survey, Targets targets, int nextRun) {
         List<String> candidates = survey.where(report -> report.state().follows() && report.is(Report.Flag.MIGRATES));
         boolean isOffline =

@@ -6,13 +6,13 @@ import java.util.stream.Stream;
 
 /** Runs the migrations that are assigned to one member, each at most once. Part of {@link Follower}. */
 public final class Migrator {
-    /** Concurrent generations can take turns as the head, so more than the last run is stored. */
+    /** The number of runs to remember. One is not enough, because concurrent generations can alternate as the head. */
     private static final int RUNS_MAX = 4;
 
     /**
      * A run of the hook. The components are JSON fields on disk.
      *
-     * @param state {@code UNKNOWN} from before its start until it is {@code DONE} or {@code FAILED}
+     * @param state {@code UNKNOWN} from just before the hook starts until it is {@code DONE} or {@code FAILED}
      */
     public record Run(String id, Migration.State state, Follower.Result result) {}
 

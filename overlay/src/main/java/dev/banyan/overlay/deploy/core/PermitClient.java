@@ -10,16 +10,16 @@ import org.jspecify.annotations.Nullable;
 final class PermitClient {
     private static final long RETRY_NANOS_MAX = TimeUnit.MINUTES.toNanos(1);
 
-    private final Consumer<Permits.Request> root;
+    private final Consumer<Permits.Request> sendToRoot;
 
     /** Null while the member neither has nor wants a permit. */
     private Permits.@Nullable Request request;
 
-    private long nextNanos;
+    private long nextRequestNanos;
     private String blocker = "";
 
-    PermitClient(Consumer<Permits.Request> root) {
-        this.root = root;
+    PermitClient(Consumer<Permits.Request> sendToRoot) {
+        this.sendToRoot = sendToRoot;
     }
 
     /** Returns whether the member has the permit, and requests it if not. */
@@ -27,7 +27,7 @@ final class PermitClient {
         if (request == null || !request.queue().equals(wanted.queue())) {
             release();
             request = wanted;
-            nextNanos = nowNanos;
+            nextRequestNanos = nowNanos;
         }
         return request.use() == Permits.Use.ACTIVE;
     }
@@ -35,18 +35,18 @@ final class PermitClient {
     void replied(long nowNanos, Permits.Request answered, Permits.Reply reply) {
         if (answered.equals(request) && answered.use() == Permits.Use.WAITING) {
             blocker = reply.blocker();
-            nextNanos =
+            nextRequestNanos =
                     nowNanos + (reply.granted() ? Permits.RENEW_NANOS : Math.min(reply.retryNanos(), RETRY_NANOS_MAX));
             if (reply.granted()) {
-                use(Permits.Use.ACTIVE);
+                setUse(Permits.Use.ACTIVE);
             }
         }
     }
 
     /** Reports a failed activation, and keeps reporting it, so that other members do not activate the version. */
     void failed(long nowNanos) {
-        use(Permits.Use.FAILED);
-        nextNanos = nowNanos;
+        setUse(Permits.Use.FAILED);
+        nextRequestNanos = nowNanos;
     }
 
     boolean isFailed() {
@@ -54,29 +54,29 @@ final class PermitClient {
     }
 
     void release() {
-        use(Permits.Use.DONE);
-        Optional.ofNullable(request).ifPresent(root);
+        setUse(Permits.Use.DONE);
+        Optional.ofNullable(request).ifPresent(sendToRoot);
         request = null;
         blocker = "";
     }
 
-    private void use(Permits.Use use) {
+    private void setUse(Permits.Use use) {
         if (request != null) {
             request =
                     new Permits.Request(request.queue(), request.member(), use, request.limit(), request.maxFailures());
         }
     }
 
-    /** Sends the request if it is due, and returns when the next one is. */
+    /** Sends the request if it is due, and returns the time at which the next request is due. */
     long poll(long nowNanos) {
         if (request == null) {
             return TreeProtocol.NEVER;
         }
-        if (nowNanos >= nextNanos) {
-            nextNanos = nowNanos + Permits.RENEW_NANOS;
-            root.accept(request);
+        if (nowNanos >= nextRequestNanos) {
+            nextRequestNanos = nowNanos + Permits.RENEW_NANOS;
+            sendToRoot.accept(request);
         }
-        return nextNanos;
+        return nextRequestNanos;
     }
 
     String blocker() {

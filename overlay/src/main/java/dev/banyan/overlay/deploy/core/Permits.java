@@ -9,7 +9,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Limits how many members switch at once outside a wave: when they catch up, are repaired, or roll back. It runs at the root of the tree, so it needs
- * no driver. A permit decides only when a member switches, never to what, and so needs no signature.
+ * no driver. A permit decides only when a member switches, never to which version, and so needs no signature.
  *
  * <p>Permits are leases. A new root learns of the existing ones from their renewals. A pure state machine; one thread.
  */
@@ -21,12 +21,12 @@ public final class Permits {
     private static final long LEARN_NANOS = 3 * RENEW_NANOS;
     private static final long RETRY_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(250);
 
-    /** Waiting members together send about 100 requests per second. */
+    /** Scales the retry interval so that all waiting members together send about 100 requests per second. */
     private static final long RETRY_NANOS_PER_MEMBER = TimeUnit.MILLISECONDS.toNanos(10);
 
     private static final int QUEUES_MAX = 256;
 
-    /** Leases in all queues together. */
+    /** The limit on the leases of all queues together. */
     private static final int LEASES_MAX = 50_000;
 
     /** A member's use of a permit. The names are part of the wire format. */
@@ -41,8 +41,8 @@ public final class Permits {
      * Requests, renews or returns a permit.
      *
      * @param queue identifies the members that share the limit
-     * @param limit members that may be active at once
-     * @param maxFailures failed members beyond which nobody is admitted
+     * @param limit the number of members that may be active at once
+     * @param maxFailures no permit is granted while more members than this have failed
      */
     public record Request(String queue, String member, Use use, int limit, int maxFailures) {}
 
@@ -50,7 +50,7 @@ public final class Permits {
      * The response to a request.
      *
      * @param retryNanos the time until a member without a permit asks again
-     * @param blocker a failed member that stops the others; empty if there is none
+     * @param blocker a failed member because of which no permits are granted; empty if there is none
      */
     public record Reply(boolean granted, long retryNanos, String blocker) {}
 

@@ -3,8 +3,8 @@ package dev.banyan.overlay.deploy.core;
 import java.util.Optional;
 
 /**
- * The state of an unfinished rollout as the sender of a survey knows it. Each member compares it with its own ledger, so that a node notices that
- * its records are stale before it acts on them.
+ * The state of an unfinished rollout as the sender of a survey knows it. Each member compares this position with its own ledger and
+ * reports the result, so that the sender can detect that its records are stale before acting on them.
  */
 public record Position(long number, String id, Progress.Turn turn) {
     /** Returns empty if the generation needs no driver. */

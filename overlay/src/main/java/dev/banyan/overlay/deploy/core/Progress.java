@@ -24,7 +24,7 @@ public record Progress(
                     (Progress progress) -> progress.phase == Phase.ABORTED)
             .thenComparing(Progress::turn, Turn.DRIVERS)
             .thenComparingLong(progress -> progress.turn.step())
-            // An earlier release rewrites a progress without the fields that it does not know.
+            // An earlier release of Banyan drops unknown fields, so prefer the more complete copy.
             .thenComparing(progress -> progress.migration.state() != Migration.State.UNSUPPORTED)
             .thenComparingInt(progress -> progress.targets.missed().size());
 
@@ -33,17 +33,20 @@ public record Progress(
      *
      * @param epoch raised by each command of an operator, and by each takeover
      * @param driver the node that executed that command or took over
-     * @param step raised by each update of the driver
+     * @param step raised by each update that the driver records
      */
     public record Turn(int epoch, String driver, long step) {
         /** A later driver fences an earlier one. */
         static final Comparator<Turn> DRIVERS =
                 Comparator.comparingInt(Turn::epoch).thenComparing(Turn::driver);
 
-        /** A command starts the next block of this many epochs, and a takeover only the next epoch, so that it cannot undo a concurrent pause. */
+        /**
+         * A command advances the epoch to the next block of this size, but a takeover only by one, so a takeover cannot override a concurrent
+         * pause.
+         */
         private static final int EPOCHS_PER_COMMAND = 64;
 
-        /** Whether the driver has taken over without a command. The commands of 0.2.0 and earlier look the same. */
+        /** Whether the driver has taken over without a command. Also true after a command of 0.2.0 or earlier. */
         public boolean isTakeover() {
             return epoch % EPOCHS_PER_COMMAND != 1;
         }
@@ -128,7 +131,7 @@ public record Progress(
                 migration);
     }
 
-    /** Drops the open wave, the targets and all but one failure, which only the head needs. */
+    /** Drops the details that only the head needs: the open wave, the targets, and all failures but the first. */
     Progress archived() {
         return new Progress(
                 turn,

@@ -5,7 +5,7 @@ import java.util.Comparator;
 import java.util.HexFormat;
 
 /**
- * One tag of one push. It never changes; pushing the tag again adds another.
+ * One tag of one push. It never changes; pushing the tag again adds another entry.
  *
  * @param digest of the manifest or index, as {@code sha256:HEX}
  * @param content the OCI layout that holds only this image
@@ -25,11 +25,11 @@ public record PushedImage(
      * The command that has pushed some tags.
      *
      * @param id random
-     * @param millis the author's wall clock, raised above that of every push that the author knew
+     * @param millis the author's wall clock, raised if necessary above the time of every push that the author knew
      */
     public record Push(long id, String author, long millis, String selector) {}
 
-    /** Identifies this entry in another author's removal. */
+    /** The ID by which another author's record refers to this entry when removing it. */
     public long id() {
         return HexFormat.fromHexDigitsToLong(Sha256.hex(push.id() + " " + name()), 0, 2 * Long.BYTES);
     }
@@ -39,7 +39,7 @@ public record PushedImage(
         return new PushedImage(push, repository, tag, digest, content, pinned, ImageCatalog.KEEP_ALL);
     }
 
-    /** Returns a copy without its tag, for another push with the same time. */
+    /** Returns a copy that has a generated tag instead of its own, and belongs to a new push with the same timestamp. */
     PushedImage untagged(long pushId, String author) {
         Push next = new Push(pushId, author, push.millis(), selector());
         return new PushedImage(next, repository, AuxiliaryImages.untaggedTag(digest), digest, content, false, keep);
@@ -58,7 +58,7 @@ public record PushedImage(
         return tag.equals(other.tag) && repository.equals(other.repository) && ORDER.compare(this, other) < 0;
     }
 
-    /** Whether this overrides the other image with the same selector, and therefore on all of its members. */
+    /** Whether this overrides the other image and has the same selector, so that no member uses the other image for the tag. */
     boolean replaces(PushedImage other) {
         return overrides(other) && selector().equals(other.selector());
     }

@@ -5,11 +5,11 @@ import java.util.Set;
 /**
  * Decides from the number of targets that a node reaches whether it may drive a rollout or take it over.
  *
- * @param responding the targets that respond and follow the node
+ * @param responding the number of targets that respond and follow the node
  * @param refusing the recorded targets that respond, but do not follow the node
  * @param known all targets, including the refusing ones
  * @param recorded the targets that the record names, which are the only ones that a node in another partition is sure to count
- * @param recordedSilent those among them that do not respond
+ * @param recordedSilent the recorded targets that do not respond
  */
 record Quorum(Strategy.Gate gate, int responding, int refusing, int known, int recorded, int recordedSilent) {
     static Quorum of(Generation head, Survey survey) {
@@ -56,6 +56,7 @@ record Quorum(Strategy.Gate gate, int responding, int refusing, int known, int r
         return new Quorum(gate, known - responding, 0, known, recorded, recorded - recordedSilent);
     }
 
+    /** The quorum if this many of the responding targets were silent. */
     Quorum without(int targets) {
         return new Quorum(
                 gate, responding - targets, refusing, known, recorded, Math.min(recorded, recordedSilent + targets));

@@ -3,14 +3,15 @@ package dev.banyan.overlay.deploy.core;
 import java.time.Duration;
 
 /**
- * Tracks whether a node may have missed a push. Its records may be stale after it starts, pauses, becomes a root or fails to reach its root. That ends
- * when other members confirm them, and is disregarded after {@link #GRACE}. A pure state machine; not thread-safe.
+ * Tracks whether a node may have missed a push. Its records may be stale after it starts, pauses, becomes a root or fails to reach its
+ * root. They count as current again when other members confirm them; after {@link #GRACE}, the node relies on them even without
+ * confirmation. A pure state machine; not thread-safe.
  */
 public final class RecordStaleness {
     /** The time in which a node normally finds its group again. A node that is alone for longer serves the tags that it knows. */
     public static final Duration GRACE = Duration.ofSeconds(30);
 
-    /** A push waits this long for a silent member, so a shorter pause cannot hide one. */
+    /** A push waits this long for a silent member, so a node cannot miss a push during a shorter pause. */
     private static final Duration PAUSE_MIN = Duration.ofSeconds(2);
 
     private boolean mayBeStale = true;
@@ -29,7 +30,7 @@ public final class RecordStaleness {
      * Records the node's clocks, and returns whether it has paused or become a root since the last call.
      *
      * @param nowNanos monotonic time without pauses
-     * @param totalPausedNanos the sum of all pauses, from any origin
+     * @param totalPausedNanos the cumulative length of the process's pauses; only differences matter
      * @param lastRootNanos when the node last became a root
      */
     public boolean observe(long nowNanos, long totalPausedNanos, long lastRootNanos) {

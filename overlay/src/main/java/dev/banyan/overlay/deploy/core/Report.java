@@ -75,7 +75,7 @@ public record Report(State state, String token, String version, String detail, L
         OVERLAP,
         /** Always set: without it, a deployer of 0.3.0 refuses deployments with hooks or images. */
         APPLICATIONS,
-        /** The member runs the hooks that the versions of this name bring. */
+        /** The member runs the hooks that the versions of this deployment define. */
         APPLICATION_HOOKS,
         /** The member has the hook for migrations. */
         MIGRATES,
@@ -116,7 +116,7 @@ public record Report(State state, String token, String version, String detail, L
         return new Report(other, token, version, cause, lines, flags);
     }
 
-    /** Adds the flags that follow from the hooks of a version. */
+    /** Adds the flags that the member has when it runs the hooks of this application. */
     Report running(Application application) {
         boolean isChecked =
                 application.defines(Follower.Program.HOOK) || application.defines(Follower.Program.HEALTH_CHECK);
@@ -128,11 +128,13 @@ public record Report(State state, String token, String version, String detail, L
 
     /** Returns this report in the state {@code BEHIND} if it refers to another token. */
     Report relativeTo(String expected) {
-        // A member that is no target has a token if a rollback that it does not know yet could apply to it.
+        // A member that is not a target still reports a token if a rollback that it has not yet received could apply to
+        // it.
         if ((!state.follows() && token.isEmpty()) || token.equals(expected)) {
             return this;
         }
-        // A stall in another generation would fail the member before it has received this one.
+        // Drop a stall that belongs to another generation. It would fail the member before it has even received the
+        // expected generation.
         Set<Flag> lasting = new TreeSet<>(flags);
         lasting.remove(Flag.STALLED);
         return new Report(State.BEHIND, token, version, "", List.of(), lasting);

@@ -20,8 +20,8 @@ public final class RequestQueue {
     private final Map<String, Lease> leases = new LinkedHashMap<>();
 
     /**
-     * Adds a request or renews its lease. The first one is executing from now on, unless a rollout is running; it then needs no lease, and must be
-     * removed when it ends.
+     * Adds a request or renews its lease. If the request is first in the queue and no rollout is running, it is marked as executing. An executing
+     * request never expires, so the caller must {@link #remove} it when it ends.
      *
      * @return the number of requests before it
      * @throws CommandRefusedException if the queue is full

@@ -4,11 +4,11 @@ import java.util.OptionalInt;
 import java.util.function.Predicate;
 
 /**
- * The rules of expiry that one push applies instead of the recorded ones. Later pushes do not inherit {@code keep}, because they would not know the
- * pins.
+ * The expiry rules that one push applies instead of the recorded rules. Later pushes do not inherit {@code keep}, because {@code pins} is not
+ * recorded and they would therefore let the exempt tags expire.
  *
- * @param keep the number of images to keep; empty for the recorded one
- * @param pins whether a tag is exempt, also if it was not pinned when it was pushed
+ * @param keep the number of images to keep; empty for the recorded number
+ * @param pins whether a tag is exempt from expiry, even if it was not pinned when it was pushed
  */
 public record Retention(OptionalInt keep, Predicate<String> pins) {
     /** Leaves the recorded rules in force. */

@@ -18,7 +18,7 @@ public record Rollback(String name, Ledger ledger, Generation head, Survey surve
      * The options of a rollback.
      *
      * @param version the beginning of a version ID; empty for each member's previous version
-     * @param scope the selector of an earlier deployment; empty for that of the current one
+     * @param scope the selector of an earlier deployment; empty for the selector of the current deployment
      * @param immediate whether all members switch at once
      */
     public record Request(Optional<String> version, Optional<String> scope, boolean immediate) {
@@ -30,8 +30,8 @@ public record Rollback(String name, Ledger ledger, Generation head, Survey surve
      * The decision.
      *
      * @param stable the stable versions afterwards
-     * @param target the primary one among them, whose selector applies afterwards
-     * @param continues whether the head already has this effect
+     * @param target the stable version that becomes the rollback's desired version, and whose selector applies afterwards
+     * @param continues whether the head is already this rollback or abort, so that the command only continues it
      */
     record Plan(StableVersions stable, String scope, Assignment target, boolean continues) {
         /** The version to which a further rollback returns. */
@@ -85,21 +85,22 @@ public record Rollback(String name, Ledger ledger, Generation head, Survey surve
                 next, members, primary(next, members, one -> true).orElseThrow(() -> noEarlierVersion(members)), false);
     }
 
-    /** Whether the head, which reverts, has not had its effect everywhere. Repeating the command must then not go further back. */
+    /** Whether some member may not have completed the rollback or abort in the head. If so, repeating the command must not go further back. */
     private boolean isUnfinished() {
         Collection<Report> reports = survey.targets().values();
         int known = head.progress().targets().updated(survey).known();
         return reports.isEmpty()
                 || !head.intent().strategy().gate().isReachable(reports.size(), known)
                 || reports.stream()
-                        // A member that knows the head and does not follow it is only within the scope of the survey.
+                        // Ignore members that know the head but do not follow it: they are surveyed, but have nothing
+                        // to revert.
                         .filter(report -> report.state() != Report.State.BEHIND
                                 || !report.token().equals(head.token()))
                         .anyMatch(report -> report.is(Report.Flag.STRANDED)
                                 || !(report.state().hasPassed() || report.state() == Report.State.UNCHANGED));
     }
 
-    /** Fails at the limit of exceptions, beyond which a version would be withdrawn from all its members. */
+    /** Fails if {@link Assignment#except} is full, because one more partial rollback would withdraw the version from all its members. */
     private void requireRecordable(StableVersions stable, String scope) {
         stable.first(one -> request.scope().isPresent() && survey.concerns(one, scope))
                 .filter(one ->
@@ -113,7 +114,8 @@ public record Rollback(String name, Ledger ledger, Generation head, Survey surve
 
     private Optional<Assignment> primary(StableVersions stable, String scope, Predicate<Assignment> eligible) {
         Optional<Assignment> newest = stable.first(one -> eligible.test(one) && survey.concerns(one, scope));
-        // The selector must go on matching the members that the newest one does not apply to.
+        // Prefer a version that applies to all targets in the scope, because its selector must continue to match all of
+        // them.
         return newest.filter(one -> survey.targets().keySet().stream()
                         .allMatch(member -> !survey.matches().test(member, scope)
                                 || one.appliesTo(selector -> survey.matches().test(member, selector))))

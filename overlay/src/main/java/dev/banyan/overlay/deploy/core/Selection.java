@@ -6,9 +6,9 @@ import java.util.SortedMap;
 import java.util.stream.Stream;
 
 /**
- * Compares the selector of a new deployment with the current one, and with those of the other environments.
+ * Compares the selector of a new deployment with the current selector, and with the selectors of the other environments.
  *
- * @param survey taken with that selector
+ * @param survey taken with the new selector
  */
 public record Selection(String name, Ledger ledger, Survey survey, String selector) {
     /**
@@ -17,7 +17,8 @@ public record Selection(String name, Ledger ledger, Survey survey, String select
      * @param others the ledgers of the name's other environments
      */
     public void requireNoOverlap(SortedMap<String, Ledger> others) {
-        // Members that labels have brought into two environments only count as refusing.
+        // With an unchanged selector, an overlap can only come from changed labels. Such members count as refusing, and
+        // do not fail this check.
         if (ledger.live()
                 .filter(head -> Selectors.same(head.selector(), selector))
                 .isPresent()) {

@@ -12,7 +12,7 @@ public final class Selectors {
         return selector.isEmpty() ? List.of() : List.of(selector.split(",", -1));
     }
 
-    /** Whether every condition of the second selector follows from one of the first, so that the first matches no other members. */
+    /** Whether every member that matches {@code narrow} must match {@code wide}, because its conditions entail those of {@code wide}. */
     public static boolean implies(String narrow, String wide) {
         return conditions(wide).stream()
                 .allMatch(needed -> conditions(narrow).stream().anyMatch(given -> entails(given, needed)));
@@ -35,7 +35,7 @@ public final class Selectors {
         return implies(one, other) || implies(other, one);
     }
 
-    /** Whether they match the same members. */
+    /** Whether both selectors match the same members. */
     public static boolean same(String one, String other) {
         return implies(one, other) && implies(other, one);
     }

@@ -40,7 +40,7 @@ public record Sharing(List<String> shared, List<String> unshared) {
                         .toList());
     }
 
-    /** Whether a path is another one, or lies below it. */
+    /** Whether {@code path} equals {@code outer} or lies below it. */
     public static boolean contains(String outer, String path) {
         return asDirectory(path).startsWith(asDirectory(outer));
     }

@@ -19,7 +19,7 @@ public record StableVersions(List<Assignment> assignments) {
 
     public static final int SIZE_MAX = 32;
 
-    /** The part of a record that hooks and images may take. The two newest versions of each selector are kept regardless. */
+    /** The space in a record for hooks and images. The two newest versions of each selector are kept regardless. */
     private static final int APPLICATION_BYTES_MAX = 4096;
 
     public StableVersions {
@@ -35,7 +35,7 @@ public record StableVersions(List<Assignment> assignments) {
         return assignments.stream().filter(condition).findFirst();
     }
 
-    /** Adds a deployment. At the limit, the selector with the most versions loses its oldest, so that frequent deployments do not displace rare ones. */
+    /** Adds a deployment. At the limit, the selector with the most versions loses its oldest version, so that a busy selector cannot displace the others. */
     StableVersions with(Assignment deployed) {
         List<Assignment> next = new ArrayList<>(assignments);
         if (next.isEmpty() || !next.get(0).equals(deployed)) {
@@ -58,12 +58,12 @@ public record StableVersions(List<Assignment> assignments) {
                 all.stream().map(one -> one.content().application()).toList());
     }
 
-    /** Withdraws a deployment from the members of a scope, together with the preceding ones that have the same bytes. */
+    /** Withdraws a deployment from the members of a scope, together with the directly preceding deployments of the same content. */
     StableVersions without(Assignment undone, String scope) {
         return withdraw(scope, undone::hasSameBytes, indexOf(one -> one.covers(scope) && !one.hasSameBytes(undone)));
     }
 
-    /** Makes a version the stable one of the members of a scope that it was deployed to, and withdraws the later ones from them. */
+    /** Makes a version stable for the members in {@code scope} to which it was deployed, and withdraws all later versions from those members. */
     StableVersions returnedTo(Assignment target, String scope) {
         String members = Selectors.both(target.selector(), scope);
         int index = indexOf(one -> one.content().equals(target.content()) && one.covers(members));
@@ -90,7 +90,7 @@ public record StableVersions(List<Assignment> assignments) {
         Map<String, List<Assignment>> bySelector = new TreeMap<>();
         for (Assignment one : assignments) {
             List<Assignment> kept = bySelector.computeIfAbsent(one.selector(), selector -> new ArrayList<>());
-            // A version with exceptions does not count, because the excepted members need the next one.
+            // A version with exceptions does not count, because the excepted members need the next older version.
             List<Assignment> whole =
                     kept.stream().filter(other -> other.except().isEmpty()).toList();
             if (whole.size() < count && whole.stream().noneMatch(one::hasSameBytes)) {

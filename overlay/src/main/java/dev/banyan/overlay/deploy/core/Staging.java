@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Tracks the condition of the versions that a member needs, and tells its {@link Downloads} which it lacks. Part of {@link Follower}. */
+/** Tracks the condition of the versions that a member needs, and tells its {@link Downloads} which of them are missing. Part of {@link Follower}. */
 final class Staging {
     private static final class Copy {
         /** Null until the first inspection has ended. */
@@ -15,7 +15,7 @@ final class Staging {
         Inspection inspection;
 
         /** The number of the inspection that is running; 0 if there is none. */
-        long inspecting;
+        long runningInspection;
 
         boolean verifying;
     }
@@ -36,7 +36,7 @@ final class Staging {
         downloads.want(nowNanos, List.of(), content -> SupplyPlan.Need.NONE);
     }
 
-    /** Starts the inspections and requests that are due, and returns when the next request is. */
+    /** Starts the inspections and requests that are due, and returns the time at which the next request is due. */
     long reconcile(long nowNanos, Goal goal, Optional<Installed> installed) {
         if (!token.equals(goal.token())) {
             token = goal.token();
@@ -51,7 +51,7 @@ final class Staging {
             if (downloads.isReceiving(content)) {
                 continue;
             }
-            if (copy.inspection == null && copy.inspecting == 0) {
+            if (copy.inspection == null && copy.runningInspection == 0) {
                 inspect(
                         content,
                         copy,
@@ -89,9 +89,9 @@ final class Staging {
     }
 
     private void inspect(Content content, Copy copy, boolean verify) {
-        copy.inspecting = ++inspections;
+        copy.runningInspection = ++inspections;
         copy.verifying = verify;
-        actions.inspect(copy.inspecting, content, verify);
+        actions.inspect(copy.runningInspection, content, verify);
     }
 
     /** Inspects the copies again. Their last known condition applies meanwhile. */
@@ -99,7 +99,7 @@ final class Staging {
         copies.forEach((content, copy) -> {
             if (copy.inspection != null
                     && !downloads.isReceiving(content)
-                    && (copy.inspecting == 0 || (verify && !copy.verifying))) {
+                    && (copy.runningInspection == 0 || (verify && !copy.verifying))) {
                 inspect(content, copy, verify);
             }
         });
@@ -107,9 +107,9 @@ final class Staging {
 
     void inspected(long number, Inspection result) {
         for (Copy copy : copies.values()) {
-            if (copy.inspecting == number) {
+            if (copy.runningInspection == number) {
                 copy.inspection = result;
-                copy.inspecting = 0;
+                copy.runningInspection = 0;
                 copy.verifying = false;
             }
         }

@@ -7,7 +7,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides when a deployer continues an unfinished rollout that it does not drive: its own after a restart, or that of a driver that has stopped.
+ * Decides when a deployer continues an unfinished rollout that it is not driving: after its own restart, or after the driver has stopped.
  *
  * <p>A pure state machine: one thread, time and a survey in, the generation to drive out.
  */
@@ -15,13 +15,13 @@ public final class Standby {
     /** A rollout is taken over after it has had no driver for this long. Most restarts and repairs of the tree are shorter. */
     public static final Duration TAKEOVER_DELAY = Duration.ofSeconds(15);
 
-    /** The pause between surveys, and the head start of each deployer over the next one by name. */
+    /** The pause between surveys, and the head start of each deployer over the next in alphabetical order. */
     public static final Duration INTERVAL = Duration.ofSeconds(3);
 
     /** Bounds the delay that head starts add. Deployers that take over at the same time are safe, because one fences the others. */
     private static final int RANK_MAX = 5;
 
-    /** The surveys before a takeover, so that a stall of this node is not mistaken for the driver's absence. */
+    /** The minimum number of surveys before a takeover, so that a stall of this node is not mistaken for the driver's absence. */
     private static final int SURVEYS_MIN = 3;
 
     private enum Step {
@@ -30,7 +30,7 @@ public final class Standby {
         ROLL_BACK
     }
 
-    /** A step that all surveys since a time have allowed. */
+    /** A step that every survey since {@code sinceNanos} has allowed. */
     private record Due(Step step, Optional<Position> position, long sinceNanos, int surveys) {}
 
     private final String self;
@@ -39,7 +39,7 @@ public final class Standby {
     private @Nullable Due due;
 
     /**
-     * @param deployers the names in {@code banyan.deploy.from}, in any case
+     * @param deployers the names in {@code banyan.deploy.from}, in upper or lower case
      * @param hasFailed whether this node has just been unable to record a step, so that the other deployers go first
      */
     public Standby(String self, Set<String> deployers, boolean hasFailed) {
@@ -52,11 +52,11 @@ public final class Standby {
      * Returns the generation to record and drive, which is the head itself if this node resumes its own rollout; empty if it has to wait.
      *
      * @param head in a watched phase
-     * @param raw taken with this node as the author, and the head's {@link Position}; it need only cover the driver if that one is driving
+     * @param raw taken with this node as the author, and the head's {@link Position}; if the driver is still driving, its report alone suffices
      */
     public Optional<Generation> step(long nowNanos, Generation head, Survey raw) {
         Survey survey = raw.relativeTo(head);
-        Step step = allowed(head, survey);
+        Step step = allowedStep(head, survey);
         if (step == Step.WAIT) {
             due = null;
             return Optional.empty();
@@ -67,7 +67,7 @@ public final class Standby {
                 : new Due(step, position, nowNanos, 1);
         due = now;
         if (resumes(head)) {
-            // In the same epoch, so that a successor that this node does not know yet stays in charge.
+            // Keep the epoch, so that a successor of which this node has not yet learned stays in charge.
             return Optional.of(head);
         }
         if (now.surveys() < SURVEYS_MIN
@@ -92,7 +92,7 @@ public final class Standby {
         return !hasFailed && head.progress().turn().driver().equals(self);
     }
 
-    private Step allowed(Generation head, Survey survey) {
+    private Step allowedStep(Generation head, Survey survey) {
         Strategy.Gate gate = head.intent().strategy().gate();
         Quorum quorum = Quorum.of(head, survey);
         if (survey.is(head.progress().turn().driver(), Report.Flag.DRIVES)

@@ -11,12 +11,12 @@ import java.util.function.ToIntFunction;
 /**
  * The options of a rollout.
  *
- * @param canary members that must be healthy before any other is activated
+ * @param canary the number of members that must be healthy before any other is activated
  * @param batch maximum size of a wave, in members or percent; 0 for no limit
  * @param interval pause between waves
  * @param manual whether the rollout waits for a promotion after the canaries
  * @param bySite whether each wave stays within one site
- * @param keepVersions previous versions that members retain besides the desired and the stable one
+ * @param keepVersions the number of previous versions that members retain besides the desired and the stable one
  * @param extensions the options that format 1 of the ledger lacks, by name; those with the value 0 are omitted
  */
 public record Strategy(
@@ -93,8 +93,8 @@ public record Strategy(
      * The conditions under which a rollout continues.
      *
      * @param minHealthy how long a health check must pass without interruption
-     * @param healthTimeout time after the hook within which that period must begin
-     * @param maxFailures members that may fail without stopping the rollout
+     * @param healthTimeout time after the hook within which the {@code minHealthy} period must begin
+     * @param maxFailures the number of members that may fail without stopping the rollout
      * @param rollsBack whether a rollout that stops is rolled back, rather than paused
      * @param minReachable share of the known targets that must respond, in percent
      */
@@ -106,7 +106,7 @@ public record Strategy(
         }
     }
 
-    /** The maximum size of a wave among that many targets; 0 for no limit. A percentage is rounded down, but not below one member. */
+    /** The maximum size of a wave for the given number of targets; 0 for no limit. A percentage is rounded down, but not below one member. */
     public int waveSize(int targets) {
         return percent ? (int) Math.max(1, (long) targets * batch / 100) : batch;
     }

@@ -17,7 +17,7 @@ public final class SupplyPlan {
     /** A member's need for a version. The names are part of the wire format. */
     public enum Need {
         NONE,
-        /** The member has not yet received the record, or is still looking at its disk. */
+        /** The member has not yet received the record, or is still inspecting its disk. */
         UNDECIDED,
         LACKING,
         RECEIVING
@@ -43,8 +43,7 @@ public final class SupplyPlan {
     private SupplyPlan() {}
 
     /**
-     * Returns the recipients by holder. A member is left out while it is better served by a transfer in progress, and repeats its
-     * request.
+     * Returns the recipients by holder. A member is omitted if it should wait for a transfer in progress to end; it will repeat its request.
      *
      * @param sites by member
      * @param rotation varies the choice among equal holders
@@ -52,7 +51,7 @@ public final class SupplyPlan {
     public static SortedMap<String, List<String>> of(
             SortedMap<String, Holding> members, Map<String, String> sites, int rotation) {
         List<String> holders = new ArrayList<>();
-        Set<String> supplied = new TreeSet<>();
+        Set<String> receivingSites = new TreeSet<>();
         SortedMap<String, List<String>> lacking = new TreeMap<>();
         members.forEach((member, holding) -> {
             String site = sites.getOrDefault(member, "");
@@ -60,7 +59,7 @@ public final class SupplyPlan {
                 holders.add(member);
             }
             if (holding.demand().need() == Need.RECEIVING) {
-                supplied.add(site);
+                receivingSites.add(site);
             }
             if (holding.demand().need() == Need.LACKING) {
                 lacking.computeIfAbsent(site, key -> new ArrayList<>()).add(member);
@@ -77,7 +76,7 @@ public final class SupplyPlan {
                     .filter(holder ->
                             !Objects.requireNonNull(members.get(holder)).sending())
                     // A transfer into the site will produce a holder there.
-                    .filter(holder -> isLocal.test(holder) || !supplied.contains(site))
+                    .filter(holder -> isLocal.test(holder) || !receivingSites.contains(site))
                     .min(Comparator.comparing((String holder) -> failed.contains(holder))
                             .thenComparing(holder -> !isLocal.test(holder)))
                     .ifPresent(holder -> plan.computeIfAbsent(holder, key -> new ArrayList<>())

@@ -31,7 +31,7 @@ public record Survey(
                 .running(head.intent().desired());
     }
 
-    /** The survey with the flags that the members have with the hooks of a version. */
+    /** Adds to each report the flags that the member would have if it ran the hooks of this version. */
     public Survey running(Content version) {
         SortedMap<String, Report> all = new TreeMap<>(reports);
         all.replaceAll((member, report) -> report.running(version.application()));
@@ -93,7 +93,7 @@ public record Survey(
                 > targets.size();
     }
 
-    /** Whether an assignment applies to a member within a scope. */
+    /** Whether an assignment applies to any member that matches the selector {@code scope}. */
     boolean concerns(Assignment assignment, String scope) {
         return assignment.covers(scope)
                 || selected()

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Decides when a member switches to the version of its {@link Goal}, and records the outcome. Part of {@link Follower}. */
 final class Switcher {
-    /** The retries of a failed activation after the rollout, with exponential backoff. */
+    /** The number of times that a failed activation is retried after the rollout, with exponential backoff. */
     private static final int RETRIES_MAX = 5;
 
     private static final long FIRST_RETRY_NANOS = TimeUnit.MINUTES.toNanos(1);
@@ -21,7 +21,7 @@ final class Switcher {
     /**
      * The collaborators.
      *
-     * @param save stores an activation before it returns
+     * @param save stores an activation on disk, synchronously
      * @param history finds a generation of the followed ledger by its ID
      */
     record Wiring(
@@ -41,20 +41,20 @@ final class Switcher {
     private Optional<Installed> installed;
     private @Nullable Activation activation;
 
-    /** The activation under the current token that has failed before its switch. */
+    /** The activation that was not switched to because its drain failed. Cleared when the token changes. */
     private Optional<Installed> refused = Optional.empty();
 
-    /** The last version whose hook has drained the member, until an activation succeeds. */
+    /** The last version whose hook drained the member. Cleared when an activation succeeds. */
     private Optional<Content> drainedBy;
 
     /** The last goal; null before the first. */
     private @Nullable Goal goal;
 
-    /** Whether the service did not work when the current activation began, so that a failed drain must not keep a fix from it. */
+    /** Whether the service was already broken when the current activation began. A failed drain then does not prevent the switch. */
     private boolean wasBroken;
 
     private int retries;
-    private long retryNanos;
+    private long nextRetryNanos;
 
     Switcher(long nowNanos, Wiring wiring, Optional<Installed> stored) {
         this.wiring = wiring;
@@ -65,7 +65,7 @@ final class Switcher {
                 .filter(version -> wiring.programs().has(Follower.Program.BEFORE_SWITCH, version));
         this.health = new HealthMonitor(wiring.programs(), wiring.actions(), () -> installed);
         this.permit = new PermitClient(wiring.actions()::permit);
-        this.retryNanos = nowNanos + FIRST_RETRY_NANOS;
+        this.nextRetryNanos = nowNanos + FIRST_RETRY_NANOS;
     }
 
     Optional<Installed> installed() {
@@ -93,10 +93,10 @@ final class Switcher {
         return activation != null
                 && to.isRollout()
                 && !to.admitted()
-                && !isAmong(activation.target.content(), to.target(), to.stable());
+                && !isEitherOf(activation.target.content(), to.target(), to.stable());
     }
 
-    private static boolean isAmong(Content content, Optional<Content> one, Optional<Content> other) {
+    private static boolean isEitherOf(Content content, Optional<Content> one, Optional<Content> other) {
         return one.equals(Optional.of(content)) || other.equals(Optional.of(content));
     }
 
@@ -180,16 +180,16 @@ final class Switcher {
     }
 
     private void failed(long nowNanos) {
-        retryNanos = nowNanos + Backoff.doubled(FIRST_RETRY_NANOS, retries);
+        nextRetryNanos = nowNanos + Backoff.doubled(FIRST_RETRY_NANOS, retries);
         permit.failed(nowNanos);
     }
 
-    /** Takes the steps that are due, and returns when the next one is. */
+    /** Takes the steps that are due, and returns the time at which the next step is due. */
     long reconcile(long nowNanos, Goal to) {
         if (goal == null || !goal.token().equals(to.token())) {
             retries = 0;
             refused = Optional.empty();
-            health.expire();
+            health.makeCheckDue();
             if (permit.isFailed()) {
                 permit.release();
             }
@@ -205,7 +205,7 @@ final class Switcher {
         long wakeNanos = activation == null ? advance(nowNanos, to) : TreeProtocol.NEVER;
         Intent intent = to.head().intent();
         if (activation != null) {
-            // A hook delays nothing on a member that has no version to return to.
+            // Cancelling the hook early gains nothing if the member has no version to return to.
             boolean isUrgent = to.head().isImmediate() && to.run().isPresent();
             wakeNanos = activation.poll(nowNanos, isWithdrawn(activation, to), isUrgent);
         } else if (hasOutcome(Installed.Outcome.HEALTHY)) {
@@ -221,7 +221,7 @@ final class Switcher {
     }
 
     /**
-     * Without a goal, completes the last activation, also after a restart, so that the member does not stay drained.
+     * Replaces {@link #reconcile} when there is no goal. Completes the last activation, even after a restart, so that the member does not stay drained.
      *
      * @param head of the ledger that the member has last followed
      */
@@ -242,14 +242,14 @@ final class Switcher {
         return activation == null ? TreeProtocol.NEVER : activation.poll(nowNanos, isDeleted, false);
     }
 
-    /** Whether the member is to leave the version that it is activating, and can. */
+    /** Whether the member is to leave the version that it is activating, and has staged the replacement if there is one. */
     private boolean isWithdrawn(Activation running, Goal to) {
         return refused.isEmpty()
-                && !isAmong(running.target.content(), to.run(), to.stable())
+                && !isEitherOf(running.target.content(), to.run(), to.stable())
                 && to.run().map(run -> staging.has(to, run, installed)).orElse(to.reverts());
     }
 
-    /** Switches after the drain, or gives up an activation between its hooks. */
+    /** Switches once the drain has ended, or abandons an unwanted activation while none of its hooks is running. */
     private void proceed(long nowNanos, Activation running, Optional<Content> wanted, boolean isReplaced) {
         if (running.step() == Activation.Step.CHECKING && isReplaced) {
             activation = null;
@@ -271,7 +271,7 @@ final class Switcher {
 
     private long advance(long nowNanos, Goal to) {
         Content run = to.run().orElse(null);
-        refused = refused.filter(known -> isAmong(known.content(), to.run(), to.target()));
+        refused = refused.filter(known -> isEitherOf(known.content(), to.run(), to.target()));
         Installed last = refused.filter(known -> known.content().equals(run))
                 .or(() -> installed.filter(known -> known.content().equals(run)))
                 .orElse(null);
@@ -282,9 +282,9 @@ final class Switcher {
         }
         boolean mayRetry =
                 last != null && last.outcome() == Installed.Outcome.FAILED && !to.isRollout() && retries < RETRIES_MAX;
-        boolean isRetry = mayRetry && nowNanos >= retryNanos;
+        boolean isRetry = mayRetry && nowNanos >= nextRetryNanos;
         boolean isStaged = run != null && staging.has(to, run, installed);
-        if (run != null && isStaged && (last == null || isRetry || isOutdated(to, last))) {
+        if (run != null && isStaged && (last == null || isRetry || needsReactivation(to, last))) {
             if (mayStart(nowNanos, to, isRetry)) {
                 retries += isRetry ? 1 : 0;
                 start(nowNanos, to, run);
@@ -304,7 +304,7 @@ final class Switcher {
                 && !(to.isRollout() && isDown())) {
             save(last.confirmed(to));
         }
-        return mayRetry && !isRetry ? retryNanos : TreeProtocol.NEVER;
+        return mayRetry && !isRetry ? nextRetryNanos : TreeProtocol.NEVER;
     }
 
     /** Whether the member has been drained, and cannot switch now. */
@@ -314,8 +314,8 @@ final class Switcher {
                 && !staging.has(to, run, installed);
     }
 
-    /** Whether the right version has to be activated again, because it failed, was replaced or is unhealthy. Only a command causes that. */
-    private boolean isOutdated(Goal to, Installed last) {
+    /** Whether the installed version must be activated again because it failed, is no longer linked, or is unhealthy. Requires a new token. */
+    private boolean needsReactivation(Goal to, Installed last) {
         boolean restarts = (to.admitted() || to.head().progress().repairs()) && isDown() && !health.isSuspect();
         return (to.admitted() || !to.isRollout())
                 && !last.token().equals(to.token())
@@ -358,7 +358,7 @@ final class Switcher {
         Optional<Installed> before = installed.or(() -> found.sent().map(Installed::ofSent));
         boolean adopts =
                 installed.isEmpty() && found.isCurrent() && found.sent().equals(Optional.of(content));
-        // Derived from the previous run, so that it differs from all earlier ones, also across restarts.
+        // The ID of the hook's run is derived from the previous ID, so that it is unique even across restarts.
         String run = adopts
                 ? ""
                 : Sha256.hex(to.token()
@@ -394,7 +394,7 @@ final class Switcher {
         }
     }
 
-    /** The version that ran before this deployment: a sent one, or one from another environment or an earlier cluster. */
+    /** The version that ran before this deployment: a sent version, or a version from another environment or an earlier cluster. */
     private Optional<Content> beforeDeployment(Installed last) {
         return last.outcome() == Installed.Outcome.HEALTHY
                         && wiring.history().apply(last.generation()).isEmpty()

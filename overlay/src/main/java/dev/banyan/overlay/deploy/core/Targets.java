@@ -13,10 +13,11 @@ import java.util.TreeSet;
  * The members that a deployment is known to apply to, whether they respond or not.
  *
  * <p>A member that has missed a whole rollout no longer counts towards the reachable share, so that decommissioned machines do not block later
- * rollouts. It is still listed as offline until it has missed {@value #MISSED_MAX}.
+ * rollouts. It is still listed as offline until it has missed {@value #MISSED_MAX} rollouts.
  *
- * @param missed by name: 0 if the member responded most recently, 1 if it counts although it did not, and one more for each rollout since
- * @param unnamed members that count, but whose names did not fit into the record
+ * @param missed by member name: 0 if the member responded to the last survey; 1 if it did not, but still counts towards the reachable share; and
+ * one more for each further rollout that it has missed
+ * @param unnamed the number of members that count, but whose names did not fit into the record
  * @param switched the named members that have passed their health gate in this rollout, so that any driver notices their silence
  */
 public record Targets(SortedMap<String, Integer> missed, int unnamed, Set<String> switched) {
@@ -69,7 +70,7 @@ public record Targets(SortedMap<String, Integer> missed, int unnamed, Set<String
         return new Targets(next, Math.max(0, unnamed - added), switched);
     }
 
-    /** The targets that the generation after a completed one starts with. */
+    /** Increments each count in {@link #missed}, and drops the members at the limit. Applied after a completed rollout. */
     Targets aged() {
         SortedMap<String, Integer> next = new TreeMap<>();
         missed.forEach((member, count) -> {

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
  * <p>Not thread-safe.
  */
 public final class Verification {
-    /** The most members that one repeated request names. */
+    /** The maximum number of members that one repeated request names. */
     private static final int REPEATED_MAX = 200;
 
     private final Set<String> accepted = new TreeSet<>();
@@ -37,7 +37,7 @@ public final class Verification {
                 : missed(survey).limit(REPEATED_MAX).toList();
     }
 
-    /** Whether the survey is final. */
+    /** Whether the verification is over: no member is verifying, and none is still awaited. */
     public boolean isFinished(long nowNanos, Survey survey) {
         boolean awaitsMember = missed(survey).findAny().isPresent()
                 || !survey.in(Report.State.BEHIND).isEmpty()
@@ -46,7 +46,7 @@ public final class Verification {
     }
 
     /**
-     * The survey in which the members that never accepted the request are silent, so that they do not pass as verified.
+     * Marks the members that never accepted the request as silent, so that they do not pass as verified.
      */
     public Survey result(Survey survey) {
         List<String> missed = missed(survey).toList();

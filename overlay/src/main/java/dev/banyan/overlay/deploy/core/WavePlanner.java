@@ -16,7 +16,7 @@ public final class WavePlanner {
      * The next wave.
      *
      * @param waiting the members that have not been activated
-     * @param size the maximum; 0 for no limit
+     * @param size the maximum number of members; 0 for no limit
      */
     static List<String> next(List<String> waiting, int size, Strategy strategy, Survey survey) {
         List<String> ordered = ordered(waiting, strategy, survey);
@@ -38,7 +38,10 @@ public final class WavePlanner {
                 .toList();
     }
 
-    /** Site by site, or else alternating between the sites, so that no wave takes down a whole site. Members that are down come first. */
+    /**
+     * Orders the members by site if {@code bySite} is set, and otherwise interleaves the sites, so that no wave takes down a whole site.
+     * Members that are down come first (within their site, if ordered by site).
+     */
     private static List<String> ordered(List<String> members, Strategy strategy, Survey survey) {
         Map<String, Integer> counts = new TreeMap<>();
         Map<String, Integer> ranks = new TreeMap<>();

@@ -8,10 +8,10 @@ import java.util.stream.Stream;
  *
  * @param count the number of waves that have started
  * @param sizes the sizes of the last {@value #SIZES_MAX} waves, oldest first
- * @param open the members of the last wave, unless it is for everyone
+ * @param open the members of the last wave, or none if {@code forEveryone} is set or the wave has been closed
  * @param forEveryone whether the last wave admits all targets
  * @param promoted whether the canary stage is over
- * @param limit members that may switch at once outside a wave; 0 for no limit
+ * @param limit the number of members that may switch at once outside a wave; 0 for no limit
  */
 public record Waves(
         int count, List<Integer> sizes, MemberHashes open, boolean forEveryone, boolean promoted, int limit) {

@@ -3,7 +3,8 @@
  *
  * <p>{@link dev.banyan.overlay.deploy.core.Ledger} is the replicated state of one name. {@link dev.banyan.overlay.deploy.core.Driver} advances a
  * rollout, {@link dev.banyan.overlay.deploy.core.Follower} converges one member, and {@link dev.banyan.overlay.deploy.core.Permits} paces the
- * members that switch outside a wave. Must not be here: files, processes, signatures, clocks, threads.
+ * members that switch outside a wave. This package must not use files, processes, signatures, clocks or threads.
+ * The glossary is in {@link dev.banyan.overlay.deploy}.
  */
 @NullMarked
 package dev.banyan.overlay.deploy.core;

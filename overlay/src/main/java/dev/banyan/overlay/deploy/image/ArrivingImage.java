@@ -18,9 +18,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** The stream of an image while a transfer writes it, from which pulls read blobs. Thread-safe. */
+/** An image that a transfer is still writing. Pulls can read its blobs as they arrive. Thread-safe. */
 final class ArrivingImage implements ContentSink {
-    /** The time without any new chunk after which pulls use another source, until the transfer continues. */
+    /** If no chunk arrives for this long, pulls use another source until the transfer continues. */
     static final Duration STALL_TIMEOUT = Duration.ofSeconds(30);
 
     /** The length of the list of files with which the stream begins. */

@@ -54,7 +54,7 @@ public final class ImageCommands {
     private static final SecureRandom RANDOM = new SecureRandom();
     private static final int CAUSES_MAX = 5;
 
-    /** Surveys after which a command stops waiting for records to be replicated. */
+    /** The number of surveys after which a command stops waiting for records to be replicated. */
     private static final int SURVEYS_MAX = 50;
 
     /**
@@ -83,9 +83,9 @@ public final class ImageCommands {
     /**
      * A recorded push.
      *
-     * @param expired the images that have expired with it
-     * @param previous the images to which its tags pointed before
-     * @param repeated the records of earlier pushes of the same images, which it replaces
+     * @param expired the images that the push has caused to expire
+     * @param previous the images to which the pushed tags pointed before
+     * @param repeated the records of earlier pushes of the same images, which this push replaces
      */
     public record Result(
             List<PushedImage> added,
@@ -126,7 +126,7 @@ public final class ImageCommands {
 
     /** Stores the layouts as versions on this node, and records their tags. The members download them afterwards. */
     public CompletableFuture<Result> push(List<Source> sources, Options options) {
-        return upToDate(options.selector()).thenCompose(replies -> {
+        return awaitOwnRecords(options.selector()).thenCompose(replies -> {
             requireTargets(replies, options);
             // Storing reads the whole image, so each push has its own thread for it.
             return obtainBases(sources, options.selector())
@@ -137,14 +137,15 @@ public final class ImageCommands {
     }
 
     /**
-     * The selector of a push that names none: that of the last push to its repositories. The stage fails with an {@link OverlayException} if they have
-     * different ones, or if a tag would reach members that its own last push did not.
+     * The selector for a push that specifies none: the selector of the last push to the same repositories. The stage fails with an {@link
+     * OverlayException} if the repositories were last pushed with different selectors, or if a tag would reach members that the last push of that
+     * tag did not select.
      *
-     * @param limit only the pushes within this selector count, and it is the result if there are none
+     * @param limit a selector; only pushes whose selector implies it are considered, and it is the result if there is no such push
      */
     public CompletableFuture<String> inheritedSelector(List<Source> sources, String limit) {
         // A node that has just started may not know its earlier pushes yet.
-        return upToDate(limit).thenApply(replies -> lastSelector(sources, limit));
+        return awaitOwnRecords(limit).thenApply(replies -> lastSelector(sources, limit));
     }
 
     private String lastSelector(List<Source> sources, String limit) {
@@ -192,7 +193,7 @@ public final class ImageCommands {
 
     private static void requireTargets(SortedMap<String, ImageSurveys.Reply> replies, Options options) {
         List<String> refusing = members(replies, reply -> reply.state().kind() == ImageState.Kind.REFUSED);
-        // One frozen relay silences all members behind it for a while.
+        // Silent members count as targets, because one frozen relay temporarily silences all members behind it.
         boolean hasTarget = replies.values().stream()
                 .anyMatch(reply -> follows(reply) || reply.state().kind() == ImageState.Kind.SILENT);
         if (refusing.size() > (hasTarget ? options.maxFailures() : 0)) {
@@ -256,7 +257,7 @@ public final class ImageCommands {
         return new Result(added, expired, catalog.newestWithTagsOf(added), repeated);
     }
 
-    /** Adds the auxiliary images that expire with a change, within its selectors. Blocking. */
+    /** Returns {@code removed} plus the auxiliary images that expire with the change, limited to the selectors of the changed images. Blocking. */
     private List<PushedImage> withAuxiliary(
             List<PushedImage> removed, List<PushedImage> added, List<Source> sources, OptionalInt keep) {
         List<PushedImage> remaining = new ArrayList<>(catalog().all());
@@ -287,7 +288,7 @@ public final class ImageCommands {
         return Stream.concat(removed.stream(), auxiliary).distinct().toList();
     }
 
-    /** Stores the images that the node lacks. Runs again with the recording, because a concurrent removal can delete an unrecorded version. */
+    /** Stores the images that the node lacks. Runs again when the push is recorded, because a concurrent removal can delete unrecorded versions. */
     private Map<Source, Content> store(List<Source> sources, Options options, Map<Source, Content> stored) {
         options.precondition().run();
         for (Source image : sources) {
@@ -320,18 +321,18 @@ public final class ImageCommands {
     }
 
     /**
-     * Removes an image, with the platforms and referrers that belong to no other. The earlier images of its tags remain available by digest. Completes when
-     * the members that respond no longer serve it.
+     * Removes an image, together with the platform manifests and referrers that belong to no other image. The earlier images of its tags remain
+     * available by digest. Completes when the responding members no longer serve the image.
      *
      * @param reference a tag or a digest; empty for the whole repository
-     * @param limit only the images whose selector implies this one are removed
+     * @param limit a selector; only images whose own selector implies it are removed
      * @param isExact whether only the tag or the manifest is removed, as in a registry
      * @param precondition runs atomically with the change, and throws to prevent it
      */
     public CompletableFuture<List<PushedImage>> remove(
             String repository, String reference, String limit, boolean isExact, Runnable precondition) {
         Supplier<List<PushedImage>> named = () -> within(limit, catalog().named(repository, reference));
-        return upToDate("")
+        return awaitOwnRecords("")
                 .thenCompose(replies -> requireAuthorised(named.get(), replies))
                 .thenCompose(checked -> context.thread().call(Duration.ZERO, () -> {
                     precondition.run();
@@ -340,7 +341,7 @@ public final class ImageCommands {
                                 throw new OverlayException("nothing was removed, because " + reference + " is part of "
                                         + index.digest() + "; remove that image first");
                             });
-                    return erase(named.get(), reference, isExact);
+                    return recordRemoval(named.get(), reference, isExact);
                 }))
                 .thenCompose(images -> removalConfirmed().thenApply(confirmed -> images));
     }
@@ -359,7 +360,7 @@ public final class ImageCommands {
                 .findFirst();
     }
 
-    private List<PushedImage> erase(List<PushedImage> named, String reference, boolean isExact) {
+    private List<PushedImage> recordRemoval(List<PushedImage> named, String reference, boolean isExact) {
         ImageCatalog catalog = catalog();
         List<PushedImage> gone = named.stream()
                 .filter(image -> reference.isEmpty()
@@ -407,7 +408,7 @@ public final class ImageCommands {
         String failure = "the removal is recorded, but has not yet reached ";
         Predicate<ImageSurveys.Reply> isPending = reply ->
                 reply.state().kind() == ImageState.Kind.SILENT || (follows(reply) && reply.revision() < written);
-        return awaitNone("", isPending, failure, 1).thenAccept(replies -> {
+        return surveyUntilNonePending("", isPending, failure, 1).thenAccept(replies -> {
             if (replies.values().stream().noneMatch(ImageCommands::follows)) {
                 throw new OverlayException(failure + "any member with a mirror; check 'banyan member list'");
             }
@@ -440,7 +441,7 @@ public final class ImageCommands {
     }
 
     /**
-     * Completes when no member resolves a tag without this node's pushes so far, which takes a few seconds at most.
+     * Completes when every member takes this node's pushes so far into account before it resolves a tag. This takes a few seconds at most.
      *
      * @return the members that run 0.3.0, and serve the previous image until they have the new one
      */
@@ -448,7 +449,7 @@ public final class ImageCommands {
         return surveys.announce();
     }
 
-    /** Asks the targets of a push for their states. With {@code byDigest}, a tag that has moved is no failure. */
+    /** Asks the targets of a push for their states. With {@code byDigest}, a tag that a later push has moved does not count as a failure. */
     public CompletableFuture<SortedMap<String, ImageState>> states(List<PushedImage> ofOnePush, boolean byDigest) {
         PushedImage.Push push = ofOnePush.get(0).push();
         return surveys.ask(
@@ -461,7 +462,7 @@ public final class ImageCommands {
                 });
     }
 
-    /** Asks members what they saved when they received these images. */
+    /** Asks members how many bytes they saved when they received these images. */
     public CompletionStage<Savings> savings(List<PushedImage> images, List<String> members) {
         return savings.ask(
                 images.stream()
@@ -483,16 +484,16 @@ public final class ImageCommands {
                         && other.digest().equals(image.digest()));
     }
 
-    /** Waits until this node has its own records. After a loss of its state, it could otherwise overwrite their tags. */
-    private CompletableFuture<SortedMap<String, ImageSurveys.Reply>> upToDate(String selector) {
-        return awaitNone(
+    /** Waits until this node has received its own earlier records. After losing its state, it could otherwise overwrite the tags in them. */
+    private CompletableFuture<SortedMap<String, ImageSurveys.Reply>> awaitOwnRecords(String selector) {
+        return surveyUntilNonePending(
                 selector,
                 reply -> reply.revision() > context.imageRevision(context.self()),
                 "nothing was changed; try again when this node has received its earlier pushes from ",
                 1);
     }
 
-    private CompletableFuture<SortedMap<String, ImageSurveys.Reply>> awaitNone(
+    private CompletableFuture<SortedMap<String, ImageSurveys.Reply>> surveyUntilNonePending(
             String selector, Predicate<ImageSurveys.Reply> isPending, String failure, int round) {
         return surveys.ask(ImageSurveys.Probe.ofAcceptance(context.self(), selector))
                 .thenCompose(replies -> {
@@ -505,7 +506,7 @@ public final class ImageCommands {
                     }
                     return context.thread()
                             .call(MemberSurveys.interval(context.host()), () -> round + 1)
-                            .thenCompose(next -> awaitNone(selector, isPending, failure, next));
+                            .thenCompose(next -> surveyUntilNonePending(selector, isPending, failure, next));
                 });
     }
 

@@ -51,7 +51,7 @@ final class ImageFollower {
     private final RootRequests root;
     private final String name;
 
-    /** Shared by all repositories. Locked after {@link #downloads}. */
+    /** Shared by all repositories. Lock order: {@link #downloads} first, then this queue. */
     private final DownloadQueue queue;
 
     private final Runnable queueChanged;
@@ -64,7 +64,7 @@ final class ImageFollower {
 
     private final WarningBackoff storeWarnings = new WarningBackoff();
 
-    /** The unfinished calls of {@link #postpone}. */
+    /** The number of postponements from {@link #postpone} that have not ended. */
     private final AtomicInteger postponements = new AtomicInteger();
 
     private final Map<Content, ArrivingImage> arriving = new ConcurrentHashMap<>();
@@ -91,14 +91,15 @@ final class ImageFollower {
      * Applies the records and labels. Both lists have the newest image first.
      *
      * @param all the images to keep if this node has them
-     * @param selected those to download too
+     * @param selected the images that this node must also download if it lacks them
      */
     void update(List<PushedImage> all, List<PushedImage> selected) {
         if (all.equals(known) && selected.equals(wanted)) {
             return;
         }
         for (PushedImage image : selected) {
-            // A repeated push repairs the copy. A record that only removes a tag keeps the time of its push.
+            // A repeated push verifies and repairs the copy. An entry that results from removing a tag keeps the time
+            // of its original push, and so does not count as a new push.
             if (!known.isEmpty()
                     && !published.inspected().contains(image)
                     && wanted.stream()
@@ -171,7 +172,7 @@ final class ImageFollower {
         });
     }
 
-    /** Requests the next image that is due, if this repository has the turn. */
+    /** Requests the next image that is due, if this repository has a turn in the queue. */
     void request() {
         Optional<Content> next;
         synchronized (downloads) {
@@ -202,7 +203,7 @@ final class ImageFollower {
         }
     }
 
-    /** Passes the layers of the current download to the queue, once. They stay unknown if no member delivers the manifest. */
+    /** Looks up the layers of the current download once, and passes them to the queue. They stay unknown if no member delivers the manifest. */
     void identify(Function<String, CompletionStage<Set<String>>> layers) {
         Optional<Content> current = downloads.current();
         if (current.isEmpty() || current.equals(layersRequestedFor)) {
@@ -218,7 +219,7 @@ final class ImageFollower {
                 }));
     }
 
-    /** Small images reuse no layer, so they bypass the queue. */
+    /** Whether a missing image is large enough to reuse layers. Smaller images bypass the queue. */
     private boolean needsTurn() {
         return downloads.lacking().stream()
                 .anyMatch(content -> content.streamBytes() >= TransferHeader.REUSE_BYTES_MIN);

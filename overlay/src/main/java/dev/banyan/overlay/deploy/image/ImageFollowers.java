@@ -50,7 +50,7 @@ public final class ImageFollowers implements MemberImages {
     private volatile boolean isStarted;
     private volatile Function<String, CompletionStage<Set<String>>> layerFinder = image -> new CompletableFuture<>();
 
-    /** 0 if the member has no mirror. */
+    /** The port of the member's registry mirror; 0 if it has none. */
     private volatile int mirrorPort;
 
     /** Whether the stored records have been restored. Until then, a tag could resolve to an earlier image. */
@@ -117,7 +117,8 @@ public final class ImageFollowers implements MemberImages {
         followers.values().forEach(ImageFollower::refresh);
         Path directory = context.directory().orElseThrow();
         try {
-            // Left by a node that stopped between a removal and the deletion.
+            // Delete the versions that remain if the node stopped after a repository's removal but before deleting its
+            // files.
             for (String name : VersionLayout.names(directory)) {
                 if (StoredImages.isName(name) && !followers.containsKey(name)) {
                     new ImageVersions(context, directory, name).delete();

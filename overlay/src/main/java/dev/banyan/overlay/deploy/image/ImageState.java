@@ -8,17 +8,17 @@ package dev.banyan.overlay.deploy.image;
 public record ImageState(Kind kind, String detail) {
     private static final int DETAIL_CHARS_MAX = 300;
 
-    /** A push with several tags has the highest of their states. The names are part of the wire format and the admin API. */
+    /** For a push with several tags, the constant declared last among their states applies. The names are part of the wire format and the admin API. */
     public enum Kind {
         /** Is not a target. */
         OTHER,
-        /** Serves the image under its tag, or by digest if the query asks only for that. */
+        /** Serves the image under its tag, or by digest if the query does not require the tag. */
         READY,
         FETCHING,
-        /** Lacks the record. */
+        /** Has not received the record of the push. */
         BEHIND,
         FAILED,
-        /** Matches the selector, but its settings or its release do not let it serve the image. */
+        /** Matches the selector, but its settings or its release of Banyan do not let it serve the image. */
         REFUSED,
         /** Is in the group, but has not responded. */
         SILENT,

@@ -27,7 +27,7 @@ public final class ImageSurveys {
     /**
      * A query about one push.
      *
-     * @param tagCount the tags of the push; 0 to ask only whether the members would accept one
+     * @param tagCount the number of tags in the push; 0 to ask only whether the members would accept a push
      * @param byDigest whether a member is ready even if a later push has moved the tags
      */
     public record Probe(String author, String selector, long push, long tagCount, boolean byDigest) {
@@ -40,7 +40,7 @@ public final class ImageSurveys {
      * A member's response.
      *
      * @param revision the author's {@link ImageRecords#revision} on the member
-     * @param needsCopy whether the member serves an image only once it has arrived, as 0.3.0 does
+     * @param needsCopy whether the member serves an image only after downloading it completely, as 0.3.0 does
      */
     record Reply(ImageState state, long revision, boolean needsCopy) {}
 
@@ -55,7 +55,8 @@ public final class ImageSurveys {
             (out, reply) -> out.text(reply.state().kind().name())
                     .text(reply.state().detail())
                     .number(reply.revision())
-                    // A deployer of 0.3.0 records auxiliary images in side repositories only if all targets send this.
+                    // A deployer of 0.3.0 records auxiliary images in side repositories only if all targets send this
+                    // flag.
                     .flag(true)
                     .flag(reply.needsCopy()),
             in -> new Reply(
@@ -78,14 +79,14 @@ public final class ImageSurveys {
     }
 
     /**
-     * Completes when no member resolves a tag without this node's records so far; see {@link TagChecks}.
+     * Completes when every member takes this node's records so far into account before it resolves a tag; see {@link TagChecks}.
      *
      * @return the members that follow this node and serve an image only once it has arrived
      */
     CompletableFuture<List<String>> announce() {
         long startNanos = System.nanoTime();
         long revision = context.imageRevision(context.self());
-        // The empty task runs after this node's own follower has found the new versions.
+        // Also wait for an empty task, which runs after this node's own follower has found the new versions.
         return announce(revision, startNanos)
                 .thenCombine(context.thread().call(Duration.ZERO, () -> true), (outdated, isFound) -> outdated);
     }

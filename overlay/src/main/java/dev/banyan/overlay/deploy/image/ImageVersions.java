@@ -29,7 +29,7 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The images of one repository on disk. Each is a version of one deployed name, and an OCI layout. Blocking; one thread. */
+/** The images of one repository on disk. Each image is an OCI layout, stored as a version of the repository's deployed name. Blocking; one thread. */
 final class ImageVersions {
     private static final Logger LOG = LoggerFactory.getLogger(ImageVersions.class);
 
@@ -78,7 +78,10 @@ final class ImageVersions {
         }
     }
 
-    /** The versions that were last retained. If that list is lost, any of the {@code known} ones may have been. */
+    /**
+     * The versions that {@link #retain} last pinned. If that list is unreadable, returns all {@code known} versions, since any may have been
+     * pinned.
+     */
     List<Content> pinned(List<Content> known) throws IOException {
         return deployed.state()
                 .map(DeploymentFile::pinned)
@@ -89,7 +92,7 @@ final class ImageVersions {
     }
 
     /**
-     * Pins these versions, so that all others can be pruned. Makes the first held one current, and so the base of the next transfer.
+     * Pins these versions, so that all others can be pruned. Makes the first held version current, so that it is the base of the next transfer.
      *
      * @param damaged versions that the member has served, and must remember across a restart until they are repaired
      */
@@ -120,8 +123,8 @@ final class ImageVersions {
     }
 
     /**
-     * Replaces the blobs that the node also has elsewhere with hard links: those of earlier releases, of small images, and of concurrent downloads. Without
-     * hard links, each version keeps its copy.
+     * Replaces the blobs that the node also has elsewhere with hard links. Such duplicates come from earlier releases of Banyan, from small
+     * images, and from concurrent downloads. If hard links are unsupported, each version keeps its own copy.
      */
     static void shareBlobs(StoredVersion added, ContentIndex stored) {
         Path link = added.directory().resolve("blob" + AtomicFile.TEMPORARY_SUFFIX);
@@ -142,7 +145,7 @@ final class ImageVersions {
         }
     }
 
-    /** Excludes cache entries, because they are not synced. */
+    /** Whether {@code other} is a separate file with the name of the blob. The name excludes cache entries, which are not synced to disk. */
     private static boolean isLinkable(Path other, Path blob) {
         try {
             return Objects.equals(other.getFileName(), blob.getFileName()) && !Files.isSameFile(other, blob);

@@ -12,7 +12,7 @@ public interface MemberImages {
     /** The images of a repository that this member is to serve, the newest first. Does not block. */
     List<ServedImage> served(String repository);
 
-    /** Returns why {@link #served} may lack an acknowledged push; empty if it does not. Blocks for a few seconds at most. */
+    /** Returns why {@link #served} may lack an acknowledged push; empty if it is up to date. Blocks for a few seconds at most. */
     Optional<String> awaitCurrent() throws InterruptedException;
 
     /**
@@ -20,7 +20,7 @@ public interface MemberImages {
      *
      * @param position the offset in the blob
      * @param mayWait whether the stream may wait for bytes that have not arrived
-     * @return empty if no download has the blob, or if the one that has it has stalled
+     * @return empty if no download has the blob, or if that download has stalled
      */
     Optional<InputStream> arriving(String digest, long position, boolean mayWait);
 
@@ -31,11 +31,11 @@ public interface MemberImages {
     boolean isStarting(String repository);
 
     /**
-     * Starts no background download of a repository until the result is run, so that the download can reuse a blob that a pull fetches. Does not
-     * affect a download that has started. Run the result exactly once.
+     * Postpones the background downloads of a repository until the returned action is run, so that they can reuse a blob that a pull is
+     * fetching. A download that has already started is not affected. Run the action exactly once.
      */
     Runnable postpone(String repository);
 
-    /** Sets the function that maps the digest of an image to those of its large blobs. It must not block. */
+    /** Sets the function that maps the digest of an image to the digests of its large blobs. The function must not block. */
     void findLayersWith(Function<String, CompletionStage<Set<String>>> layers);
 }

@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
 
 /** This member's copies of the images that deployed versions need. {@link ImageFollowers} downloads them. Thread-safe. */
 public final class NeededImages {
-    /** The time for which a missing push is awaited, because its record can arrive after that of the deployment. */
+    /** The time for which a missing push is awaited, because the push's record can arrive after the deployment's record. */
     private static final Duration RECORD_DELAY = Duration.ofSeconds(20);
 
     private static final int UNKNOWN_MAX = 1024;
@@ -33,9 +33,9 @@ public final class NeededImages {
     }
 
     /**
-     * Adds the condition of the images to that of a version's files. Blocking.
+     * Combines the inspection of a version's files with the condition of its images. Blocking.
      *
-     * @param verify whether to read the images
+     * @param verify whether to read the images and verify their digests
      */
     public Inspection inspect(Application application, Inspection files, boolean verify) throws IOException {
         Inspection result = files;
@@ -106,7 +106,7 @@ public final class NeededImages {
         return variables(application.images(), followers.mirrorPort());
     }
 
-    /** Omits the variable of an image if another repository ends with the same name, which would be ambiguous. */
+    /** The variables for a mirror on this port. An image has no variable of its own if another repository has the same last path segment. */
     public static Map<String, String> variables(List<Application.Image> images, int port) {
         String mirror = "localhost:" + port + "/";
         Map<String, String> variables = new HashMap<>();

@@ -10,7 +10,7 @@ import java.util.function.BooleanSupplier;
  * An image that an authorised deployer has pushed to this member.
  *
  * @param layout its OCI layout; empty while the member has no intact copy
- * @param isComplete whether all its files are present; if not, the member downloads it again. Blocks
+ * @param isComplete whether all its files are present; if not, the member downloads the image again. The supplier blocks
  * @param verify starts a verification, which replaces a modified copy; does not block
  */
 public record ServedImage(

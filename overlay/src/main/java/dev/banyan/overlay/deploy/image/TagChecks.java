@@ -32,7 +32,10 @@ import org.slf4j.LoggerFactory;
  * and the root asks the authors. Thread-safe.
  */
 public final class TagChecks {
-    /** How long the root reuses the authors' responses. A push that the root has not confirmed is acknowledged only after this time. */
+    /**
+     * How long the root caches the authors' responses. If a member is silent, a push is acknowledged only after this time, when the cache has
+     * expired.
+     */
     static final Duration LEASE = Duration.ofSeconds(1);
 
     private static final Logger LOG = LoggerFactory.getLogger(TagChecks.class);
@@ -83,7 +86,7 @@ public final class TagChecks {
         memberQuery.answerLater(any -> CompletableFuture.completedStage(new Revisions(isSettled(), own())));
     }
 
-    /** Uses the wall clock, because the monotonic one stops while a machine is suspended. */
+    /** The wall clock minus the node's clock, which grows with each pause. A monotonic clock would miss a suspension of the machine. */
     private long pausedNanos() {
         return TimeUnit.MILLISECONDS.toNanos(System.currentTimeMillis()) - host.nowNanos();
     }
@@ -99,7 +102,7 @@ public final class TagChecks {
         return staleness.isSettled(host.nowNanos());
     }
 
-    /** Rechecks while the records may be stale, so that the grace period starts with the cause and not with a pull. */
+    /** Checks periodically while the records may be stale, so that their grace period starts when they become stale, not at the next pull. */
     synchronized void watch() {
         isSettled();
         if (staleness.mayBeStale() && !isWatching) {
@@ -187,7 +190,7 @@ public final class TagChecks {
         return current.thenApply(known -> merged(known.isSettled(), List.of(known)));
     }
 
-    /** A root whose records may be stale asks all members, because a settled member can replace an absent author. */
+    /** A root whose records may be stale asks all members, because a member with settled records can respond in place of an absent author. */
     private CompletableFuture<Revisions> survey(boolean isSettled) {
         Set<String> authors = own().keySet();
         List<String> online = host.members().stream()

@@ -13,7 +13,7 @@ import java.util.TreeMap;
 
 /** Reads an {@link Application} from a record. Throws {@link IllegalArgumentException} for malformed input. */
 public final class ApplicationCodec {
-    /** Precedes the application of a version, where the digest of the manifest would otherwise be. */
+    /** Marks a version that has an application. It is written in the position where other versions have the digest of their manifest. */
     static final String TAG = "application 1";
 
     private ApplicationCodec() {}
@@ -31,7 +31,7 @@ public final class ApplicationCodec {
         return new Application(byKey(hooks), images);
     }
 
-    /** A script may contain line breaks, which {@link FieldReader#text} refuses. */
+    /** Reads the words of a command as bytes, because a script may contain line breaks, which {@link FieldReader#text} refuses. */
     private static List<String> command(FieldReader in) {
         return in.list(DeployOptions.HOOK_BYTES_MAX, word -> new String(word.bytes(), StandardCharsets.UTF_8));
     }

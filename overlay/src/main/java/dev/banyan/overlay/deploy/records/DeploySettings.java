@@ -18,8 +18,8 @@ import java.util.stream.Stream;
  * @param from the nodes whose deployments the member follows, in lower case
  * @param commands the programs that are set, with their arguments
  * @param checkInterval the pause between health checks outside a rollout
- * @param checkThreshold the consecutive failed checks that make the member unhealthy
- * @param applicationHooks the names whose versions may bring their own hooks; {@code *} stands for any characters
+ * @param checkThreshold the number of consecutive failed checks that make the member unhealthy
+ * @param applicationHooks the deployment names whose versions may define their own hooks; {@code *} is a wildcard
  */
 public record DeploySettings(
         List<String> from,
@@ -27,7 +27,7 @@ public record DeploySettings(
         Duration checkInterval,
         int checkThreshold,
         List<String> applicationHooks) {
-    /** The full key, for messages. */
+    /** The full name of the setting, for error messages. */
     public static final String APPLICATION_HOOKS = "banyan.deploy.application-hooks";
 
     /** Reads the section {@code banyan}. */

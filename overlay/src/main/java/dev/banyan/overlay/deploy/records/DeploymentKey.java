@@ -18,7 +18,7 @@ public record DeploymentKey(String name, String environment) implements Comparab
         }
     }
 
-    /** Converts an environment as an operator names it, or throws {@link IllegalArgumentException}. */
+    /** Normalizes an environment name that an operator has typed, or throws {@link IllegalArgumentException} if it is invalid. */
     public static String normalized(String given) {
         String environment = given.strip().toLowerCase(Locale.ROOT);
         if (!ENVIRONMENT.matcher(environment).matches()) {

@@ -45,7 +45,7 @@ public final class DeploymentRecords {
     /** The keys of this node's records. */
     private final Set<String> ownKeys = ConcurrentHashMap.newKeySet();
 
-    /** The last revocation of each name. */
+    /** The last revocation of each node name. */
     private final Map<String, Revocation> revocations = new ConcurrentHashMap<>();
 
     /** The records of the authorised authors and of this node. */
@@ -146,7 +146,7 @@ public final class DeploymentRecords {
         return index.heads(group, key, id -> settings.follows(id.author()));
     }
 
-    /** The ledgers to display: for each environment the trusted one or, if there is none, that of the foreign authors. */
+    /** The ledgers to display: for each environment the trusted ledger or, if there is none, the ledger of the foreign authors. */
     public SortedMap<String, Ledger> displayed(String group, String name) {
         SortedMap<String, Ledger> all = foreign.index().ledgers(group, name, id -> true);
         all.putAll(trusted(group, name));
@@ -158,7 +158,7 @@ public final class DeploymentRecords {
         return index.names(group);
     }
 
-    /** The deployments with a trusted record of their own. */
+    /** The deployments that have a trusted record, excluding those of which only a tombstone remains. */
     public List<DeploymentKey> trustedKeys(String group) {
         return index.keys(group);
     }
@@ -187,24 +187,24 @@ public final class DeploymentRecords {
                                         + " deployments at a time; remove one of them with 'banyan deployment remove', or use another deployer"));
     }
 
-    /** Throws if this node has no record left for a deployment. */
+    /** Throws if this node has used up its quota of records, and so cannot record the deployment. */
     public void requireRoomFor(String group, DeploymentKey key) {
         slot(group, key);
     }
 
     /** Signs and stores this node's ledger of a deployment. */
     public void write(String group, DeploymentKey key, Ledger ledger) {
-        // Two groups must not choose the same record.
+        // The lock keeps concurrent writes of two groups from choosing the same record.
         synchronized (ownKeys) {
             LedgerIndex.Slot slot = slot(group, key);
             byte[] body = LedgerCodec.encode(new LedgerCodec.Entry(group, key, ledger, slot.tombstones()));
-            // A record that members cannot read would end the deployment.
+            // Check that the body can be decoded, because an unreadable record would end the deployment.
             LedgerCodec.decode(body);
             write(slot.key(), body, "the deployment of " + key);
         }
     }
 
-    /** Signs and stores a change to the pushed images. Records with additions come first, so that a crash leaves too many tags rather than too few. */
+    /** Signs and stores a change to the pushed images. Records with additions are written first, so that a crash leaves extra tags but loses none. */
     public void writeImages(String group, List<PushedImage> added, List<PushedImage> removed, boolean isPush) {
         synchronized (ownKeys) {
             long freeCount = RecordTable.IMAGE_QUOTA
@@ -215,13 +215,14 @@ public final class DeploymentRecords {
                     .limit(Math.max(0, freeCount))
                     .iterator();
             Map<String, ImagePage> changed = images.view(group).pages().change(self, added, removed, freeKeys);
-            // A record that members cannot read would remove all its tags.
+            // Check that the pages can be decoded, because an unreadable record would remove all its tags.
             changed.values().forEach(page -> ImagePage.decode(self, page.encode()));
             changed.entrySet().stream()
                     .sorted(Comparator.comparing(
                             page -> Collections.disjoint(page.getValue().images(), added)))
                     .forEachOrdered(page -> write(page.getKey(), page.getValue().encode(), "the images"));
-            // A removal must work on a full disk, but a push is acknowledged as durable.
+            // Only a push must have reached the disk before it is acknowledged. A removal must succeed even if the disk
+            // is full.
             if (isPush
                     && changed.keySet().stream()
                             .anyMatch(key -> service.isUnsaved(new RecordId(self, key))
@@ -246,7 +247,7 @@ public final class DeploymentRecords {
         }
     }
 
-    /** On a deployer, signs a ledger again if new members would refuse part of it, because its CA is no longer trusted. */
+    /** On a deployer, signs a ledger again if new members would reject the record of its head, whose signer's CA is no longer trusted. */
     public void renewSignatures(String group, DeploymentKey key) {
         if (settings.follows(self)
                 || !index.heads(group, key, id -> id.author().equals(self)).isEmpty()) {

@@ -17,13 +17,13 @@ public final class DeploymentWatch {
     private final String self;
     private final DeploySettings settings;
     private final RecordService service;
-    /** The records until {@link #records} is first called. Bounded by the table of the service. */
+    /** Buffers the records until {@link #records()} is first called. Bounded by the size of the record table. */
     private final Map<RecordId, DurableRecord> buffered = new LinkedHashMap<>();
     /** The deployments that have not been started, at most one for each group. */
     private final Set<Lazy<?>> waiting = new LinkedHashSet<>();
 
     private @Nullable DeploymentRecords records;
-    private boolean inUse;
+    private boolean hasSeenRecord;
 
     /** Watches a service that has started with the {@code stored} records. */
     public DeploymentWatch(String self, DeploySettings settings, RecordService service, List<DurableRecord> stored) {
@@ -38,15 +38,15 @@ public final class DeploymentWatch {
 
     private void changed(RecordId id, Optional<DurableRecord> record) {
         if (id.key().startsWith(LedgerIndex.PREFIX) || id.key().startsWith(ImageRecords.PREFIX)) {
-            // Before the record is applied, because followers treat the records that they find at their start as
-            // possibly stale.
+            // Start the deployments before applying the record, because followers treat the records that they find at
+            // their start as possibly stale.
             takeWaiting().forEach(Lazy::start);
         }
         apply(id, record);
     }
 
     private synchronized List<Lazy<?>> takeWaiting() {
-        inUse = true;
+        hasSeenRecord = true;
         List<Lazy<?>> taken = List.copyOf(waiting);
         waiting.clear();
         return taken;
@@ -62,10 +62,10 @@ public final class DeploymentWatch {
         }
     }
 
-    /** Starts a group's deployments at the first record, or now if there has been one. */
+    /** Starts a group's deployments when the first record of a deployment or an image arrives, or now if one already has. */
     public void startOnRecord(Lazy<?> deployments) {
         synchronized (this) {
-            if (!inUse) {
+            if (!hasSeenRecord) {
                 waiting.add(deployments);
                 return;
             }

@@ -6,9 +6,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Bounds the output that is reported with a failure: that of the failed program, followed by that of the version's {@code failure-output} hook. */
+/** Bounds the output that is reported with a failure: the failed program's output, followed by the output of the {@code failure-output} hook. */
 public final class FailureOutput {
-    /** The most that nodes of 0.3.0 accept in a report. */
+    /** The maximum number of lines that nodes of 0.3.0 accept in a report. */
     static final int LINES_MAX = 16;
 
     /** Counted in UTF-8, so that a response with 8 reports fits into {@code banyan.state.value-limit}. */

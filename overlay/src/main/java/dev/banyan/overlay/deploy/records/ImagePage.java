@@ -18,10 +18,11 @@ import java.util.stream.Stream;
 /**
  * The body of one durable record: a part of the images that its author has pushed.
  *
- * <p>It ends with a bit for each image, set if a user has chosen its number of pushes to keep. Release 0.3.0 neither reads nor writes these bits, and accepts
- * no number above {@link ImageCatalog#KEEP_MAX}.
+ * <p>The body ends with one bit for each image, which is set if a user has chosen the image's {@link PushedImage#keep}. Release 0.3.0 neither
+ * reads nor writes these bits. It accepts no {@code keep} above {@link ImageCatalog#KEEP_MAX}, so {@link ImageCatalog#KEEP_ALL} is written as
+ * that maximum with a clear bit.
  *
- * @param removed the {@link PushedImage#id}s of other authors' images that it has removed
+ * @param removed the {@link PushedImage#id}s of other authors' images that this author has removed
  */
 record ImagePage(List<PushedImage> images, List<Long> removed) {
 
@@ -33,7 +34,10 @@ record ImagePage(List<PushedImage> images, List<Long> removed) {
     /** The end of the year 9999. */
     private static final long MILLIS_MAX = 253_402_300_799_000L;
 
-    /** The numbers that 0.3.0 recorded without {@code --keep}: its default, or one inherited from a later release. */
+    /**
+     * The values of {@code keep} that 0.3.0 recorded without {@code --keep}: its default, and the maximum that later releases write for "keep
+     * all".
+     */
     private static final Set<Integer> UNCHOSEN_KEEP = Set.of(10, ImageCatalog.KEEP_MAX);
 
     private static final HexFormat HEX = HexFormat.of();

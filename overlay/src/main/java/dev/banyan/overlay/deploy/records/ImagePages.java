@@ -15,9 +15,9 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/** The image records of one group. Merges them, and packs an author's changes into its own. Immutable. */
+/** The image records of one group. Merges them into a catalog, and packs an author's changes into that author's records. Immutable. */
 public record ImagePages(Map<RecordId, ImagePage> pages) {
-    /** The records that one author uses for the images of a group. */
+    /** The maximum number of records that one author uses for the images of a group. */
     static final int PAGES_MAX = RecordTable.QUOTA / 2;
 
     ImageCatalog catalog(Predicate<String> authors) {
@@ -34,10 +34,11 @@ public record ImagePages(Map<RecordId, ImagePage> pages) {
     }
 
     /**
-     * Returns the author's records that change, by key. No entry moves between records, so a member that has only some of them loses no other tag. The
-     * author also drops its images that others have removed, and its removals whose images have been dropped.
+     * Returns the author's changed records, by key. An entry never moves between records, so a member that has received only some of the changed
+     * records loses no unrelated tag. The change also drops the author's images that other authors have removed, and the author's removals of images
+     * that are no longer in any record.
      *
-     * @param freeKeys for further records, as many as the author's quota allows
+     * @param freeKeys keys for further records, as many as the author's quota allows
      */
     Map<String, ImagePage> change(
             String author, List<PushedImage> added, List<PushedImage> removed, Iterator<String> freeKeys) {

@@ -27,8 +27,8 @@ public final class ImageRecords {
     /**
      * The images of a group.
      *
-     * @param followed those of the authors in {@code banyan.deploy.from}, which this member serves
-     * @param trusted those and its own, on which its commands build
+     * @param followed the images of the authors in {@code banyan.deploy.from}, which this member serves
+     * @param trusted the followed images and this node's own, on which this node's commands build
      * @param repositories by {@link StoredImages#name}
      */
     public record View(
@@ -80,7 +80,7 @@ public final class ImageRecords {
         listeners.remove(listener);
     }
 
-    /** Random, so that a node that has lost its state cannot overwrite a record that it has not seen. */
+    /** Returns a random key, so that a node that has lost its state cannot overwrite a record that it has not seen. */
     static String newKey(String group) {
         return PREFIX + group + "/" + UUID.randomUUID();
     }

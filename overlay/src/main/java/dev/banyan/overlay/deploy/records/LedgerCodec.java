@@ -45,8 +45,8 @@ public final class LedgerCodec {
     private static final String FORMAT = "banyan-deployment 1";
 
     /**
-     * The tag of a record in which versions have hooks or images. Earlier releases ignore such a record, so they neither activate a version without its hooks
-     * nor copy the ledger without them.
+     * The format tag of a record in which versions have hooks or images. Earlier releases of Banyan ignore such a record. They therefore
+     * cannot activate a version without its hooks, or drop the hooks when they copy the ledger.
      */
     private static final String APPLICATION_FORMAT = "banyan-deployment 3";
 
@@ -61,13 +61,13 @@ public final class LedgerCodec {
 
     private static final Pattern ID = Pattern.compile("[0-9a-f]{16}");
 
-    /** The part of a record that tombstones may take. */
+    /** The space in a record for tombstones. */
     private static final int TOMBSTONE_BYTES_MAX = 2 * 1024;
 
     /**
      * The content of a record.
      *
-     * @param tombstones of the deployments that had this record before, the latest first
+     * @param tombstones the removals of the deployments that previously used this record, the latest first
      */
     public record Entry(String group, DeploymentKey key, Ledger ledger, List<Tombstone> tombstones) {}
 
@@ -133,7 +133,7 @@ public final class LedgerCodec {
                 in.list(Ledger.GENERATIONS_MAX, one -> new Generation(intent(one), progress(one))));
     }
 
-    /** Returns the name of a deployment if it is valid. It must leave room for the suffixes of temporary files. */
+    /** Validates and returns the name of a deployment. The limit on its length leaves room for the suffixes of temporary files. */
     public static String requireName(String name) {
         TransferHeader.requireFileName(name);
         if (name.getBytes(StandardCharsets.UTF_8).length > 200

@@ -20,7 +20,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** The fields that formats 2 to 4 append to those of format 1, where earlier releases ignore them. Reading throws {@link IllegalArgumentException} for malformed input. */
+/**
+ * The fields that formats 2 to 4 append to the fields of format 1, so that earlier releases of Banyan ignore them. Reading throws {@link
+ * IllegalArgumentException} for malformed input.
+ */
 final class LedgerExtension {
     private static final int FORMAT = 2;
     private static final int ATTRIBUTIONS_FORMAT = 3;
@@ -30,7 +33,7 @@ final class LedgerExtension {
     private LedgerExtension() {}
 
     static void write(FieldWriter out, List<Generation> generations, List<Tombstone> tombstones) {
-        // Successive generations have most of their stable versions in common.
+        // Each stable version is written once, in a table, because successive generations share most of them.
         List<Assignment> table = generations.stream()
                 .flatMap(one -> one.intent().details().stream())
                 .flatMap(details -> details.stable().assignments().stream())
@@ -100,7 +103,7 @@ final class LedgerExtension {
                         .text(one.selector()));
     }
 
-    /** Completes the generations, which are in the order of the record. A later format may append further fields. */
+    /** Reads the appended fields, and adds them to the generations, which must be in their recorded order. Fields of later formats are ignored. */
     static LedgerCodec.Entry read(FieldReader in, String group, DeploymentKey key, List<Generation> generations) {
         if (!in.hasMore()) {
             return new LedgerCodec.Entry(group, key, new Ledger(generations), List.of());

@@ -25,7 +25,7 @@ final class LedgerIndex {
 
     record Name(String group, String name) {}
 
-    /** The record in which an author stores a ledger, and the tombstones that it carries along. */
+    /** The record in which an author stores a ledger, and the tombstones to be stored with that ledger. */
     record Slot(String key, List<Tombstone> tombstones) {}
 
     private record Part(RecordId id, String environment, Ledger ledger) {}
@@ -33,7 +33,7 @@ final class LedgerIndex {
     private final Map<RecordId, LedgerCodec.Entry> entries = new TreeMap<>();
     private final Map<Name, List<Part>> parts = new HashMap<>();
 
-    /** The key under which earlier releases expect a deployment. */
+    /** The preferred key of the record of a deployment, and the only key that earlier releases of Banyan look up. */
     static String homeKey(String group, DeploymentKey key) {
         return PREFIX + group + "/" + Sha256.hex(key.encoded());
     }
@@ -96,7 +96,7 @@ final class LedgerIndex {
                 .toList();
     }
 
-    /** The deployments that have a record of their own. */
+    /** The deployments that have a record, excluding those of which only a tombstone remains. */
     synchronized List<DeploymentKey> keys(String group) {
         return entries.values().stream()
                 .filter(entry -> entry.group().equals(group))
@@ -106,8 +106,8 @@ final class LedgerIndex {
     }
 
     /**
-     * Chooses an author's record for a deployment; empty if all are in use. At its quota, the author overwrites the deployment that was removed first. A
-     * stale copy of that record has a lower sequence, so it cannot bring the deployment back.
+     * Chooses an author's record for a deployment; empty if all records are in use. At its quota, the author reuses the record of the deployment
+     * that was removed longest ago. A stale copy of that record has a lower sequence number, so it cannot bring the removed deployment back.
      *
      * @param mayAdd whether the author is below its quota
      * @param foreign the records of authors that this node does not follow, but other members may
@@ -138,9 +138,11 @@ final class LedgerIndex {
                 .sorted(Comparator.comparingLong(
                         slot -> slot.tombstones().get(0).createdMillis()))
                 .map(slot -> trimmed(
-                        slot, one -> overrides(one, author) || foreign.get().overrides(one, author)))
-                // Unauthorised authors must not be able to block all records.
-                .map(slot -> trimmed(slot, one -> overrides(one, author)))
+                        slot,
+                        one -> isTombstoneNeeded(one, author) || foreign.get().isTombstoneNeeded(one, author)))
+                // If the tombstones still do not fit, drop those that only foreign records need. Otherwise unauthorised
+                // authors could keep all records from being reused.
+                .map(slot -> trimmed(slot, one -> isTombstoneNeeded(one, author)))
                 .filter(slot -> LedgerCodec.fits(slot.tombstones()))
                 .findFirst();
     }
@@ -152,12 +154,12 @@ final class LedgerIndex {
     }
 
     /** Whether another author's record would bring the deployment back without the tombstone. */
-    private boolean overrides(Tombstone tombstone, String author) {
+    private boolean isTombstoneNeeded(Tombstone tombstone, String author) {
         return heads(tombstone.group(), tombstone.key(), id -> !id.author().equals(author)).stream()
                 .anyMatch(head -> !head.intent().removes() && head.intent().number() <= tombstone.number());
     }
 
-    /** Drops the oldest tombstones that do not fit and are not needed. */
+    /** Drops unneeded tombstones, oldest first, until the rest fit into a record. */
     private static Slot trimmed(Slot slot, Predicate<Tombstone> isNeeded) {
         List<Tombstone> kept = new ArrayList<>(slot.tombstones());
         for (int index = kept.size() - 1; index > 0 && !LedgerCodec.fits(kept); index--) {

@@ -14,8 +14,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The removal of a deployment whose record has been reused for another one. It overrides the older records of other authors, and notifies members that
- * were offline.
+ * Preserves the removal of a deployment whose record has been reused for another deployment. A tombstone overrides the older records of
+ * other authors, and tells members that were offline about the removal.
  */
 public record Tombstone(
         String group,
@@ -29,7 +29,7 @@ public record Tombstone(
     /** The maximum number of tombstones in one record. */
     static final int COUNT_MAX = 128;
 
-    /** Stands for the removed version. */
+    /** A placeholder for the removed version. */
     public static final Content NO_CONTENT = new Content("0".repeat(64), "0".repeat(64), 0, false, "", List.of());
 
     private static final Strategy NO_STRATEGY = new Strategy(

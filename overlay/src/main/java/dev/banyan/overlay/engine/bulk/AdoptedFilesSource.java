@@ -41,17 +41,18 @@ final class AdoptedFilesSource extends InPlaceSource {
 
     @Override
     public boolean begin(IncomingFile copy) {
-        DirectoryCopy tree = copy.directory().filter(DirectoryCopy::adoptsFiles).orElse(null);
-        if (tree == null || copy.existing().isPresent() || stage != Stage.IDLE) {
+        DirectoryCopy directoryCopy =
+                copy.directory().filter(DirectoryCopy::adoptsFiles).orElse(null);
+        if (directoryCopy == null || copy.existing().isPresent() || stage != Stage.IDLE) {
             return false;
         }
         stage = Stage.AWAITING_MANIFEST;
         renew();
-        tree.manifestKnown().thenRun(() -> parts.driver().execute(() -> adopt(copy, tree)));
+        directoryCopy.manifestKnown().thenRun(() -> parts.driver().execute(() -> adopt(copy, directoryCopy)));
         return true;
     }
 
-    /** Renews the hold-back periodically, because hashing a large stored file can take longer than it lasts. */
+    /** Renews the hold-back periodically, because hashing a large stored file can take longer than the hold-back lasts. */
     private void renew() {
         if (!isCancelled() && (stage == Stage.AWAITING_MANIFEST || stage == Stage.WORKING)) {
             holdBackContents();
@@ -65,7 +66,7 @@ final class AdoptedFilesSource extends InPlaceSource {
         recovery.holdBack(recovery.lacking((int) ((manifestBytes - 1) / header.chunkBytes()) + 1, header.chunkCount()));
     }
 
-    private void adopt(IncomingFile copy, DirectoryCopy tree) {
+    private void adopt(IncomingFile copy, DirectoryCopy directoryCopy) {
         if (isCancelled() || stage != Stage.AWAITING_MANIFEST) {
             return;
         }
@@ -74,7 +75,7 @@ final class AdoptedFilesSource extends InPlaceSource {
                 .run(
                         () -> {
                             try {
-                                return tree.adoptFiles(copy::requireRoom);
+                                return directoryCopy.adoptFiles(copy::requireRoom);
                             } catch (IOException e) {
                                 throw StoreException.of("prepare", copy.target(), e);
                             }
@@ -100,7 +101,7 @@ final class AdoptedFilesSource extends InPlaceSource {
         addCandidates(chunks);
         if (!chunks.isEmpty()) {
             int pageCount = recovery.header().pageOf(chunks.length() - 1) + 1;
-            IntStream.range(0, pageCount).filter(parts.pages()::has).forEach(this::release);
+            IntStream.range(0, pageCount).filter(parts.pages()::has).forEach(this::queueCandidatesOf);
             holdBackContents();
             recovery.callCore((core, now) -> core.pagesWanted(now, pageCount));
         }

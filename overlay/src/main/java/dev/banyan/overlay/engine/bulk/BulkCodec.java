@@ -108,8 +108,8 @@ final class BulkCodec {
             case HAVE_MAP -> haveMap(in);
             case HAVE -> have(in);
             case UPSTREAM -> new DecodedFrame.Control(new BulkFrame.Upstream(stripes(in, "upstream")));
-            case STOPPED -> new DecodedFrame.Control(new BulkFrame.Stopped(sum(in, "stopped")));
-            case GRANT -> new DecodedFrame.Control(new BulkFrame.Grant(sum(in, "grant")));
+            case STOPPED -> new DecodedFrame.Control(new BulkFrame.Stopped(byteCount(in, "stopped")));
+            case GRANT -> new DecodedFrame.Control(new BulkFrame.Grant(byteCount(in, "grant")));
             case REQUEST -> new DecodedFrame.Control(new BulkFrame.Request(indexes(in, "request")));
             case PULL -> new DecodedFrame.Control(new BulkFrame.Pull(indexes(in, "pull")));
             case DECLINE -> new DecodedFrame.Control(new BulkFrame.Decline(indexes(in, "decline")));
@@ -152,27 +152,27 @@ final class BulkCodec {
         return new DecodedFrame.Control(new BulkFrame.Have(first, last));
     }
 
-    private static StripeSet stripes(ByteBuf in, String what) throws Refused {
+    private static StripeSet stripes(ByteBuf in, String label) throws Refused {
         int count = in.readUnsignedByte();
         long stripes = in.readLong();
         try {
             return new StripeSet(count, stripes);
         } catch (IllegalArgumentException e) {
-            throw new Refused(what + ": " + e.getMessage());
+            throw new Refused(label + ": " + e.getMessage());
         }
     }
 
-    private List<Integer> indexes(ByteBuf in, String what) throws Refused {
+    private List<Integer> indexes(ByteBuf in, String label) throws Refused {
         int count = in.readUnsignedShort();
         if (count == 0 || count > REQUEST_MAX) {
-            throw new Refused(what + " of " + count + " chunks; the valid range is 1 to " + REQUEST_MAX);
+            throw new Refused(label + " of " + count + " chunks; the valid range is 1 to " + REQUEST_MAX);
         }
         List<Integer> indexes = new ArrayList<>(Math.min(count, in.readableBytes() / INDEX_BYTES));
         int before = -1;
         for (int i = 0; i < count; i++) {
-            int index = index(in, what, header.chunkCount());
+            int index = index(in, label, header.chunkCount());
             if (index <= before) {
-                throw new Refused(what + " is out of order: chunk " + index + " after " + before);
+                throw new Refused(label + " is out of order: chunk " + index + " after " + before);
             }
             indexes.add(index);
             before = index;
@@ -181,7 +181,7 @@ final class BulkCodec {
     }
 
     private static DecodedFrame end(ByteBuf in) throws Refused {
-        long fileBytes = sum(in, "end");
+        long fileBytes = byteCount(in, "end");
         byte[] digest = new byte[Digests.DIGEST_BYTES];
         in.readBytes(digest);
         BulkFrame.End end = new BulkFrame.End(fileBytes, HexFormat.of().formatHex(digest), in.readInt());
@@ -221,11 +221,11 @@ final class BulkCodec {
 
     private DecodedFrame chunk(ByteBuf in, boolean compressed) throws Refused {
         int index = index(in, "chunk", header.chunkCount());
-        int most = header.chunkLength(index);
+        int max = header.chunkLength(index);
         int wireBytes = in.readableBytes();
         int bytes = compressed ? in.readInt() : wireBytes;
         if (!header.allowsChunkLength(index, bytes)) {
-            throw new Refused("chunk " + index + " has " + bytes + " instead of " + most + " bytes");
+            throw new Refused("chunk " + index + " has " + bytes + " instead of " + max + " bytes");
         }
         if (compressed && (wireBytes >= bytes || !in.isReadable())) {
             throw new Refused("chunk " + index + " of " + bytes + " bytes is compressed to " + in.readableBytes());
@@ -233,26 +233,26 @@ final class BulkCodec {
         return new DecodedFrame.Chunk(index, bytes, compressed);
     }
 
-    private static int index(ByteBuf in, String what, int count) throws Refused {
+    private static int index(ByteBuf in, String label, int count) throws Refused {
         long index = in.readUnsignedInt();
         if (index >= count) {
-            throw new Refused(what + " index " + index + " is out of range; the count is " + count);
+            throw new Refused(label + " index " + index + " is out of range; the count is " + count);
         }
         return (int) index;
     }
 
-    private static long sum(ByteBuf in, String what) throws Refused {
+    private static long byteCount(ByteBuf in, String label) throws Refused {
         long bytes = in.readLong();
         if (bytes < 0 || bytes > BYTES_MAX) {
-            throw new Refused(what + " of " + Long.toUnsignedString(bytes) + " bytes is out of range");
+            throw new Refused(label + " of " + Long.toUnsignedString(bytes) + " bytes is out of range");
         }
         return bytes;
     }
 
-    private static Bitmap bitmap(ByteBuf in, String what, int most) throws Refused {
+    private static Bitmap bitmap(ByteBuf in, String label, int max) throws Refused {
         long size = in.readUnsignedInt();
-        if (size > most) {
-            throw new Refused("have-map of " + size + " " + what + "; the maximum is " + most);
+        if (size > max) {
+            throw new Refused("have-map of " + size + " " + label + "; the maximum is " + max);
         }
         byte[] bytes = new byte[Bitmap.bytesFor((int) size)];
         in.readBytes(bytes);

@@ -25,21 +25,24 @@ import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The listener and state of one bulk link. The listener's methods run on the link's event loop, and all others on the
- * transfer's. Each received frame is passed to the transfer's core in a separate task, so that a frame never interrupts
+ * The listener and state of one bulk link. The listener's methods run on the link's event loop, and all other methods on the
+ * transfer's loop. Each received frame is passed to the transfer's core in a separate task, so that a frame never interrupts
  * the execution of an effect.
  */
 final class BulkLinkPort implements LinkListener {
-    /** The site of a remote peer, and the pacer that spreads all cross-site chunks of this node over its slots. */
+    /** The site of a remote peer, and the pacer that paces all cross-site chunks of this node within its slots. */
     record Remote(Site site, Pacer limit) {}
 
     /** The approximate memory of a queued control frame, which counts towards {@link BulkLinkPorts#inboxLimitBytes}. */
     private static final int CONTROL_COST_BYTES = 256;
 
-    /** From this size, a chunk's encryption costs far more than its hand-off between threads. */
+    /**
+     * Links are spread over all event loops from this chunk size upwards, where encrypting a chunk costs far more than a hand-off between
+     * threads.
+     */
     private static final int SPREAD_CHUNK_BYTES_MIN = 512 << 10;
 
-    /** A node with fewer loops has no idle processor for them, so the hand-offs would only cost time. */
+    /** The minimum number of event loops for spreading links. A smaller node has no idle processor, so the hand-offs would only cost time. */
     private static final int SPREAD_LOOPS_MIN = 3;
 
     private static final ByteBuf EMPTY = Unpooled.EMPTY_BUFFER;
@@ -59,7 +62,7 @@ final class BulkLinkPort implements LinkListener {
     private boolean acceptsFragments;
     private final AtomicLong inboxBytes = new AtomicLong();
 
-    /** The load of the link's event loop; null if that is the transfer's. */
+    /** The load of the link's event loop; null if the link runs on the transfer's loop. */
     private @Nullable LoopLoad load;
 
     private int number = -1;
@@ -109,7 +112,7 @@ final class BulkLinkPort implements LinkListener {
         driver.execute(() -> links.opened(this, opened));
     }
 
-    /** Whether the link runs on another event loop than the transfer, and that loop is CPU-bound. */
+    /** Whether the link runs on a different event loop from the transfer, and that loop is CPU-bound. */
     boolean isCpuBound() {
         return load != null && load.isCpuBound(System.nanoTime());
     }

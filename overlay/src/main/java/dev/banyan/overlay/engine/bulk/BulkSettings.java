@@ -34,7 +34,7 @@ public record BulkSettings(
         Duration writeWithin,
         boolean receiveOwners,
         PatchMode patch) {
-    /** A file is small below this multiple of {@link #checkAtOnceBytes}, which is 80 MiB. */
+    /** A file counts as small if its size is less than {@link #checkAtOnceBytes} times this number, which comes to 80 MiB. */
     private static final long SMALL_FILE_CHUNKS = 1280;
 
     private static final int SMALL_FILE_CHUNK_FACTOR = 4;
@@ -65,7 +65,7 @@ public record BulkSettings(
     /**
      * Whether the chunks of a file are verified on the event loop, instead of on the pool of disk threads. That applies
      * to chunks of up to {@link #checkAtOnceBytes}. For a {@linkplain #SMALL_FILE_CHUNKS small file}, the limit is four
-     * times as high. It then includes the 256 KiB chunks that senders use for a small group on a LAN. The
+     * times as high. That limit includes the 256 KiB chunks that senders use for a small group on a LAN. The
      * pool's parallelism would gain little for a small file, and the hand-offs between threads cost a newly started
      * node a tenth of its CPU time.
      */

@@ -15,7 +15,7 @@ final class ChunkFragments {
 
     private final ByteBufAllocator allocator;
     private final int frameBytesMax;
-    private @Nullable ByteBuf head;
+    private @Nullable ByteBuf partial;
 
     ChunkFragments(ByteBufAllocator allocator, int chunkBytes) {
         this.allocator = allocator;
@@ -25,12 +25,12 @@ final class ChunkFragments {
     /** Whether the frame is a fragment, or is the chunk frame that completes the fragments received so far. */
     boolean concerns(Frame frame) {
         return frame.type() == BulkCodec.FRAGMENT
-                || (head != null && (frame.type() == BulkCodec.CHUNK || frame.type() == BulkCodec.COMPRESSED_CHUNK));
+                || (partial != null && (frame.type() == BulkCodec.CHUNK || frame.type() == BulkCodec.COMPRESSED_CHUNK));
     }
 
     /** Whether the chunk stays within the transfer's chunk size if this frame is added. */
     boolean fits(Frame frame) {
-        return frame.payload().readableBytes() <= (head == null ? frameBytesMax : head.maxWritableBytes());
+        return frame.payload().readableBytes() <= (partial == null ? frameBytesMax : partial.maxWritableBytes());
     }
 
     /**
@@ -39,17 +39,17 @@ final class ChunkFragments {
      */
     @Nullable
     Frame add(Frame frame) {
-        ByteBuf bytes = head == null ? allocator.ioBuffer(frame.payload().readableBytes(), frameBytesMax) : head;
+        ByteBuf bytes = partial == null ? allocator.ioBuffer(frame.payload().readableBytes(), frameBytesMax) : partial;
         bytes.writeBytes(frame.payload());
         frame.release();
-        head = frame.type() == BulkCodec.FRAGMENT ? bytes : null;
-        return head == null ? new Frame(frame.type(), bytes) : null;
+        partial = frame.type() == BulkCodec.FRAGMENT ? bytes : null;
+        return partial == null ? new Frame(frame.type(), bytes) : null;
     }
 
     void close() {
-        if (head != null) {
-            head.release();
-            head = null;
+        if (partial != null) {
+            partial.release();
+            partial = null;
         }
     }
 }

@@ -25,7 +25,7 @@ final class ChunkIntake {
     private final TransferMeter meter;
     private final LongSupplier nanoClock;
     private final Consumer<TransferCore.Call> calls;
-    private final boolean checksAtOnce;
+    private final boolean verifiesOnEventLoop;
     private final ByteBufAllocator allocator;
     private final Map<Long, Payload> received = new HashMap<>();
     private long lastHandle;
@@ -43,7 +43,7 @@ final class ChunkIntake {
         this.nanoClock = parts.wiring().nanoClock();
         this.allocator = parts.wiring().allocator();
         this.calls = parts.driver()::batch;
-        this.checksAtOnce = parts.wiring().settings().checksAtOnce(header.fileBytes(), header.chunkBytes());
+        this.verifiesOnEventLoop = parts.wiring().settings().checksAtOnce(header.fileBytes(), header.chunkBytes());
     }
 
     /** Takes ownership of a received payload, and returns the handle by which the core refers to it. */
@@ -75,37 +75,38 @@ final class ChunkIntake {
      */
     void verify(int index, long handle, boolean store) {
         Payload payload = take(handle);
-        ByteBuf wire = payload.frame();
-        ByteBuf frame = payload.compressed() ? ChunkCompression.allocatePlain(wire, allocator) : wire.retain();
+        ByteBuf wireFrame = payload.frame();
+        ByteBuf frame =
+                payload.compressed() ? ChunkCompression.allocatePlain(wireFrame, allocator) : wireFrame.retain();
         memory.hold(index, frame);
         Pages.ChunkCheck digest = pages.checkOf(index);
         Pages.ChunkCheck check = payload.compressed()
-                ? plain -> ChunkCompression.decompress(wire, plain) && digest.matches(plain)
+                ? plain -> ChunkCompression.decompress(wireFrame, plain) && digest.matches(plain)
                 : digest;
-        if (!checksAtOnce) {
+        if (!verifiesOnEventLoop) {
             verifyOnPool(index, payload, frame.retain(), check, store);
             return;
         }
         try {
-            boolean right = check.matches(frame);
-            if (right && store) {
+            boolean isValid = check.matches(frame);
+            if (isValid && store) {
                 writes.add(index, frame.retain(), !moreToCome.getAsBoolean());
             }
-            checked(index, payload, frame, right);
+            checked(index, payload, frame, isValid);
         } finally {
-            wire.release();
+            wireFrame.release();
         }
     }
 
     private void verifyOnPool(int index, Payload payload, ByteBuf shared, Pages.ChunkCheck check, boolean store) {
         disk.run(
                 () -> check.matches(shared),
-                right -> {
+                isValid -> {
                     try {
-                        if (right && store) {
+                        if (isValid && store) {
                             writes.add(index, shared.retain(), true);
                         }
-                        checked(index, payload, shared, right);
+                        checked(index, payload, shared, isValid);
                     } finally {
                         shared.release();
                         payload.frame().release();
@@ -120,8 +121,8 @@ final class ChunkIntake {
                 });
     }
 
-    private void checked(int index, Payload payload, ByteBuf frame, boolean right) {
-        if (right) {
+    private void checked(int index, Payload payload, ByteBuf frame, boolean isValid) {
+        if (isValid) {
             memory.hot.put(index, frame);
             if (payload.compressed()) {
                 memory.hot.putCompressed(index, payload.frame());

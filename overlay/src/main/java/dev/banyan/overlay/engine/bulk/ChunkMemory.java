@@ -15,8 +15,8 @@ final class ChunkMemory {
     private final Map<Integer, ByteBuf> held = new HashMap<>();
     final HotChunks hot;
 
-    ChunkMemory(HotBudget budget, IntPredicate owed) {
-        hot = new HotChunks(budget, owed);
+    ChunkMemory(HotBudget budget, IntPredicate isNeededByNeighbour) {
+        hot = new HotChunks(budget, isNeededByNeighbour);
     }
 
     /** Takes over the caller's reference to a chunk that is to be verified. */

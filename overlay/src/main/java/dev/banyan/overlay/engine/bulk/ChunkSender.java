@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class ChunkSender {
     /**
-     * A link is slow, and may be sent {@link ChunkFragments}, if its previous chunk took longer, or it has sent none.
+     * A link counts as slow if its previous chunk took longer than this, or if it has sent no chunk yet. A slow link may carry {@link
+     * ChunkFragments}.
      */
     private static final long SLOW_CHUNK_NANOS = 200_000_000;
 
@@ -171,10 +172,10 @@ final class ChunkSender {
         if (plain == null || outgoing.compressionDecided) {
             return;
         }
-        ByteBuf held = memory.hot.getCompressed(outgoing.index);
-        if (held != null) {
+        ByteBuf cached = memory.hot.getCompressed(outgoing.index);
+        if (cached != null) {
             outgoing.compressionDecided = true;
-            outgoing.compressed = held.retain();
+            outgoing.compressed = cached.retain();
         } else if (policy.paysOn(outgoing.port.isRemote(), outgoing.port.limitBitsPerSecond())) {
             outgoing.compressionDecided = true;
             compress(outgoing, plain);

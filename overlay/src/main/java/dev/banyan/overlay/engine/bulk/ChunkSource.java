@@ -7,8 +7,8 @@ import dev.banyan.overlay.engine.bulk.disk.IncomingFile;
  * not send them. {@link Recovery} tries its sources one after another; the time in which a source is active is its
  * <em>turn</em>.
  *
- * <p>During its turn, a source holds back the chunks that it may have ({@link Recovery#holdBack}). It verifies each
- * chunk against its digest, stores it and reports it ({@link Recovery#found}). If chunks are left for the next source,
+ * <p>During its turn, a source holds back the chunks that it may have, which keeps peers from sending them ({@link Recovery#holdBack}).
+ * It verifies each chunk against its digest, stores it and reports it ({@link Recovery#found}). If chunks are left for the next source,
  * the source calls {@link Recovery#tryNextSource} once.
  *
  * <p>All methods are called on the transfer's event loop and must not block. All methods except {@link #begin} may also

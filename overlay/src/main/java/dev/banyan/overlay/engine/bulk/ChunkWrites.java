@@ -17,7 +17,7 @@ import java.util.function.IntConsumer;
 import java.util.function.LongSupplier;
 
 /**
- * Writes verified chunks to the file in batches. Small chunks wait for each other, so that they share a disk task.
+ * Writes verified chunks to the file in batches. Small chunks are accumulated, so that they share a disk task.
  * Chunks that arrive during a write form the next batch, so writes grow when the disk is the bottleneck. Chunks that
  * are unwritten when the process dies are received again after the restart. Used on the transfer's event loop.
  */
@@ -25,7 +25,7 @@ final class ChunkWrites {
     /** A larger batch would withhold too much of the window's credit until it is written. */
     private static final long BATCH_BYTES_MAX = 4 << 20;
 
-    /** Chunks of this size are written one by one, because joining them for direct I/O would cost a copy. */
+    /** Chunks of at least this size are written one by one, because joining them for direct I/O would cost a copy. */
     private static final int SINGLE_WRITE_BYTES = 1 << 20;
 
     /** The file is synced in the background after this many bytes, so that the commit finds little left to sync. */
@@ -48,7 +48,7 @@ final class ChunkWrites {
     private final Consumer<String> failed;
     private final Pace pace;
     private final LongSupplier nanoClock;
-    private final Alarm due;
+    private final Alarm flushAlarm;
     private final NavigableMap<Integer, ByteBuf> waiting = new TreeMap<>();
     private final Deque<Runnable> whenWritten = new ArrayDeque<>();
     private long waitingBytes;
@@ -86,7 +86,7 @@ final class ChunkWrites {
         this.failed = failed;
         this.pace = pace;
         this.nanoClock = nanoClock;
-        this.due = new Alarm(loop, nanoClock, this::flush);
+        this.flushAlarm = new Alarm(loop, nanoClock, this::flush);
     }
 
     /** Queues a chunk, and takes ownership of its frame. An urgent chunk does not wait for more chunks. */
@@ -96,12 +96,12 @@ final class ChunkWrites {
         if (urgent || closed || waitingBytes >= pace.togetherBytes()) {
             flush();
         } else {
-            due.at(nanoClock.getAsLong() + pace.withinNanos());
+            flushAlarm.at(nanoClock.getAsLong() + pace.withinNanos());
         }
     }
 
     private void flush() {
-        due.cancel();
+        flushAlarm.cancel();
         flushing = !waiting.isEmpty();
         // The kernel runs the writes to one file one at a time, so further tasks would only block threads.
         int lanes = header.kind().isDirectory() ? disk.lanes() : 1;
@@ -113,8 +113,8 @@ final class ChunkWrites {
 
     private NavigableMap<Integer, ByteBuf> nextBatch() {
         NavigableMap<Integer, ByteBuf> batch = new TreeMap<>();
-        long bytesLeft = waitingBytes - BATCH_BYTES_MAX;
-        while (!waiting.isEmpty() && waitingBytes > bytesLeft) {
+        long bytesAfterBatch = waitingBytes - BATCH_BYTES_MAX;
+        while (!waiting.isEmpty() && waitingBytes > bytesAfterBatch) {
             Map.Entry<Integer, ByteBuf> chunk = waiting.pollFirstEntry();
             batch.put(chunk.getKey(), chunk.getValue());
             int bytes = TransferFile.content(chunk.getValue()).readableBytes();

@@ -12,17 +12,16 @@ final class CompressionPolicy {
     static final long SLOW_BITS_PER_SECOND = 320_000_000;
 
     /**
-     * The speed of the links is measured in consecutive samples. A sample ends, and the links count as slow, when
-     * chunks have waited this long in total for links that were not writable. If {@link #SAMPLE_BYTES} are sent first,
-     * the sample ends and the links count as fast.
+     * The speed of the links is measured in consecutive samples. If chunks have waited this long in total for unwritable links, the sample
+     * ends and the links count as slow. If {@link #SAMPLE_BYTES} are sent first, the sample ends and the links count as fast.
      */
     private static final long SAMPLE_NANOS = 100_000_000;
 
     private static final long SAMPLE_BYTES = SLOW_BITS_PER_SECOND / Byte.SIZE * SAMPLE_NANOS / 1_000_000_000;
 
     /**
-     * After compression has failed to shrink chunks, some chunks are skipped between attempts. One chunk is skipped for
-     * every this many bytes that have failed to shrink since the last success, up to {@link #SKIPS_MAX} chunks.
+     * The number of chunks skipped between two attempts is the number of bytes that have failed to shrink since the last success, divided by
+     * this value. It is at most {@link #SKIPS_MAX}.
      */
     private static final long FAILED_BYTES_PER_SKIP = 256 * 1024;
 
@@ -41,7 +40,7 @@ final class CompressionPolicy {
         this.mode = mode;
     }
 
-    /** Whether compression pays off on a link with this lowest rate limit, which is {@link Long#MAX_VALUE} for none. */
+    /** Whether compression pays off on a link. {@code limitBitsPerSecond} is the lowest limit on the link, or {@link Long#MAX_VALUE} for none. */
     boolean paysOn(boolean crossSite, long limitBitsPerSecond) {
         return switch (mode) {
             case ALWAYS -> true;

@@ -83,7 +83,7 @@ final class CoreDriver {
 
     /**
      * As {@link #execute}, but a task that is submitted on the event loop runs at the end of the loop's current turn.
-     * It then runs before the received chunks that still wait for verification. Tasks that send chunks need this
+     * It thus runs before the received chunks that still wait for verification. Tasks that send chunks need this
      * priority. A relaying node that is short of CPU time would otherwise send almost nothing until it has verified all
      * those chunks, and would report that low rate as the capacity of its uplink.
      */

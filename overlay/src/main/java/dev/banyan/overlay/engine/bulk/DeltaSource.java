@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
  * chunks during the search.
  *
  * <p>The search needs all digest pages first. For a large file, this node first searches for a <em>sample</em>, the
- * first chunks of the new version. If it finds none of them, it gives up instead of waiting for the sender to hash the
+ * first chunks of the new version. If the search finds none of them, it gives up instead of waiting for the sender to hash the
  * whole file. Chunks that consist of one repeated byte do not count as found in that test.
  *
  * <p>Used only on the transfer's event loop.
@@ -66,7 +66,7 @@ final class DeltaSource implements ChunkSource {
         }
         holdBackMissing();
         if (recovery.hasFoundAny() || header.fileBytes() < SAMPLE_FROM_BYTES) {
-            lookForAll();
+            startFullSearch();
         } else {
             stage = Stage.SAMPLE;
             wantPages(SAMPLE_PAGES);
@@ -92,10 +92,10 @@ final class DeltaSource implements ChunkSource {
         if (searching || stopped) {
             return;
         }
-        if (stage == Stage.SAMPLE && isSampleHeld()) {
+        if (stage == Stage.SAMPLE && hasSamplePages()) {
             BitSet lacking = recovery.lacking(0, Math.min(header.chunkCount(), SAMPLE_PAGES * header.chunksPerPage()));
             if (lacking.isEmpty()) {
-                lookForAll();
+                startFullSearch();
             } else {
                 search(lacking);
             }
@@ -104,20 +104,20 @@ final class DeltaSource implements ChunkSource {
         }
     }
 
-    private boolean isSampleHeld() {
+    private boolean hasSamplePages() {
         return IntStream.range(0, Math.min(SAMPLE_PAGES, header.pageCount())).allMatch(pages::has);
     }
 
-    private void lookForAll() {
+    private void startFullSearch() {
         stage = Stage.ALL;
         wantPages(header.pageCount());
     }
 
     private void search(BitSet lacking) {
         searching = true;
-        Pages held = pages.snapshot();
+        Pages snapshot = pages.snapshot();
         disk.run(
-                () -> PreviousVersion.of(header, file, held, lacking),
+                () -> PreviousVersion.of(header, file, snapshot, lacking),
                 previous -> previous.ifPresentOrElse(this::continueSearch, this::end),
                 this::failed);
     }
@@ -155,7 +155,7 @@ final class DeltaSource implements ChunkSource {
     private void searched(boolean isAlike) {
         if (isAlike && !stopped) {
             searching = false;
-            lookForAll();
+            startFullSearch();
         } else {
             end();
         }

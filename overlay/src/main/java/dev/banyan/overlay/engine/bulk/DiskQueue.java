@@ -49,8 +49,8 @@ final class DiskQueue {
     }
 
     /**
-     * Runs {@code work} on the disk pool, and then {@code done} or {@code failed} on the event loop; {@code failed} if
-     * the pool is closed.
+     * Runs {@code work} on the disk pool, and then {@code done} or {@code failed} on the event loop. If the pool is closed, only {@code
+     * failed} runs.
      */
     <T> void run(Work<T> work, Consumer<T> done, Consumer<StoreException> failed) {
         waiting.add(new Task<>(work, done, failed));
@@ -68,7 +68,7 @@ final class DiskQueue {
                 failed);
     }
 
-    /** The number of tasks that one kind of work should run at once, so that it leaves threads for the others. */
+    /** The number of tasks of one kind that should run concurrently, so that threads remain for other kinds of work. */
     int lanes() {
         return Math.max(1, pool.threads() / 2);
     }

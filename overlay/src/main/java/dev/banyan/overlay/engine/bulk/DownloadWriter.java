@@ -41,7 +41,7 @@ public final class DownloadWriter {
         void finished();
 
         /**
-         * Called when the download has failed; {@code keepsCopy} is whether a later one may resume the partial copy.
+         * Called when the download has failed; {@code keepsCopy} is whether a later download may resume the partial copy.
          */
         void failed(String reason, boolean keepsCopy);
     }
@@ -50,10 +50,10 @@ public final class DownloadWriter {
     private final TransferFile file;
     private final ByteBufAllocator allocator;
     private final Listener listener;
-    private final @Nullable MessageDigest content;
-    private final MessageDigest chunk = Sha256.create();
+    private final @Nullable MessageDigest contentDigest;
+    private final MessageDigest chunkDigest = Sha256.create();
     private final CRC32 checksum = new CRC32();
-    private final MessageDigest all = Sha256.create();
+    private final MessageDigest digestOfChunkDigests = Sha256.create();
     private final ContentSink sink;
     /**
      * The digests by chunk index. Other threads read only the entries of chunks that have been reported as readable to
@@ -63,7 +63,7 @@ public final class DownloadWriter {
 
     private final VerifiedFile verified;
     private long position;
-    private boolean wrong;
+    private boolean hasWrongDigest;
 
     DownloadWriter(
             TransferHeader header, TransferFile file, ByteBufAllocator allocator, ContentSink sink, Listener listener) {
@@ -71,7 +71,7 @@ public final class DownloadWriter {
         this.file = file;
         this.allocator = allocator;
         this.listener = listener;
-        this.content = key().startsWith(Digests.KEY) ? Sha256.create() : null;
+        this.contentDigest = key().startsWith(Digests.KEY) ? Sha256.create() : null;
         this.sink = sink;
         this.chunkDigests = new byte[header.chunkCount()][];
         this.verified = file.verified(index -> chunkDigests[index]);
@@ -79,7 +79,7 @@ public final class DownloadWriter {
 
     /** Whether the content's digest differs from its cache key, so that the copy has been discarded. */
     public boolean isWrong() {
-        return wrong;
+        return hasWrongDigest;
     }
 
     private String key() {
@@ -118,13 +118,13 @@ public final class DownloadWriter {
         try {
             file.open().read(header.chunkOffset(index), length, bytes);
             byte[] digest = Digests.ofChunk(bytes);
-            boolean right = Arrays.equals(digest, 0, digest.length, digests, 0, digest.length);
-            if (right) {
+            boolean isValid = Arrays.equals(digest, 0, digest.length, digests, 0, digest.length);
+            if (isValid) {
                 byte[] array = new byte[length];
                 bytes.getBytes(0, array);
                 digest(array, 0, length);
             }
-            return right;
+            return isValid;
         } finally {
             bytes.release();
         }
@@ -157,10 +157,10 @@ public final class DownloadWriter {
     }
 
     private void digest(byte[] bytes, int from, int length) throws StoreException {
-        chunk.update(bytes, from, length);
+        chunkDigest.update(bytes, from, length);
         checksum.update(bytes, from, length);
-        if (content != null) {
-            content.update(bytes, from, length);
+        if (contentDigest != null) {
+            contentDigest.update(bytes, from, length);
         }
         position += length;
         boolean ended = position % header.chunkBytes() == 0 || position == header.fileBytes();
@@ -170,30 +170,30 @@ public final class DownloadWriter {
     }
 
     private void chunkEnded(int index) throws StoreException {
-        byte[] digest = chunk.digest();
-        all.update(digest);
+        byte[] digest = chunkDigest.digest();
+        digestOfChunkDigests.update(digest);
         chunkDigests[index] = digest;
         file.checksums().put(index, checksum);
         checksum.reset();
         byte[] digests = digest;
         if (index == header.chunkCount() - 1) {
-            requireRightContent();
+            requireExpectedDigest();
             digests = Arrays.copyOf(digest, 2 * digest.length);
-            System.arraycopy(all.digest(), 0, digests, digest.length, digest.length);
+            System.arraycopy(digestOfChunkDigests.digest(), 0, digests, digest.length, digest.length);
         }
         byte[] page = digests;
         file.open().claim(index, () -> page);
         listener.chunk(index, page);
     }
 
-    private void requireRightContent() throws StoreException {
-        if (content == null) {
+    private void requireExpectedDigest() throws StoreException {
+        if (contentDigest == null) {
             return;
         }
         try {
-            Digests.requireKey(key(), content);
+            Digests.requireKey(key(), contentDigest);
         } catch (StoreException e) {
-            wrong = true;
+            hasWrongDigest = true;
             file.forget();
             throw e;
         }
@@ -205,15 +205,15 @@ public final class DownloadWriter {
             return;
         }
         if (position == 0) {
-            requireRightContent();
+            requireExpectedDigest();
         }
         sink.complete(verified, true);
         file.finish(CommitListener.NONE);
         listener.finished();
     }
 
-    /** Reports that the download has failed. A later one can resume the partial copy, unless the digest was wrong. */
+    /** Reports that the download has failed. A later download can resume the partial copy, unless the digest was wrong. */
     public void fail(String reason) {
-        listener.failed(reason, !wrong);
+        listener.failed(reason, !hasWrongDigest);
     }
 }

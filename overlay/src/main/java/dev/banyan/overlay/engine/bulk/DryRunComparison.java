@@ -67,15 +67,15 @@ final class DryRunComparison {
             return false;
         }
         if (next < header.chunkCount()) {
-            comparePiece(content);
+            compareAtSameOffsets(content);
             return true;
         }
-        ChunkSearch present = search;
-        if (present == null) {
-            present = PreviousVersion.searchFor(lacking, header, pages, content.sizeBytes());
-            search = present;
+        ChunkSearch activeSearch = search;
+        if (activeSearch == null) {
+            activeSearch = PreviousVersion.searchFor(lacking, header, pages, content.sizeBytes());
+            search = activeSearch;
         }
-        boolean more = present.next(
+        boolean more = activeSearch.next(
                 (position, into, from, length) -> content.read(
                         position,
                         length,
@@ -94,10 +94,10 @@ final class DryRunComparison {
                     }
                 });
         boolean foundNone = lacking.cardinality() == header.chunkCount();
-        if (more && !(foundNone && PreviousVersion.shouldGiveUp(present.searchedBytes(), content.sizeBytes()))) {
+        if (more && !(foundNone && PreviousVersion.shouldGiveUp(activeSearch.searchedBytes(), content.sizeBytes()))) {
             return true;
         }
-        compareEnd(content);
+        compareLastChunk(content);
         return false;
     }
 
@@ -105,7 +105,7 @@ final class DryRunComparison {
      * Compares the last chunk with the end of the previous version, where it usually matches. The search at any offset
      * looks only for full-size chunks, so it misses a shorter last chunk.
      */
-    private void compareEnd(SourceContent content) throws StoreException {
+    private void compareLastChunk(SourceContent content) throws StoreException {
         int last = header.chunkCount() - 1;
         int length = header.chunkLength(last);
         if (lacking.get(last) && length <= content.sizeBytes()) {
@@ -115,7 +115,7 @@ final class DryRunComparison {
         }
     }
 
-    private void comparePiece(SourceContent content) throws StoreException {
+    private void compareAtSameOffsets(SourceContent content) throws StoreException {
         ByteBuf chunk = Unpooled.buffer(header.chunkBytes(), header.chunkBytes());
         for (long done = 0; done < PIECE_BYTES && next < header.chunkCount(); next++) {
             int length = header.chunkLength(next);

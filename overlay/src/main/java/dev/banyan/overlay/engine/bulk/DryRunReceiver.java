@@ -57,17 +57,17 @@ final class DryRunReceiver {
         }
     }
 
-    private void compare(DryRunComparison copy) {
+    private void compare(DryRunComparison comparison) {
         disk.run(
-                copy::compareNext,
+                comparison::compareNext,
                 more -> {
                     if (more && !cancelled) {
-                        compare(copy);
+                        compare(comparison);
                     } else {
-                        disk.run(copy::close, this::report, this::failed);
+                        disk.run(comparison::close, this::report, this::failed);
                     }
                 },
-                failure -> disk.run(copy::close, bytes -> failed(failure), again -> failed(failure)));
+                failure -> disk.run(comparison::close, bytes -> failed(failure), again -> failed(failure)));
     }
 
     private void report(long lackingBytes) {

@@ -6,7 +6,7 @@ import dev.banyan.overlay.engine.bulk.transfer.MemberState;
 import java.util.function.BiConsumer;
 
 /**
- * Supplies the digest pages on a source that is still downloading the content or reading it from a pipe. Each page
+ * Supplies the digest pages on a source node that is still downloading the content or reading it from a pipe. Each page
  * covers one chunk, and becomes available when that chunk has been read. The listeners that this class creates may be
  * called from any thread; everything else runs on the transfer's event loop.
  */
@@ -60,8 +60,8 @@ final class GrowingContent {
             }
 
             @Override
-            public void failed(String reason, boolean keeps) {
-                driver.execute(() -> onFailure.accept(reason, keeps));
+            public void failed(String reason, boolean keepsCopy) {
+                driver.execute(() -> onFailure.accept(reason, keepsCopy));
             }
         };
     }

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class HotChunks {
     private final HotBudget budget;
-    private final IntPredicate owed;
+    private final IntPredicate isNeeded;
     private final Map<Integer, ByteBuf> frames = new LinkedHashMap<>();
     /** The compressed forms of some of {@link #frames}. */
     private final Map<Integer, ByteBuf> compressed = new HashMap<>();
@@ -26,11 +26,11 @@ final class HotChunks {
     private boolean closed;
 
     /**
-     * Creates a cache; {@code owed} tests, by chunk index, whether a neighbour still needs the chunk from this node.
+     * Creates a cache; {@code isNeeded} tests, by chunk index, whether a neighbour still needs the chunk from this node.
      */
-    HotChunks(HotBudget budget, IntPredicate owed) {
+    HotChunks(HotBudget budget, IntPredicate isNeeded) {
         this.budget = budget;
-        this.owed = owed;
+        this.isNeeded = isNeeded;
         budget.enter();
     }
 
@@ -39,7 +39,7 @@ final class HotChunks {
      * more if necessary to make room.
      */
     void put(int index, ByteBuf frame) {
-        evictSettled();
+        evictUnneeded();
         int bytes = frame.readableBytes();
         if (closed || frames.containsKey(index) || bytes > budget.shareBytes()) {
             return;
@@ -81,7 +81,7 @@ final class HotChunks {
 
     /** Evicts the oldest chunks that no neighbour needs, and any that exceed this transfer's share. */
     void trim() {
-        evictSettled();
+        evictUnneeded();
         evictTo(budget.shareBytes());
     }
 
@@ -100,10 +100,10 @@ final class HotChunks {
 
     /**
      * Evicts the oldest chunks, and stops at the first chunk that a neighbour still needs. Neighbours receive the
-     * chunks roughly in the order in which they were cached, so later chunks are probably needed too.
+     * chunks roughly in the order in which the chunks were cached, so later chunks are probably needed too.
      */
-    private void evictSettled() {
-        while (!frames.isEmpty() && !owed.test(frames.keySet().iterator().next())) {
+    private void evictUnneeded() {
+        while (!frames.isEmpty() && !isNeeded.test(frames.keySet().iterator().next())) {
             evictOldest();
         }
     }

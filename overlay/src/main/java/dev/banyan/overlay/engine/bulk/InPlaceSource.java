@@ -40,7 +40,7 @@ abstract class InPlaceSource implements ChunkSource {
 
     @Override
     public final void pageArrived(int page) {
-        if (release(page) && !checking) {
+        if (queueCandidatesOf(page) && !checking) {
             checkNext();
         }
     }
@@ -88,7 +88,7 @@ abstract class InPlaceSource implements ChunkSource {
     }
 
     /** Queues the candidates of an available page for checking, and returns whether there are any. */
-    final boolean release(int page) {
+    final boolean queueCandidatesOf(int page) {
         int first = recovery.header().firstChunk(page);
         int end = first + recovery.header().pageChunks(page);
         boolean any = false;

@@ -11,12 +11,12 @@ final class LoopLoad {
     private static final long INTERVAL_NANOS = 200_000_000;
 
     /** A loop is CPU-bound if it runs or waits for a CPU for more than this fraction of the time. */
-    private static final double BOUND_SHARE = 0.65;
+    private static final double CPU_BOUND_FRACTION = 0.65;
 
     private final LongSupplier demandNanos;
     private long sampledNanos;
     private long sampledDemandNanos;
-    private double share = Double.NaN;
+    private double busyFraction = Double.NaN;
 
     /**
      * @param demandNanos supplies the total time for which the loop's thread has run or waited for a CPU, starting at
@@ -31,10 +31,10 @@ final class LoopLoad {
         if (nowNanos - sampledNanos >= INTERVAL_NANOS) {
             long demand = demandNanos.getAsLong();
             double latest = (double) (demand - sampledDemandNanos) / (nowNanos - sampledNanos);
-            share = Double.isNaN(share) ? latest : (2 * share + latest) / 3;
+            busyFraction = Double.isNaN(busyFraction) ? latest : (2 * busyFraction + latest) / 3;
             sampledNanos = nowNanos;
             sampledDemandNanos = demand;
         }
-        return share > BOUND_SHARE;
+        return busyFraction > CPU_BOUND_FRACTION;
     }
 }

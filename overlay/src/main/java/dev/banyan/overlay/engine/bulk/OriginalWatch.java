@@ -7,16 +7,16 @@ import io.netty.buffer.ByteBuf;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Reads the source's content, and tracks which part of it another program may have changed since it was read.
+ * Reads the source's content, and tracks which bytes another program may have changed since they were read.
  *
- * <p>A file's times do not show every change: a store through a memory mapping updates them only if its page is clean.
- * So all bytes that were read before the content was {@linkplain SourceContent#flush flushed} are in doubt, and the
- * others only if a change time has moved. Blocking and thread-safe.
+ * <p>A file's timestamps do not show every change: a write through a memory mapping updates them only if the memory page was clean. Therefore
+ * all bytes that were read before the content was {@linkplain SourceContent#flush flushed} must be checked again. Bytes that were read later
+ * must be checked only if the change time (ctime) has changed. Blocking and thread-safe.
  */
 final class OriginalWatch implements ChunkFile {
     /**
-     * The wait between opening the content and flushing it. File times advance in ticks of up to 10 ms, and a store in
-     * the tick of the previous change would leave its page dirty without a new time.
+     * The delay between opening the content and flushing it. File timestamps advance in ticks of up to 10 ms. Without the delay, a write just
+     * after the flush could fall in the same tick as the previous change, and dirty a memory page without changing the timestamp.
      */
     static final long FLUSH_DELAY_MILLIS = 20;
 

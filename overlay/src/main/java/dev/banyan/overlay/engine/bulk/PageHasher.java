@@ -8,13 +8,13 @@ import java.util.function.Consumer;
 
 /**
  * Computes the digests and checksums of one page at the source. Several disk threads hash a large page at once, but
- * they read its chunks in order, which spares the disk seeks.
+ * they read its chunks in order, to avoid disk seeks.
  *
- * <p>The chunks are not kept, because the source hashes up to 256 of them ahead. It reads them again to send them, from
- * the page cache.
+ * <p>The chunks are not kept in memory, because the source hashes up to 256 chunks ahead of sending them. To send a chunk, the source reads it
+ * again, normally from the operating system's page cache.
  */
 final class PageHasher {
-    /** A smaller share of a page is not worth another thread. */
+    /** The minimum number of bytes that justifies another hashing thread. */
     private static final int BYTES_PER_THREAD_MIN = 4 << 20;
 
     private final TransferHeader header;
@@ -26,7 +26,7 @@ final class PageHasher {
     /** The number of chunks that have been read. Guarded by this object. */
     private int readCount;
 
-    /** The tasks that have not succeeded yet. Used on the event loop. */
+    /** The number of tasks that have not succeeded yet. Used on the event loop. */
     private long unfinishedCount;
 
     PageHasher(TransferHeader header, TransferFile file, int page) {

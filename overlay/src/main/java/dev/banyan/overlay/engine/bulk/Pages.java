@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  *
  * <p>Pages are copied to the heap, so that they do not pin socket buffers. They are added on the transfer's event loop.
- * Their arrays never change afterwards, so the threads that do disk I/O may read them.
+ * The array of a page never changes afterwards, so the threads that do disk I/O may read it.
  */
 final class Pages {
     /** The initial capacity. Piped input may have a million pages, but usually has few. */
@@ -157,6 +157,7 @@ final class Pages {
         return chunk -> isRight(index, frame, TransferFile.content(chunk));
     }
 
+    /** Whether the content matches the digest of the chunk, whose page must be held. */
     boolean isRight(int index, ByteBuf content) {
         return isRight(index, frame(header.pageOf(index)), content);
     }

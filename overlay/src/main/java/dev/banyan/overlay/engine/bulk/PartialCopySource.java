@@ -10,9 +10,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Supplies the chunks of a partial copy.
+ * Supplies the chunks of a partial copy that an interrupted transfer has left on disk.
  *
- * <p>If the same transfer continues after a restart, the state file also has its digest pages. {@link #resume} then
+ * <p>If the same transfer continues after a restart, the copy's state file also has the digest pages. {@link #resume} then
  * verifies the chunks before the node sends its have-map. If the copy is from an earlier transfer of the file, its
  * chunks are verified after {@link #begin}, as the new transfer's pages arrive.
  */
@@ -42,7 +42,7 @@ final class PartialCopySource extends InPlaceSource {
         addCandidates(earlier.claimed());
         earlier.pages().headMap(recovery.header().pageCount()).forEach((page, digests) -> {
             parts.pages().keep(page, parts.pages().frameOf(page, digests));
-            release(page);
+            queueCandidatesOf(page);
         });
         recovery.holdBack(candidates());
     }

@@ -20,7 +20,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Restores the chunks of a transfer by applying a patch to its base, and holds them back meanwhile.
+ * Restores the chunks of a transfer by applying a patch to its base. Meanwhile it holds the chunks back, so that peers do not send them.
  *
  * <p>Each restored chunk is verified against its digest, so a wrong base or patch only leaves chunks missing. Used on
  * the transfer's event loop, except where noted.
@@ -35,7 +35,7 @@ final class PatchSource implements ChunkSource {
     private static final long RENEWAL_NANOS = 500_000_000;
 
     /**
-     * In a download, one more chunk at the start is left to the peers after each such interval, because container
+     * In a download, one more leading chunk is released from the hold-back after each such interval, so that peers send it. Container
      * runtimes read the download while it arrives, and give up after 30 s without a byte.
      */
     private static final long TRICKLE_NANOS = 8_000_000_000L;
@@ -73,10 +73,10 @@ final class PatchSource implements ChunkSource {
     @Override
     public boolean begin(IncomingFile copy) {
         if (stage == Stage.IDLE && IntStream.range(0, header.chunkCount()).anyMatch(recovery::lacks)) {
-            Optional<String> none = supplier.request(new Progress());
+            Optional<String> noPatchReason = supplier.request(new Progress());
             startNanos = parts.wiring().nanoClock().getAsLong();
-            none.ifPresent(parts.meter().savings()::notPatched);
-            stage = none.isPresent() ? Stage.OVER : Stage.AWAITING_PATCH;
+            noPatchReason.ifPresent(parts.meter().savings()::notPatched);
+            stage = noPatchReason.isPresent() ? Stage.OVER : Stage.AWAITING_PATCH;
             holdBack();
         }
         return stage != Stage.IDLE && stage != Stage.OVER;
@@ -95,9 +95,9 @@ final class PatchSource implements ChunkSource {
     }
 
     private Bitmap heldBack(long nowNanos) {
-        long takenCount = header.isOpen() ? (nowNanos - startNanos) / TRICKLE_NANOS : 0;
+        long releasedCount = header.isOpen() ? (nowNanos - startNanos) / TRICKLE_NANOS : 0;
         BitSet chunks = new BitSet();
-        chunks.set((int) Math.min(takenCount, header.chunkCount()), header.chunkCount());
+        chunks.set((int) Math.min(releasedCount, header.chunkCount()), header.chunkCount());
         return Bitmap.of(header.chunkCount(), chunks);
     }
 
@@ -112,7 +112,8 @@ final class PatchSource implements ChunkSource {
         }
         stage = Stage.RESTORING;
         patch.restore(new Batches(parts.pages().snapshot(), patch.sizeBytes()))
-                .whenComplete((done, failure) -> during(Stage.RESTORING, () -> whenWritten(() -> restored(failure))));
+                .whenComplete(
+                        (done, failure) -> runIfInStage(Stage.RESTORING, () -> whenWritten(() -> restored(failure))));
         holdBack();
     }
 
@@ -164,7 +165,7 @@ final class PatchSource implements ChunkSource {
     }
 
     /** Runs a task on the event loop, but only if the stage is still {@code required} by then. Any thread. */
-    private void during(Stage required, Runnable task) {
+    private void runIfInStage(Stage required, Runnable task) {
         parts.driver().execute(() -> {
             if (stage == required) {
                 task.run();
@@ -175,14 +176,14 @@ final class PatchSource implements ChunkSource {
     private final class Progress implements PatchSupplier.Listener {
         @Override
         public void expected() {
-            during(
+            runIfInStage(
                     Stage.AWAITING_PATCH,
                     () -> recovery.callCore((core, now) -> core.pagesWanted(now, header.pageCount())));
         }
 
         @Override
         public void arrived(PatchSupplier.Patch arrived) {
-            during(Stage.AWAITING_PATCH, () -> {
+            runIfInStage(Stage.AWAITING_PATCH, () -> {
                 patch = arrived;
                 stage = Stage.AWAITING_PAGES;
                 restoreIfReady();
@@ -191,7 +192,7 @@ final class PatchSource implements ChunkSource {
 
         @Override
         public void declined(String reason) {
-            during(Stage.AWAITING_PATCH, () -> giveUp(reason));
+            runIfInStage(Stage.AWAITING_PATCH, () -> giveUp(reason));
         }
     }
 
@@ -244,7 +245,7 @@ final class PatchSource implements ChunkSource {
             int first = (int) (position / header.chunkBytes());
             CompletableFuture<Void> done = new CompletableFuture<>();
             stored = done;
-            during(Stage.RESTORING, () -> submit(batch, first, done));
+            runIfInStage(Stage.RESTORING, () -> submit(batch, first, done));
             byte[] free = storing;
             storing = filling;
             filling = free;
@@ -288,15 +289,15 @@ final class PatchSource implements ChunkSource {
 
         /** Stores the wanted chunks that match their digests, and returns them. Runs on a disk thread. */
         private BitSet store(ByteBuf batch, int first, BitSet wanted) throws StoreException {
-            BitSet right = new BitSet();
+            BitSet valid = new BitSet();
             for (int index : wanted.stream().toArray()) {
                 ByteBuf content = batch.slice((index - first) * header.chunkBytes(), header.chunkLength(index));
                 if (pages.isRight(index, content)) {
                     parts.file().storeContent(index, content, () -> pages.digests(header.pageOf(index)));
-                    right.set(index);
+                    valid.set(index);
                 }
             }
-            return right;
+            return valid;
         }
     }
 }

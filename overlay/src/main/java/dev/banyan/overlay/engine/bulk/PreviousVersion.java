@@ -43,7 +43,7 @@ final class PreviousVersion {
      * A missing chunk ({@code other}) that has the same checksums as a chunk that was found ({@code found}), and so is
      * probably its duplicate.
      */
-    private record Copy(int found, int other) {}
+    private record Duplicate(int found, int other) {}
 
     private final TransferHeader header;
     private final SourceContent file;
@@ -51,10 +51,10 @@ final class PreviousVersion {
     private final Pages pages;
     private final ChunkSearch search;
     /** The index of the last chunk if it is missing and shorter than the others; otherwise -1. */
-    private final int shorter;
+    private final int shortLastChunk;
 
-    private final ArrayDeque<Copy> copies = new ArrayDeque<>();
-    private int unreadable;
+    private final ArrayDeque<Duplicate> duplicates = new ArrayDeque<>();
+    private int consecutiveReadFailures;
     private boolean alike;
     private boolean searched;
 
@@ -64,7 +64,7 @@ final class PreviousVersion {
         this.copy = copy;
         this.pages = pages;
         int last = header.chunkCount() - 1;
-        shorter = lacking.get(last) && header.chunkLength(last) < header.chunkBytes() ? last : -1;
+        shortLastChunk = lacking.get(last) && header.chunkLength(last) < header.chunkBytes() ? last : -1;
         search = searchFor(lacking, header, pages, file.sizeBytes());
     }
 
@@ -96,7 +96,7 @@ final class PreviousVersion {
 
     /** Whether the search has ended and all duplicates have been copied. */
     boolean isOver() {
-        return searched && copies.isEmpty();
+        return searched && duplicates.isEmpty();
     }
 
     /**
@@ -115,7 +115,7 @@ final class PreviousVersion {
      */
     BitSet next() throws StoreException {
         BitSet found = new BitSet();
-        if (copies.isEmpty()) {
+        if (duplicates.isEmpty()) {
             search(found);
         } else {
             copy(found);
@@ -137,13 +137,13 @@ final class PreviousVersion {
 
             @Override
             public void alike(int right, int other) {
-                copies.add(new Copy(right, other));
+                duplicates.add(new Duplicate(right, other));
             }
         });
         boolean givesUp = !alike && shouldGiveUp(search.searchedBytes(), file.sizeBytes());
-        searched = !more || givesUp || unreadable >= UNREADABLE_MAX;
-        if (searched && alike && shorter >= 0) {
-            compareEnd(found);
+        searched = !more || givesUp || consecutiveReadFailures >= UNREADABLE_MAX;
+        if (searched && alike && shortLastChunk >= 0) {
+            compareLastChunk(found);
         }
     }
 
@@ -151,11 +151,11 @@ final class PreviousVersion {
     private void copy(BitSet found) throws StoreException {
         ByteBuf content = Unpooled.buffer(header.chunkBytes(), header.chunkBytes());
         long room = COPY_BYTES;
-        int held = -1;
-        for (Copy next = copies.poll(); next != null; next = room > 0 ? copies.poll() : null) {
-            if (held != next.found()) {
+        int bufferedChunk = -1;
+        for (Duplicate next = duplicates.poll(); next != null; next = room > 0 ? duplicates.poll() : null) {
+            if (bufferedChunk != next.found()) {
                 copy.open().read(header.chunkOffset(next.found()), header.chunkBytes(), content.clear());
-                held = next.found();
+                bufferedChunk = next.found();
             }
             if (storeIfValid(next.other(), content)) {
                 found.set(next.other());
@@ -176,12 +176,12 @@ final class PreviousVersion {
      * Compares the short last chunk with the end of the previous version, because the search itself finds only
      * full-size chunks. Called when the search ends, and only if {@link #isAlike} is true.
      */
-    private void compareEnd(BitSet found) throws StoreException {
-        int length = header.chunkLength(shorter);
+    private void compareLastChunk(BitSet found) throws StoreException {
+        int length = header.chunkLength(shortLastChunk);
         if (length <= file.sizeBytes()) {
             ByteBuf content = Unpooled.buffer(length, length);
             file.read(file.sizeBytes() - length, length, content);
-            found.set(shorter, storeIfValid(shorter, content));
+            found.set(shortLastChunk, storeIfValid(shortLastChunk, content));
         }
     }
 
@@ -193,7 +193,7 @@ final class PreviousVersion {
         try {
             file.read(
                     position, length, Unpooled.wrappedBuffer(into, from, length).clear());
-            unreadable = 0;
+            consecutiveReadFailures = 0;
         } catch (StoreException e) {
             LOG.debug(
                     "skipping {} bytes at offset {} of the previous version of {}",
@@ -202,7 +202,7 @@ final class PreviousVersion {
                     header.fileName(),
                     e);
             Arrays.fill(into, from, from + length, (byte) 0);
-            unreadable++;
+            consecutiveReadFailures++;
         }
     }
 

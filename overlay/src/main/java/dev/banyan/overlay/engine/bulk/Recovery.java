@@ -45,7 +45,7 @@ final class Recovery {
     }
 
     /**
-     * Opens the copy. Unless cancelled, this ends in a call of {@link TransferCore#recovered} or {@link
+     * Opens the copy. Unless cancelled, this eventually calls {@link TransferCore#recovered} or {@link
      * TransferCore#storeFailed}.
      */
     void begin() {
@@ -134,7 +134,7 @@ final class Recovery {
     }
 
     /**
-     * Keeps peers from sending these chunks, which replace the chunks of the previous call. The restriction expires if
+     * Keeps peers from sending these chunks, and lifts the previous call's restriction. The new restriction expires if
      * no progress is made for the time set by {@code compare-patience}. Another call, or the arrival of a digest page
      * or a chunk, counts as progress.
      */

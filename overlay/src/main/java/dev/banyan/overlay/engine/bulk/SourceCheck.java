@@ -7,7 +7,7 @@ import java.util.concurrent.CompletableFuture;
 /** Decides whether the complete content of a transfer comes from its stated source, and so may be committed. */
 public interface SourceCheck {
     /** Accepts everything. */
-    SourceCheck NONE = (exact, digest, step) -> step.run();
+    SourceCheck NONE = (exactHeader, digest, step) -> step.run();
 
     /** The action that commits the content. */
     @FunctionalInterface
@@ -27,8 +27,8 @@ public interface SourceCheck {
      * Runs the step if the transfer is authentic, and otherwise throws an exception that states the reason. This method
      * blocks.
      *
-     * @param exact the transfer's header, with the exact length of the content instead of an upper bound
+     * @param exactHeader the transfer's header, with the exact length of the content instead of an upper bound
      * @param digest the digest of all chunk digests, as computed on this node; empty if there is no content
      */
-    void commit(TransferHeader exact, byte[] digest, Step step) throws StoreException;
+    void commit(TransferHeader exactHeader, byte[] digest, Step step) throws StoreException;
 }

@@ -130,8 +130,8 @@ final class TransferEffectRunner implements TransferEffect.Visitor {
             driver.handle((core, now) -> core.pageReady(now, page));
             return;
         }
-        // Check the original before the last page, without which no recipient commits. A later change contradicts the
-        // digests.
+        // Check that the original is unchanged before releasing the last page, without which no recipient commits. A
+        // later change is harmless, because changed chunks fail verification against the digests.
         disk.perform(
                 () -> file.checkOriginal(pages),
                 () -> {

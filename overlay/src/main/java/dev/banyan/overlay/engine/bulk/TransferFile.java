@@ -53,7 +53,7 @@ final class TransferFile {
 
     /** A positional read, like {@link ChunkFile#read}. */
     @FunctionalInterface
-    private interface Reading {
+    private interface PositionalRead {
         void read(long position, int length, ByteBuf into) throws StoreException;
     }
 
@@ -139,24 +139,24 @@ final class TransferFile {
     }
 
     /** Sets the guard that decides whether the copy may be committed. Call before {@link #open}; any thread. */
-    TransferFile admittedBy(CommitGuard decider) {
-        admission = decider;
+    TransferFile admittedBy(CommitGuard guard) {
+        admission = guard;
         return this;
     }
 
     /**
      * Sets the disk budget, which decides whether there is room for the copy. Call before {@link #open}; any thread.
      */
-    void within(DiskBudget node) {
-        budget = node;
+    void within(DiskBudget nodeBudget) {
+        budget = nodeBudget;
     }
 
-    /** Applies the exact length of piped input. May be called on any thread. */
+    /** Replaces the header when the exact length of piped input is known. May be called on any thread. */
     void endsAt(TransferHeader exact) {
         header = exact;
     }
 
-    /** Whether this node is the source of piped input or of a download, even after the content has ended. */
+    /** Whether this node is the source of piped input or of a download, even after all content has arrived. */
     boolean grows() {
         return grows;
     }
@@ -218,7 +218,7 @@ final class TransferFile {
         cleaner.sweep(in);
         admission.require();
         IncomingFile file = destination(in).open(cleaner.areKept());
-        if (isReadBack() && header.fileBytes() > DirectFile.CACHED_BYTES) {
+        if (needsReadBack() && header.fileBytes() > DirectFile.CACHED_BYTES) {
             file.watch();
         }
         return file;
@@ -229,7 +229,7 @@ final class TransferFile {
      * are only relayed are verified later: by this node when a client reads them, and by each peer that receives them.
      * A dry run, which sends only digests, has no chunks.
      */
-    private boolean isReadBack() {
+    private boolean needsReadBack() {
         return !unnamed
                 && header.kind().sendsChunks()
                 && header.kind().cacheKey().isEmpty();
@@ -287,7 +287,7 @@ final class TransferFile {
     /** Records the checksum of a chunk that this node expects to read and check again. */
     private void recordChecksum(int index, ByteBuf content) {
         boolean mayBeSmall = Math.max(header.bytesMin(), header.chunkOffset(index)) <= DirectFile.CACHED_BYTES;
-        if (header.kind().cacheKey().isPresent() || (mayBeSmall && isReadBack())) {
+        if (header.kind().cacheKey().isPresent() || (mayBeSmall && needsReadBack())) {
             checksums.put(index, content);
         }
     }
@@ -329,9 +329,10 @@ final class TransferFile {
      */
     BitSet verifyStored(Map<Integer, Pages.ChunkCheck> chunks, Pages pages) throws StoreException {
         IncomingFile store = open();
-        BitSet right = new BitSet();
+        BitSet validChunks = new BitSet();
         Optional<ExistingFile> existing = store.existing();
-        Reading reading = existing.<Reading>map(file -> file::readUnverified).orElse(store::read);
+        PositionalRead reading =
+                existing.<PositionalRead>map(file -> file::readUnverified).orElse(store::read);
         chunks.forEach((index, check) -> {
             Pages.ChunkCheck recording = frame -> {
                 boolean valid = check.matches(frame);
@@ -341,12 +342,12 @@ final class TransferFile {
                 return valid;
             };
             if (isRight(index, reading, recording)) {
-                right.set(index);
+                validChunks.set(index);
                 existing.ifPresentOrElse(
                         file -> file.found(index), () -> store.claim(index, () -> pages.digests(header.pageOf(index))));
             }
         });
-        return right;
+        return validChunks;
     }
 
     private Destination destination(Path in) {
@@ -360,17 +361,17 @@ final class TransferFile {
      */
     Optional<SourceContent> previous() throws StoreException {
         Path target = open().target();
-        Optional<Path> twin = open().reused();
+        Optional<Path> matchingFile = open().reused();
         try {
-            return twin.isPresent()
-                    ? Optional.of(SourceFile.open(twin.get(), opener))
+            return matchingFile.isPresent()
+                    ? Optional.of(SourceFile.open(matchingFile.get(), opener))
                     : destination(Objects.requireNonNull(directory)).previousVersion(target);
         } catch (IOException e) {
             throw StoreException.of("inspect", target, e);
         }
     }
 
-    private boolean isRight(int index, Reading reading, Pages.ChunkCheck check) {
+    private boolean isRight(int index, PositionalRead reading, Pages.ChunkCheck check) {
         try {
             ByteBuf frame = read(index, reading);
             try {
@@ -434,24 +435,24 @@ final class TransferFile {
         }
     }
 
-    private ByteBuf read(int index, Reading file) throws StoreException {
+    private ByteBuf read(int index, PositionalRead file) throws StoreException {
         int length = header.chunkLength(index);
         ByteBuf frame = allocator.directBuffer(BulkCodec.INDEX_BYTES + length, BulkCodec.INDEX_BYTES + length);
-        boolean whole = false;
+        boolean succeeded = false;
         try {
             frame.writeInt(index);
             file.read(header.chunkOffset(index), length, frame);
-            whole = true;
+            succeeded = true;
             return frame;
         } finally {
-            if (!whole) {
+            if (!succeeded) {
                 frame.release();
             }
         }
     }
 
     /**
-     * Checks that the hashed chunks of the original belong to one version of it, by reading those again that may have
+     * Checks that the hashed chunks of the original come from a single version of the file, by rereading the chunks that may have
      * changed.
      *
      * @param pages must hold all pages
@@ -472,8 +473,8 @@ final class TransferFile {
     }
 
     /**
-     * Checks the digest of the whole copy. Then checks that no other program has changed it: by reading it back
-     * if it is small enough to be in the page cache, and otherwise only if its metadata leaves a doubt.
+     * Checks the digest of the whole copy. Then checks that no other program has changed the copy, by reading it back. A copy
+     * that is too large for the page cache is read in full only if its metadata suggests a change.
      *
      * @throws StoreException of kind {@link StoreException.Kind#COPY_DAMAGED} if a chunk has changed
      */
@@ -483,7 +484,7 @@ final class TransferFile {
                     StoreException.Kind.IO,
                     "the digest of " + header.fileName() + " does not match the source's; send it again");
         }
-        if (isReadBack()) {
+        if (needsReadBack()) {
             readBack(pages);
         }
     }
@@ -493,7 +494,8 @@ final class TransferFile {
         if (store.existing().filter(ExistingFile::isWhole).isPresent()) {
             return; // The identical content at the target is kept, and this copy is not committed.
         }
-        // The metadata can miss a program that has emptied or overwritten a file, but its first chunk cannot.
+        // Always read the first chunk. It reveals that another program has emptied or overwritten the file, which the
+        // metadata can miss.
         int count = header.fileBytes() > DirectFile.CACHED_BYTES && store.isUntouched() ? 1 : header.chunkCount();
         ByteBuf chunk = allocator.directBuffer(header.chunkBytes(), header.chunkBytes());
         try {

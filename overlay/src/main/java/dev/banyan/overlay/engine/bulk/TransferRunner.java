@@ -36,7 +36,8 @@ import org.slf4j.LoggerFactory;
  * Runs one transfer on one node. It connects the {@link TransferCore} to the links, the file and the chunks in memory.
  * It also accepts commands, and releases these resources at the end.
  *
- * <p>The factories that send take a {@link TransferCore#source} core, and the others a {@code recovering} one.
+ * <p>The factory methods that send content need a core from {@link TransferCore#source}; the others need one from {@code
+ * TransferCore.recovering}.
  *
  * <p>The public methods may be called from any thread and do not block. Everything else runs on one event loop, except
  * for file I/O and hashing, which run on the disk pool. The loop and the disk pool must keep running until the runner
@@ -176,7 +177,7 @@ public final class TransferRunner {
      * @param directory the target directory; if the file cannot be stored there, the transfer fails for this member,
      *     which still relays chunks to others
      * @param content the whole file, if it was sent inline
-     * @param left completes, on any thread, once earlier transfers have closed their partial copies in the directory;
+     * @param earlierCopiesClosed completes, on any thread, once earlier transfers have closed their partial copies in the directory;
      *     the runner opens its own copy only then, and links that open earlier wait
      */
     public static TransferRunner receive(
@@ -184,9 +185,9 @@ public final class TransferRunner {
             TransferCore core,
             Path directory,
             Optional<InlineContent> content,
-            CompletionStage<?> left) {
+            CompletionStage<?> earlierCopiesClosed) {
         TransferRunner runner = receiver(wiring, core, directory);
-        left.thenRun(() -> runner.driver.execute(() -> runner.openCopy(content)));
+        earlierCopiesClosed.thenRun(() -> runner.driver.execute(() -> runner.openCopy(content)));
         return runner;
     }
 
@@ -194,15 +195,19 @@ public final class TransferRunner {
      * Sends content while this node downloads it from an origin, starting with the first chunk. The download can resume
      * from a partial copy.
      *
-     * @param left as for {@link #receive}
+     * @param earlierCopiesClosed as for {@link #receive}
      * @param fetch receives the writer on the transfer's event loop, and must perform the download on another thread
      */
     public static TransferRunner fetch(
-            Wiring wiring, TransferCore core, Path directory, CompletionStage<?> left, Consumer<DownloadWriter> fetch) {
+            Wiring wiring,
+            TransferCore core,
+            Path directory,
+            CompletionStage<?> earlierCopiesClosed,
+            Consumer<DownloadWriter> fetch) {
         TransferFile file =
                 TransferFile.growing(core.header(), directory, wiring.cleaner(), wiring.opener(), wiring.allocator());
         TransferRunner runner = new TransferRunner(wiring, core, file);
-        left.thenRun(() -> runner.driver.execute(() -> {
+        earlierCopiesClosed.thenRun(() -> runner.driver.execute(() -> {
             if (!runner.driver.isOver()) {
                 fetch.accept(new DownloadWriter(
                         core.header(),
@@ -259,9 +264,7 @@ public final class TransferRunner {
                 wiring, core, file.admittedBy(wiring.listener().admission()));
     }
 
-    /**
-     * Takes part in a transfer as a pure relay, which fails for this member with the given reason.
-     */
+    /** Takes part in a transfer as a pure relay. This member reports the transfer as failed, with the given reason. */
     public static TransferRunner relay(Wiring wiring, TransferCore core, String reason) {
         TransferRunner runner = receiver(wiring, core, Path.of("."));
         runner.driver.execute(() -> {
@@ -326,7 +329,7 @@ public final class TransferRunner {
         driver.execute(() -> sampler.sample(service).thenAccept(done));
     }
 
-    /** Returns the last reported statistics of a source, updated with every chunk that a peer can have received. */
+    /** Returns the last reported statistics with current byte counts, which on a source include every chunk that a peer can have received. */
     public TransferSnapshot recount() {
         return progress.recount();
     }

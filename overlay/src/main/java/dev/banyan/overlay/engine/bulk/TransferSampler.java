@@ -34,10 +34,10 @@ final class TransferSampler {
      * window. The same threshold applies to waiting for content from a pipe or a download, and to the CPU use of the
      * disk threads.
      */
-    private static final double MOSTLY = 0.5;
+    private static final double MAJORITY_FRACTION = 0.5;
 
     /** The event loop or the disk queue is saturated if it is busy for more than this fraction of the window. */
-    private static final double SATURATED = 0.85;
+    private static final double SATURATED_FRACTION = 0.85;
 
     private static final String CROSS_SITE_LIMIT = "banyan.bulk.cross-site-limit";
     private static final String DOWN_LIMIT = "banyan.link.down-limit";
@@ -143,18 +143,18 @@ final class TransferSampler {
 
         private void pollLink(BulkLinkPort port) {
             Link link = port.link();
-            boolean unsent = link != null && link.isPathLimited();
-            boolean rationed = port.isRemote() && nowNanos() < outboundSlotEndNanos;
-            backlogs.count(port.peer().name(), unsent || rationed);
+            boolean hasBacklog = link != null && link.isPathLimited();
+            boolean isSlotLimited = port.isRemote() && nowNanos() < outboundSlotEndNanos;
+            backlogs.count(port.peer().name(), hasBacklog || isSlotLimited);
             Tally limits = sendLimits.computeIfAbsent(port.peer(), peer -> new Tally());
-            limits.count("--limit", unsent && parts.wiring().limit().isThrottling());
+            limits.count("--limit", hasBacklog && parts.wiring().limit().isThrottling());
             limits.count(
                     "banyan.bulk.source-limit",
-                    unsent
+                    hasBacklog
                             && parts.file().isOriginal()
                             && parts.wiring().sourceLimit().isThrottling());
-            limits.count("banyan.link.up-limit", unsent && links.isUpLimitReached());
-            limits.count(CROSS_SITE_LIMIT, rationed);
+            limits.count("banyan.link.up-limit", hasBacklog && links.isUpLimitReached());
+            limits.count(CROSS_SITE_LIMIT, isSlotLimited);
         }
 
         private TransferSample summarise(long elapsedNanos) {
@@ -176,8 +176,8 @@ final class TransferSampler {
                                     .getOrDefault(peer, nothing)
                                     .bytes())),
                     rate.applyAsLong(at -> at.sentBytesPerPeer().getOrDefault(peer, 0L)),
-                    backlogs.exceeds(peer.name(), MOSTLY * polls),
-                    limits.mostFrequent(MOSTLY * polls))));
+                    backlogs.exceeds(peer.name(), MAJORITY_FRACTION * polls),
+                    limits.mostFrequent(MAJORITY_FRACTION * polls))));
             peers.sort(Comparator.comparingLong(TransferSample.Peer::receivedBytesPerSecond)
                     .thenComparing(TransferSample.Peer::backlogged)
                     .reversed());
@@ -188,20 +188,20 @@ final class TransferSampler {
                     holdsAll ? after.fileBytes() : after.verifiedBytes(),
                     parts.driver().header().chunkBytes(),
                     waitsFor(elapsedNanos),
-                    receiveLimits.mostFrequent(MOSTLY * polls),
+                    receiveLimits.mostFrequent(MAJORITY_FRACTION * polls),
                     rate.applyAsLong(TransferSnapshot::sentBytes),
                     parts.meter().peakSentBytesPerSecond(),
                     peers.subList(0, Math.min(peers.size(), TransferSample.PEERS_MAX)));
         }
 
         private String waitsFor(long elapsedNanos) {
-            if (loopCpu.nanos() > SATURATED * elapsedNanos) {
+            if (loopCpu.nanos() > SATURATED_FRACTION * elapsedNanos) {
                 return TransferSample.CPU;
             }
-            if (waits.exceeds(TransferSample.DISK, SATURATED * polls)) {
-                return diskCpu.nanos() > MOSTLY * elapsedNanos ? TransferSample.CPU : TransferSample.DISK;
+            if (waits.exceeds(TransferSample.DISK, SATURATED_FRACTION * polls)) {
+                return diskCpu.nanos() > MAJORITY_FRACTION * elapsedNanos ? TransferSample.CPU : TransferSample.DISK;
             }
-            if (waits.exceeds(TransferSample.INPUT, MOSTLY * polls)) {
+            if (waits.exceeds(TransferSample.INPUT, MAJORITY_FRACTION * polls)) {
                 return TransferSample.INPUT;
             }
             return parts.driver().isAtCopiesCap() ? TransferSample.COPIES_CAP : "";

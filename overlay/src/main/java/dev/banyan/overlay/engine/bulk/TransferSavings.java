@@ -7,9 +7,9 @@ import dev.banyan.overlay.engine.bulk.transfer.SavedBytes;
  * transfer's event loop only.
  */
 final class TransferSavings {
-    private long compression;
-    private long reuse;
-    private long patch;
+    private long compressionSavedBytes;
+    private long reusedBytes;
+    private long patchSavedBytes;
     /**
      * The bytes of the patch that have not yet been deducted from the savings. The patch itself had to be received, so
      * restored chunks count as saved only to the extent that their total size exceeds the patch's.
@@ -40,20 +40,20 @@ final class TransferSavings {
     /** Counts chunks of this total size that were recovered on this node instead of being received. */
     void found(long bytes) {
         if (patching) {
-            long offset = Math.min(bytes, patchCostBytes);
-            patchCostBytes -= offset;
-            patch += bytes - offset;
+            long deductedBytes = Math.min(bytes, patchCostBytes);
+            patchCostBytes -= deductedBytes;
+            patchSavedBytes += bytes - deductedBytes;
         } else {
-            reuse += bytes;
+            reusedBytes += bytes;
         }
     }
 
     /** Counts the bytes by which compression has shrunk a verified chunk. */
     void compressed(long savedBytes) {
-        compression += savedBytes;
+        compressionSavedBytes += savedBytes;
     }
 
     SavedBytes snapshot() {
-        return new SavedBytes(compression, reuse, patch, notPatched);
+        return new SavedBytes(compressionSavedBytes, reusedBytes, patchSavedBytes, notPatched);
     }
 }

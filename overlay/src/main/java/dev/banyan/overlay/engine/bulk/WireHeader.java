@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A {@link TransferHeader} on the wire: an array of these components, in this order. The wire has no field for the
+ * A {@link TransferHeader} on the wire: an array of these components, in this order. The format has no field for the
  * {@link TransferKind}, so this class derives the kind from the optional fields.
  *
  * @param recipients empty if all members are recipients

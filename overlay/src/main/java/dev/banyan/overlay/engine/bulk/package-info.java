@@ -21,7 +21,7 @@
  *   <dt>Offer<dd>A transfer that members can still join, especially a finished one. To withdraw it is to end it early.
  *   <dt>Selection<dd>A set of recipients that is too large for the announcement, which carries only its size and
  *       selector.
- *   <dt>Piped input<dd>Content that the source sends while it still reads it from a pipe. Until it ends, the header
+ *   <dt>Piped input<dd>Content that the source sends while still reading it from a pipe. Until the input ends, the header
  *       states an upper bound of its length.
  *   <dt>Download<dd>A transfer of content that the source obtains from an origin, a server outside the group. A cache
  *       key identifies the content. The transfer is open: any member can join it. A preload also names recipients.
@@ -37,7 +37,7 @@
  *       its parent in each stripe, and a backup replaces a lost parent. A route is one member's part of a plan.
  *   <dt>Relay<dd>A member that forwards chunks. An extra relay is not a recipient. A pure relay cannot store the file,
  *       and only forwards chunks from memory.
- *   <dt>Upstream, push<dd>A stripe's upstream is the peer that pushes its chunks to this node, without a request for
+ *   <dt>Upstream, push<dd>A stripe's upstream is the peer that pushes that stripe's chunks to this node, without a request for
  *       each. This node is then that peer's downstream.
  *   <dt>Pull<dd>A low-priority request for a chunk. Pull peers are additional members that a node dials for pulls.
  *   <dt>Window, credit<dd>The window bounds the bytes that are received but not yet stored. A node divides it among its
