@@ -22,7 +22,7 @@ public final class AckRequirement {
         this.awaitsStore = awaitsStore;
     }
 
-    /** Returns the requirement of a publisher that is given none: on a durable topic, one store has synced the message to disk. */
+    /** Returns the default requirement: on a durable topic, one store has synced the message to disk. */
     public static AckRequirement defaults() {
         return DEFAULTS;
     }
@@ -32,8 +32,9 @@ public final class AckRequirement {
         return NONE;
     }
 
-    /** Returns {@link #defaults}, and the requirement that at least this many subscribing members have received the message. Other members may lack it,
-     * unless the options have {@link Ack#ALL}. With selected recipients, only those count.
+    /**
+     * Returns {@link #defaults} plus the requirement that at least this many subscribing members have received the message. Other
+     * members may lack the message, unless the options have {@link Ack#ALL}. If recipients are selected, only they count.
      */
     public static AckRequirement members(int count) {
         return new AckRequirement(count, 0, true);
@@ -49,7 +50,7 @@ public final class AckRequirement {
         return minMembers;
     }
 
-    /** Returns whether a message on a durable topic must be stored, also if {@link #storedCopies} is 0. */
+    /** Returns whether a message on a durable topic must be stored, even if {@link #storedCopies} is 0. */
     public boolean awaitsStore() {
         return awaitsStore;
     }

@@ -41,23 +41,23 @@ public final class Await {
     }
 
     /**
-     * Starts an operation, unless the call is invalid, and waits for it.
+     * Checks that the timeout is valid and that this thread may block, then starts an operation and waits for its result.
      *
-     * @param pending describes the state after a timeout
+     * @param pending describes the unfinished operation, for the message of a timeout
      */
     static <T> T call(
             String method, Duration timeout, Supplier<CompletionStage<T>> operation, Supplier<String> pending) {
-        Duration atMost = checked(method, timeout);
+        Duration atMost = validatedTimeout(method, timeout);
         return get(method, operation.get(), atMost, pending);
     }
 
     /** Like {@link #call}, for an operation that applies the timeout itself. */
     static <T> T timedCall(String method, Duration timeout, Function<Duration, CompletionStage<T>> operation) {
-        Duration atMost = checked(method, timeout);
+        Duration atMost = validatedTimeout(method, timeout);
         return get(method, operation.apply(atMost), atMost.plus(GRACE), () -> "the node does not respond");
     }
 
-    private static Duration checked(String method, Duration timeout) {
+    private static Duration validatedTimeout(String method, Duration timeout) {
         NonBlockingThread.rejectBlocking(method);
         return Durations.timeoutOf(method, timeout);
     }

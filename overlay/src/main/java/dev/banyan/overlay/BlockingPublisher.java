@@ -12,7 +12,8 @@ import java.time.Duration;
  * }
  * }</pre>
  *
- * <p>Each wait for room or for an acknowledgement lasts at most {@link PublisherOptions#timeout}. Timeouts and interrupts are reported as by {@link Await#result}. On an event loop, the methods that can block throw {@link IllegalStateException}.
+ * <p>Each wait for buffer space or for an acknowledgement lasts at most {@link PublisherOptions#timeout}. Timeouts and interrupts are
+ * reported as by {@link Await#result}. On an event loop, the methods that can block throw {@link IllegalStateException}.
  *
  * @param <T> the type of the message values
  */
@@ -28,7 +29,8 @@ public interface BlockingPublisher<T> extends AutoCloseable {
     /**
      * Publishes a value with headers. Blocks only while {@code banyan.topic.publish-buffer} is full, and does not wait for an acknowledgement.
      *
-     * @throws OverlayException if the value cannot be encoded or is too long, the publisher is closed or has failed, or the wait for room times out or is interrupted. Nothing is published then
+     * @throws OverlayException if the value cannot be encoded or is too long, the publisher is closed or has failed, or waiting for
+     *     buffer space times out or is interrupted. In these cases, nothing is published
      */
     void publish(T value, Headers headers);
 

@@ -22,8 +22,8 @@ public sealed interface Delivery<T> {
     }
 
     /**
-     * Returns whether this is a {@linkplain #marksInterruption notice of interruption} that affects no message that was
-     * acknowledged as stored. Only durable names get one, after a time in which no store was recording.
+     * Returns whether this is a {@linkplain #marksInterruption notice of interruption} that affects no message that was acknowledged as
+     * stored. Only subscriptions with a durable name receive such a notice, after a period in which no store was recording the topic.
      */
     default boolean sparesStoredMessages() {
         return this instanceof Gap<T> gap && marksInterruption() && gap.from() == 0;
@@ -54,12 +54,9 @@ public sealed interface Delivery<T> {
         public enum Reason {
             /** This subscription or its node was too slow, and the publisher stopped waiting for it. */
             SLOW,
-            /**
-             * The messages are no longer retained: they were released before this node joined or while it was
-             * disconnected.
-             */
+            /** The messages are no longer retained: their buffers were freed before this node joined or while it was disconnected. */
             RELEASED,
-            /** Partly received messages exceeded 64 MiB, or the maximum message size if that is larger. */
+            /** Together, the partly received messages exceeded 64 MiB, or the maximum message size if that is larger. */
             NO_ROOM,
             /**
              * The value could not be decoded, and the subscription is a listener or its supervision strategy is to

@@ -3,18 +3,18 @@ package dev.banyan.overlay;
 import java.util.Objects;
 
 /**
- * Limits how often a durable name receives the same message; see {@link ListenOptions#withDeliveryLimit}. A dead letter
- * has the body and the headers of its original, and the headers that are named here, if the message has room for them.
+ * Limits how often a durable subscriber receives the same message; see {@link ListenOptions#withDeliveryLimit}. A dead letter has the
+ * body and the headers of the original message. The headers defined by this class are added if they fit.
  *
  * @param attempts the number of deliveries; 2 to 1,000, so that one broken connection never exhausts the limit
- * @param deadLetterTopic receives the message afterwards; some node must store it
+ * @param deadLetterTopic the topic that receives the message after the last attempt; some node must store this topic
  */
 public record DeliveryLimit(int attempts, String deadLetterTopic) {
     /** The header with the original topic. */
     public static final String TOPIC = "dead-letter-topic";
     /** The header with the original publisher. */
     public static final String PUBLISHER = "dead-letter-publisher";
-    /** The header with the original number. */
+    /** The header with the original sequence number. */
     public static final String NUMBER = "dead-letter-number";
     /** The header with the number of failed deliveries. */
     public static final String ATTEMPTS = "dead-letter-attempts";

@@ -14,9 +14,9 @@ public enum DeployHook {
     ACTIVATE,
     /** Tests the service, repeatedly. */
     HEALTH_CHECK,
-    /** Returns a member to service after it has passed the health gate. */
+    /** Returns a member to service after its health check has passed for {@link DeployOptions#minHealthy}. */
     AFTER_HEALTHY,
-    /** Prints the service's log after another program has failed. Its last lines are reported with that failure. */
+    /** Prints the service's log after another hook has failed. The last lines of the output are reported with that failure. */
     FAILURE_OUTPUT;
 
     /** Returns the name in the project file and the admin API, such as {@code health-check}. */

@@ -13,8 +13,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Options for a deployment. Immutable. Each {@link Option} that has not been set is inherited from the last deployment, except tolerances for
- * failed or offline members that exceed the defaults. The defaults apply to a first deployment: all members are targets and activate together.
+ * Options for a deployment. Immutable. Each {@link Option} that has not been set is inherited from the last deployment. However, a
+ * tolerance for failed or offline members is not inherited if it is more lenient than the default. The defaults apply to a first
+ * deployment: all members are targets and activate together.
  *
  * <p>The {@code with} methods throw {@link IllegalArgumentException} for a value outside its range. Durations may be 0 to 24 hours.
  */
@@ -109,7 +110,7 @@ public final class DeployOptions {
                 : values.containsKey(option);
     }
 
-    /** Returns the conditions that targets meet; empty for those of the last deployment, or after {@link #withAllMembers}. */
+    /** Returns the conditions that targets must meet; empty if the last deployment's selector is inherited, or after {@link #withAllMembers}. */
     public Optional<Selector> selector() {
         return values.get(Option.SELECTOR) instanceof Selector targets ? Optional.of(targets) : Optional.empty();
     }
@@ -149,7 +150,7 @@ public final class DeployOptions {
         return (Duration) values.getOrDefault(Option.MIN_HEALTHY, Duration.ofSeconds(5));
     }
 
-    /** Returns the time after the hook from which a failed health check fails the member; 1 minute by default. */
+    /** Returns the time after activation from which a failed health check marks the member as failed; 1 minute by default. */
     public Duration healthTimeout() {
         return (Duration) values.getOrDefault(Option.HEALTH_TIMEOUT, Duration.ofMinutes(1));
     }
@@ -189,7 +190,7 @@ public final class DeployOptions {
         return (Duration) values.getOrDefault(Option.BAKE, Duration.ZERO);
     }
 
-    /** Returns the text for the history. */
+    /** Returns the message that describes the deployment in its history. */
     public String message() {
         return message;
     }
@@ -201,7 +202,7 @@ public final class DeployOptions {
 
     /** Returns a copy whose targets are the members that match, now or later. */
     public DeployOptions withSelector(Selector targets) {
-        within(
+        requireInRange(
                 "the length of the selector",
                 0,
                 SELECTOR_CHARS_MAX,
@@ -216,26 +217,26 @@ public final class DeployOptions {
 
     /** Returns a copy with 0 to 1,024 canaries. */
     public DeployOptions withCanary(int members) {
-        return with(Option.CANARY, within("the number of canaries", 0, MEMBERS_MAX, members));
+        return with(Option.CANARY, requireInRange("the number of canaries", 0, MEMBERS_MAX, members));
     }
 
-    /** Returns a copy whose waves have at most 1 to 1,024 members. */
+    /** Returns a copy with this maximum wave size, which must be 1 to 1,024 members. */
     public DeployOptions withBatch(int members) {
-        DeployOptions copy = with(Option.BATCH, within("the batch size", 1, MEMBERS_MAX, members));
+        DeployOptions copy = with(Option.BATCH, requireInRange("the batch size", 1, MEMBERS_MAX, members));
         copy.batchIsPercent = false;
         return copy;
     }
 
-    /** Returns a copy whose waves have at most 1 to 100 % of the targets, rounded down, but 1 to 1,024 members. */
+    /** Returns a copy with a maximum wave size of 1 to 100 % of the targets, rounded down and clamped to 1 to 1,024 members. */
     public DeployOptions withBatchPercent(int percent) {
-        DeployOptions copy = with(Option.BATCH, within("the batch percentage", 1, 100, percent));
+        DeployOptions copy = with(Option.BATCH, requireInRange("the batch percentage", 1, 100, percent));
         copy.batchIsPercent = true;
         return copy;
     }
 
     /** Returns a copy with this pause between waves. */
     public DeployOptions withInterval(Duration pause) {
-        return with(Option.INTERVAL, within("the interval", pause));
+        return with(Option.INTERVAL, requireInRange("the interval", pause));
     }
 
     /** Returns a copy that does or does not wait after the canaries. Waiting requires at least one canary. */
@@ -248,19 +249,19 @@ public final class DeployOptions {
         return with(Option.BY_SITE, siteBySite);
     }
 
-    /** Returns a copy with this period for health checks. It does not apply to members without a health check. */
+    /** Returns a copy with this {@link #minHealthy} time, which does not apply to members without a health check. */
     public DeployOptions withMinHealthy(Duration time) {
-        return with(Option.MIN_HEALTHY, within("the minimum healthy time", time));
+        return with(Option.MIN_HEALTHY, requireInRange("the minimum healthy time", time));
     }
 
     /** Returns a copy that gives a service this long to become healthy. */
     public DeployOptions withHealthTimeout(Duration time) {
-        return with(Option.HEALTH_TIMEOUT, within("the health timeout", time));
+        return with(Option.HEALTH_TIMEOUT, requireInRange("the health timeout", time));
     }
 
     /** Returns a copy that tolerates 0 to 200 failed members. */
     public DeployOptions withMaxFailures(int members) {
-        return with(Option.MAX_FAILURES, within("the number of tolerated failures", 0, FAILURES_MAX, members));
+        return with(Option.MAX_FAILURES, requireInRange("the number of tolerated failures", 0, FAILURES_MAX, members));
     }
 
     /** Returns a copy that rolls back, or pauses, when too many members fail. */
@@ -270,7 +271,7 @@ public final class DeployOptions {
 
     /** Returns a copy that requires 0 to 100 % of the known targets to respond. */
     public DeployOptions withMinReachable(int percent) {
-        return with(Option.MIN_REACHABLE, within("the reachable percentage", 0, 100, percent));
+        return with(Option.MIN_REACHABLE, requireInRange("the reachable percentage", 0, 100, percent));
     }
 
     /** Returns a copy that does or does not replace a rollout in progress. */
@@ -293,7 +294,7 @@ public final class DeployOptions {
                 .distinct()
                 .sorted()
                 .toList();
-        within("the number of shared paths", 0, SHARED_MAX, normalized.size());
+        requireInRange("the number of shared paths", 0, SHARED_MAX, normalized.size());
         for (String outer : normalized) {
             for (String inner : normalized) {
                 if (!inner.equals(outer) && (inner + "/").startsWith(outer.endsWith("/") ? outer : outer + "/")) {
@@ -316,10 +317,10 @@ public final class DeployOptions {
 
     /** Returns a copy that watches the members this long after the last wave, before the version becomes stable. */
     public DeployOptions withBake(Duration time) {
-        return with(Option.BAKE, within("the bake time", time));
+        return with(Option.BAKE, requireInRange("the bake time", time));
     }
 
-    /** Returns a copy with this text for the history. It is reduced to one line of 200 characters, so a commit message can be passed as it is. */
+    /** Returns a copy with this {@link #message}. The text is reduced to one line of 200 characters, so a commit message can be passed as it is. */
     public DeployOptions withMessage(String text) {
         DeployOptions copy = new DeployOptions(this);
         copy.message = historyLine(text);
@@ -340,7 +341,7 @@ public final class DeployOptions {
         return copy;
     }
 
-    /** Returns the hooks of the version; empty, the default, to keep those of the running version or, in a promotion, of the promoted one. */
+    /** Returns the hooks of the version; if empty (the default), they are inherited from the running or promoted version. */
     public Optional<Map<DeployHook, List<String>>> hooks() {
         return hooks;
     }
@@ -373,7 +374,7 @@ public final class DeployOptions {
         return copy;
     }
 
-    /** Returns the images that the version needs; empty, the default, to keep those of the running version or, in a promotion, of the promoted one. */
+    /** Returns the images that the version needs; if empty (the default), they are inherited from the running or promoted version. */
     public Optional<List<String>> images() {
         return images;
     }
@@ -384,7 +385,7 @@ public final class DeployOptions {
      */
     public DeployOptions withImages(List<String> names) {
         List<String> distinct = names.stream().distinct().toList();
-        within("the number of images", 0, IMAGES_MAX, distinct.size());
+        requireInRange("the number of images", 0, IMAGES_MAX, distinct.size());
         for (String name : distinct) {
             if (!IMAGE.matcher(name).matches()) {
                 throw new IllegalArgumentException(
@@ -414,14 +415,14 @@ public final class DeployOptions {
         return String.join("/", parts) + (path.endsWith("/") ? "/" : "");
     }
 
-    private static int within(String what, int min, int max, int value) {
+    private static int requireInRange(String what, int min, int max, int value) {
         if (value < min || value > max) {
             throw new IllegalArgumentException(what + " must be " + min + " to " + max + ", was " + value);
         }
         return value;
     }
 
-    private static Duration within(String what, Duration value) {
+    private static Duration requireInRange(String what, Duration value) {
         if (value.isNegative() || value.compareTo(DURATION_MAX) > 0) {
             throw new IllegalArgumentException(what + " must be 0 to 24 h, was " + Durations.text(value));
         }

@@ -9,9 +9,9 @@ import java.util.Optional;
  * @param version the ID that the version would have
  * @param contentBytes the size of all its files
  * @param waves the members of each wave, if none fails
- * @param lacking the targets that would download the version; a delta may be smaller than its size
+ * @param lacking the targets that would download the version; with a delta, they may download less than {@code contentBytes}
  * @param offline known targets that do not respond, and would catch up later
- * @param refusing members that match the selector but do not follow this node
+ * @param refusing members that match the selector but do not accept deployments from this node
  * @param notes warnings about the content and the targets
  */
 public record DeploymentPlan(

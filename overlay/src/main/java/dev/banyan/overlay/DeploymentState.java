@@ -8,17 +8,17 @@ public enum DeploymentState {
     ROLLING_OUT,
     /** The canaries are healthy, and the rollout waits for {@link Deployments#resume}. */
     AWAITING_PROMOTION,
-    /** An operator has paused the rollout, its driver is gone, or too few targets respond. */
+    /** An operator has paused the rollout, the node that drives it is gone, or too few targets respond. */
     PAUSED,
     /** The version is stable. */
     SUCCEEDED,
     /** Members are returning to an earlier version, after a failure or on request. */
     ROLLING_BACK,
-    /** The members that respond have finished returning. */
+    /** The members that respond have returned to the earlier version. */
     ROLLED_BACK,
-    /** The rollout has stopped, and there was no rollback or no earlier deployment to return to. */
+    /** The rollout has stopped, and either rollback on failure is disabled or there is no earlier deployment to return to. */
     FAILED,
-    /** Another generation has replaced this one before it finished, or has won against it after a partition. */
+    /** Another generation has replaced this one before it finished, or took precedence when a network partition healed. */
     SUPERSEDED,
     /** The deployment has ended. */
     REMOVED

@@ -5,18 +5,18 @@ import java.util.List;
 /**
  * The state of a deployment and its targets.
  *
- * @param name followed by a slash and the environment, unless that is the default one: {@code shop/live}. The methods of {@link Deployments} for existing
- *     deployments accept this form
+ * @param name the deployment's name, with the environment appended unless it is the default environment: {@code shop/live}. The methods
+ *     of {@link Deployments} for existing deployments accept this form
  * @param reason why the rollout is paused, has stopped, or starts no wave; otherwise empty
  * @param driver the node that last changed the rollout
  * @param wave the number of waves that have started
  * @param waveSizes the sizes of the last 50 waves, oldest first
- * @param members the known targets, and the members that refuse to be one, sorted by name
+ * @param members the known targets, and the members that refuse to be targets, sorted by name
  * @param unnamedOffline further offline targets, whose names are unknown in a very large group
  * @param failures the members that failed during the rollout, whatever their state is now
  * @param settled whether no member that responds is still downloading, verifying, activating or waiting for its turn
- * @param notes a warning about failed members that {@code members} omits and, in the result of a command, warnings about the content and
- *     the targets
+ * @param notes a warning if {@code members} omits failed members. The result of a command also has warnings about the content and the
+ *     targets
  * @param verification whether this is the result of {@link Deployments#verify} or {@link Deployments#repair}
  */
 public record DeploymentStatus(
@@ -51,7 +51,7 @@ public record DeploymentStatus(
 
     /** The states of a member. */
     public enum MemberState {
-        /** The member runs the version and has passed its health gate. */
+        /** The member runs the version and has passed its health check, if it has one. */
         CURRENT,
         /** The member has the version and waits for its turn. */
         STAGED,
@@ -61,15 +61,15 @@ public record DeploymentStatus(
         FETCHING,
         /** The member is waiting for content. */
         WAITING,
-        /** The member has not received the current record. */
+        /** The member has not received the latest state of the deployment. */
         BEHIND,
         /** The download, the switch, a hook or the health check has failed; see also {@link Member#unhealthy}. */
         FAILED,
-        /** The member's files or its link have been modified. */
+        /** The member's files, or the symbolic link to them, have been modified. */
         DRIFTED,
-        /** The member matches the selector, but its settings do not let it follow, or it matches another environment too. */
+        /** The member matches the selector, but its settings do not allow the deployment, or it matches another environment too. */
         REFUSED,
-        /** No earlier version was deployed to the member. It runs what it ran before or, if it has a detail, the withdrawn version. */
+        /** No earlier version was deployed to the member. It runs what it ran before, or the withdrawn version if {@link Member#detail} is not empty. */
         UNCHANGED,
         /** The member does not respond. It catches up when it returns. */
         OFFLINE
@@ -94,7 +94,7 @@ public record DeploymentStatus(
     }
 
     /**
-     * A failure during the rollout. Only the first three have a cause and output.
+     * A failure during the rollout. Only the first three failures of a rollout have a cause and output.
      *
      * @param wave 0 for a failure during staging
      */
@@ -110,7 +110,7 @@ public record DeploymentStatus(
                 + (state == MemberState.OFFLINE ? unnamedOffline : 0);
     }
 
-    /** Returns whether the generation needs no more waiting, as {@link Deployments#completion} defines it. */
+    /** Returns whether the generation has finished, as {@link Deployments#completion} defines it. */
     public boolean finished() {
         return switch (generation.state()) {
             case STAGING, ROLLING_OUT, AWAITING_PROMOTION, PAUSED, ROLLING_BACK -> false;
@@ -120,8 +120,8 @@ public record DeploymentStatus(
     }
 
     /**
-     * Returns whether every target responds and has its version, and none is known to be modified, unhealthy or failed. Members read their
-     * files only for a {@link #verification}.
+     * Returns whether every target responds and has its version, and none is known to be modified, unhealthy or failed. Members check
+     * their files for modifications only during a {@link #verification}.
      */
     public boolean intact() {
         return generation.state() != DeploymentState.REMOVED

@@ -21,21 +21,23 @@ import java.util.concurrent.CompletionStage;
  */
 public interface Deployments {
     /**
-     * Returns a view whose methods apply to one environment. Each environment of a name has its own selector, history and rollout, and a member follows one
-     * of them. Without a view, methods apply to the only environment of a name, and {@link #deploy} is refused if the name has a named one.
+     * Returns a view whose methods apply to one environment. Each environment of a deployment has its own selector, history and
+     * rollout, and a member follows one of them. Without a view, a method applies to the deployment's only environment, and
+     * {@link #deploy} is refused if the deployment has an environment other than {@code default}.
      *
-     * @param environment 1 to 63 letters, digits, '.', '_' or '-', in any case; {@code default} is that of deployments that name none
-     * @throws IllegalArgumentException if it is malformed
+     * @param environment 1 to 63 letters, digits, '.', '_' or '-', in any case; a deployment that names no environment uses
+     *     {@code default}
+     * @throws IllegalArgumentException if the environment name is malformed
      */
     Deployments environment(String environment);
 
     /**
-     * Returns a view whose commands are executed for a client.
+     * Returns a view whose commands are executed on behalf of a client.
      *
      * <ul>
-     *   <li>The history names the subject and the job.
-     *   <li>The requester's limit is the selector of a first deployment, and is added to any other selector. A command fails with {@link
-     *       OutsideLimitException} if the deployment currently reaches beyond the limit. Queries are not restricted.
+     *   <li>The history records the requester's subject and job.
+     *   <li>The requester's limit is the selector of a first deployment, and is added to any other selector. A command fails with
+     *       {@link OutsideLimitException} if the deployment currently targets members outside the limit. Queries are not restricted.
      *   <li>A command whose request key has already taken effect returns that generation's status.
      *   <li>While a rollout is running, {@link #deploy} and {@link #promote} fail with {@link DeploymentBusyException}, and repeated requests are
      *       admitted in the order of their arrival.
@@ -43,13 +45,15 @@ public interface Deployments {
      */
     Deployments onBehalfOf(Requester requester);
 
-    /** Returns the environments of a name, from this node's records. Removed ones are listed only if no other remains. */
+    /** Returns the environments of a deployment, from this node's records. Removed environments are listed only if no other remains. */
     List<String> environments(String name);
 
     /**
-     * Deploys the bytes that another environment runs to this one. Members supply them, so the build is not needed.
+     * Deploys a version of the environment {@code from} to this view's environment. Members supply the content, so the original files
+     * are not needed.
      *
-     * @param version a prefix of the ID of a version that was stable there; empty for its current version, which must have succeeded and be healthy
+     * @param version a prefix of the ID of a version that was stable in {@code from}; empty for its current version, which must have
+     *     succeeded and be healthy
      */
     CompletionStage<DeploymentStatus> promote(
             String name, String from, Optional<String> version, DeployOptions options);
@@ -80,7 +84,7 @@ public interface Deployments {
     /** Queries the members for their states in one deployment, which may have been removed. The stage completes within a few seconds. */
     CompletionStage<DeploymentStatus> status(String name);
 
-    /** Returns the status of one generation, by its {@link DeploymentGeneration#id}. If a later one has started, the status has no members. */
+    /** Returns the status of one generation, by its {@link DeploymentGeneration#id}. If a later generation has started, the status has no members. */
     CompletionStage<DeploymentStatus> status(String name, String generation);
 
     /** Returns the status of all deployments that have not been removed, sorted by name. */
@@ -94,8 +98,8 @@ public interface Deployments {
     List<DeploymentGeneration> history(String name);
 
     /**
-     * Returns the clients of those generations in the {@link #history} that were requested with {@link #onBehalfOf}, by {@link DeploymentGeneration#id}.
-     * Only their subjects and jobs are recorded.
+     * Returns the requesters of the generations in the {@link #history} that were created through {@link #onBehalfOf}, keyed by
+     * {@link DeploymentGeneration#id}. Only their subjects and jobs are recorded.
      *
      * @throws OverlayException if the name has never been deployed
      */
@@ -113,14 +117,14 @@ public interface Deployments {
         return Map.of();
     }
 
-    /** Returns whether this node, or one that it follows, has deployed the name and not removed it. */
+    /** Returns whether this node, or a node from which it accepts deployments, has deployed the name and not removed it. */
     boolean isDeployed(String name);
 
     /** Lets the current wave finish, and starts no other. */
     CompletionStage<DeploymentStatus> pause(String name);
 
     /**
-     * Continues a rollout with this node as its driver. Also promotes the canaries, and retries the members of a failed rollout.
+     * Continues a rollout with this node as its driver. Also continues past the canaries, and retries the members of a failed rollout.
      *
      * @param ignoreOffline whether the targets that do not respond stop counting towards {@link DeployOptions#minReachable}
      */
@@ -130,10 +134,11 @@ public interface Deployments {
     CompletionStage<DeploymentStatus> resume(String name, boolean ignoreOffline, MigrationDecision migration);
 
     /**
-     * Returns each target to the last stable version that was deployed to it, in batches; a member without one stays as it is. Ends a rollout in progress.
-     * While a rollback is unfinished, a further one continues it. Once it has finished, a further one is refused unless it names a version.
+     * Returns each target to the last stable version that was deployed to it, in batches; a member without such a version stays as it
+     * is. Ends a rollout in progress. While a rollback is unfinished, another call continues it. Once it has finished, another call is
+     * refused unless it names a version.
      *
-     * @param version a prefix of a version ID in the history; empty for the version before the desired one
+     * @param version a prefix of a version ID in the history; empty for the version before the one that was last deployed
      */
     CompletionStage<DeploymentStatus> rollback(String name, Optional<String> version);
 
@@ -141,26 +146,27 @@ public interface Deployments {
     CompletionStage<DeploymentStatus> rollback(String name, RollbackOptions options);
 
     /**
-     * Has the members compare their files with the version ID. The stage completes when they have; modified copies are {@code DRIFTED}. Members
-     * that are starting or activating are awaited for up to 30 s.
+     * Asks the members to verify their files against the version ID. The stage completes when they have finished; modified copies are
+     * {@code DRIFTED}. Members that are starting or activating are awaited for up to 30 s.
      *
-     * @return a status that has {@link DeploymentStatus#succeeded} only if all targets were verified and are {@link DeploymentStatus#intact}
+     * @return a status for which {@link DeploymentStatus#succeeded} is true only if all targets were verified and are
+     *     {@link DeploymentStatus#intact}
      */
     CompletionStage<DeploymentStatus> verify(String name);
 
-    /** Has the members verify their files, replace modified copies, and retry a failed activation, in batches. {@link #completion} gives the outcome. */
+    /** Asks the members to verify their files, replace modified copies, and retry a failed activation, in batches. {@link #completion} gives the outcome. */
     CompletionStage<DeploymentStatus> repair(String name);
 
     /**
      * Ends a deployment. No hook runs.
      *
-     * @param deleteFiles whether the targets delete the name and its versions. Shared paths always remain
+     * @param deleteFiles whether the targets delete the deployed file or directory and its versions. Shared paths always remain
      */
     CompletionStage<DeploymentStatus> remove(String name, boolean deleteFiles);
 
     /**
-     * Asks the members that are current in a status how many bytes they saved when they received its version. A member remembers
-     * that for as long as {@link Group#transfers} lists the transfer.
+     * Asks the members that a status lists as {@code CURRENT} how many bytes they saved when they received the version. A member
+     * retains this figure for as long as {@link Group#transfers} lists the transfer.
      */
     CompletionStage<Savings> savings(DeploymentStatus status);
 }

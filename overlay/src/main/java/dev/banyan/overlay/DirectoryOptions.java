@@ -19,7 +19,7 @@ public record DirectoryOptions(List<String> exclude, List<String> include, boole
     /** The maximum number of previous versions that a recipient retains. */
     public static final int KEEP_VERSIONS_MAX = 100;
 
-    /** The default of {@link #keepVersions}: the number of the name's last release or deployment, or 1 for the first. */
+    /** The default of {@link #keepVersions}: use the value of the directory's last release or deployment, or 1 if there is none. */
     public static final int KEEP_VERSIONS_INHERITED = -1;
 
     private static final String EXECUTABLE = ":(executable)";
@@ -31,11 +31,11 @@ public record DirectoryOptions(List<String> exclude, List<String> include, boole
         exclude = List.copyOf(exclude);
         include = List.copyOf(include);
         if (keepVersions != KEEP_VERSIONS_INHERITED) {
-            requireCount(keepVersions);
+            requireValidKeepVersions(keepVersions);
         }
     }
 
-    private static void requireCount(int keepVersions) {
+    private static void requireValidKeepVersions(int keepVersions) {
         if (keepVersions < 0 || keepVersions > KEEP_VERSIONS_MAX) {
             throw new IllegalArgumentException("the number of previous versions to keep must be 0 to "
                     + KEEP_VERSIONS_MAX + ", was " + keepVersions);
@@ -58,9 +58,9 @@ public record DirectoryOptions(List<String> exclude, List<String> include, boole
     }
 
     /**
-     * Returns a copy that sends the matching files as executable, instead of those of the current patterns. The syntax
-     * is that of {@code .gitignore}, and a directory stands for all files below it. A send or deployment fails if a
-     * pattern matches no file. On Windows, files that start with {@code #!} and Linux programs need no pattern.
+     * Returns a copy that sends the matching files as executable. These patterns replace the current ones. The syntax is that of
+     * {@code .gitignore}, and a directory stands for all files below it. A send or deployment fails if a pattern matches no file. On
+     * Windows, files that start with {@code #!} and Linux programs need no pattern.
      */
     public DirectoryOptions withExecutable(List<String> patterns) {
         return with(reincluded(), patterns);
@@ -96,7 +96,7 @@ public record DirectoryOptions(List<String> exclude, List<String> include, boole
      * @throws IllegalArgumentException if the count is not between 0 and {@value #KEEP_VERSIONS_MAX}
      */
     public DirectoryOptions withKeepVersions(int count) {
-        requireCount(count);
+        requireValidKeepVersions(count);
         return new DirectoryOptions(exclude, include, withOwners, count);
     }
 }

@@ -54,9 +54,8 @@ public interface FetchedContent {
     }
 
     /**
-     * Returns why the content bypasses the cache and the group, so that every read downloads it from the origin; empty
-     * if it does not. The origin may forbid sharing, there may be no proof that two responses are equal, or the cache
-     * may be full.
+     * Returns why the content bypasses the cache and the group, so that every read downloads it from the origin; empty if it does not.
+     * The origin may forbid sharing, its responses may lack a validator such as an ETag, or the cache may be full.
      */
     default Optional<String> bypassReason() {
         return Optional.empty();

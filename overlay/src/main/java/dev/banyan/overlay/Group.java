@@ -59,14 +59,14 @@ public interface Group {
      * Asks all members from whom they have received the content of a transfer. Works on any member, during and after the transfer. The stage
      * completes when all have responded, or after 2 to 8 s, depending on the size of the group.
      *
-     * @param transferId as in {@link Transfer#id}; a transfer that no member knows has no links
+     * @param transferId as in {@link Transfer#id}; if no member knows the transfer, the result has no links
      * @throws OverlayException if the ID is malformed, or this node has left the group
      */
     CompletionStage<TransferTraffic> traffic(String transferId);
 
     /**
-     * Returns the bytes that compression, reuse and patches have saved in a transfer: on its source, for all recipients that have the file;
-     * on any other member, for that member. Empty if {@link #transfers} does not list it.
+     * Returns the bytes that compression, reuse and patches have saved in a transfer: on its source, for all recipients that have the
+     * file; on any other member, for that member. Empty if {@link #transfers} does not list the transfer.
      *
      * @throws OverlayException if the ID is malformed
      */
@@ -89,12 +89,12 @@ public interface Group {
     }
 
     /**
-     * Sends a file or directory to all other members, or to the recipients that the options select. It must not be
-     * modified during the transfer. Use {@link #awaitMembers} to wait for the recipients to join first.
+     * Sends a file or directory to all other members, or to the recipients that the options select. The content must not be modified
+     * during the transfer. Use {@link #awaitMembers} to wait for the recipients to join first.
      *
-     * <p>A transfer supersedes earlier ones of the same name on its recipients, whichever node has sent them and
-     * whichever finishes first. If it addresses all recipients of an earlier one, that one is cancelled and no longer
-     * offered to members that join late.
+     * <p>A transfer supersedes earlier ones of the same name on its recipients, whichever node has sent them and whichever finishes
+     * first. If it addresses all recipients of an earlier transfer, the earlier transfer is cancelled and no longer offered to members
+     * that join late.
      *
      * <p>For a directory, this method blocks while it lists the entries: about ten seconds per million. While
      * this node is attaching to the group's tree, any send blocks for up to 2 s to learn of earlier transfers.
@@ -116,8 +116,8 @@ public interface Group {
      * also spooled to {@code banyan.bulk.spool.directory}, for members that need them later. If the stream fails, the
      * transfer fails and no member stores a file.
      *
-     * <p>The first chunk cancels any transfer of the same name that this node is still sending. If the stream then
-     * fails, members that lacked the earlier file receive neither.
+     * <p>The first chunk cancels any transfer of the same name that this node is still sending. If the stream then fails, members that
+     * lacked the earlier file receive neither file.
      *
      * @param fileName the name under which the recipients store it, without a directory; at most 255 bytes of UTF-8
      * @return a stage that completes when the whole stream has been read. It fails with an {@link OverlayException} if
@@ -127,10 +127,13 @@ public interface Group {
     CompletionStage<Transfer> send(String fileName, Source<ByteString, ?> content, SendOptions options);
 
     /**
-     * Sends the bytes of an input stream as a file; otherwise like {@link #send(String, Source, SendOptions)}. This method reads the stream on the calling thread, at the speed of the spool's disk, and returns at its end. It does not close the stream.
+     * Sends the bytes of an input stream as a file; otherwise like {@link #send(String, Source, SendOptions)}. This method reads the
+     * stream on the calling thread, at the speed of the spool's disk, and returns at the end of the stream. It does not close the
+     * stream.
      *
      * @return the transfer, which is usually still running
-     * @throws OverlayException if the stream fails, exceeds {@code banyan.bulk.spool.limit} or cannot be spooled, in which case no member stores a file; if the name is invalid; or if this node has left the group
+     * @throws OverlayException if the stream fails, exceeds {@code banyan.bulk.spool.limit} or cannot be spooled, in which case no
+     *     member stores a file; if the name is invalid; or if this node has left the group
      */
     Transfer send(String fileName, InputStream content, SendOptions options);
 
@@ -144,8 +147,9 @@ public interface Group {
     CompletionStage<GatheredAnswers<List<ReleaseVersion>>> releases(Optional<String> directory);
 
     /**
-     * Rolls a directory back on the selected members, including this node. Members that do not have the directory are
-     * not in the result unless they download it. A member whose copy was modified switches to it and counts as failed.
+     * Rolls a directory back on the selected members, including this node. Members that do not have the directory are not in the result
+     * unless they download it. A member whose retained copy of the version was modified still switches to that copy, but counts as
+     * failed.
      *
      * @param directory the directory's name
      * @param version a prefix of a version ID that {@link #releases} reports; empty to undo the latest release that is
@@ -279,7 +283,9 @@ public interface Group {
     Source<OverlayEvent, NotUsed> events();
 
     /**
-     * Calls a listener for each event that occurs on this node after this method returns. If {@code banyan.event-buffer} events are pending, it receives {@link OverlayEvent.Missed} in place of further ones. Threads and errors are as for {@link #onReceived}.
+     * Calls a listener for each event that occurs on this node after this method returns. If {@code banyan.event-buffer} events are
+     * pending, the listener receives {@link OverlayEvent.Missed} in place of further ones. Threads and errors are as for
+     * {@link #onReceived}.
      */
     Subscription onEvent(Consumer<? super OverlayEvent> listener);
 
@@ -302,7 +308,7 @@ public interface Group {
     /**
      * Deletes the position of a durable subscriber on this node; see {@link ListenOptions#withDurableName}. Stored messages are not affected.
      *
-     * @return whether the name existed; fails with an {@link OverlayException} while a subscription uses it
+     * @return a stage with whether the name existed; it fails with an {@link OverlayException} while a subscription uses the name
      */
     CompletionStage<Boolean> deleteDurableName(String durableName);
 }

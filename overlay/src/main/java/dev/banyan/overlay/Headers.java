@@ -11,8 +11,8 @@ import java.util.Set;
 /**
  * The headers of a message: named text or binary values, in insertion order. Immutable.
  *
- * <p>A message has at most {@value #COUNT_MAX} headers with a total size of at most {@value #BYTES_MAX} bytes. The size
- * of a header is that of its name in UTF-8, plus that of its value, plus 6 bytes. Methods that add headers throw an
+ * <p>A message has at most {@value #COUNT_MAX} headers with a total size of at most {@value #BYTES_MAX} bytes. The size of a header is
+ * the length of its name in UTF-8, plus the length of its value, plus 6 bytes. Methods that add headers throw an
  * {@link IllegalArgumentException} if a limit is exceeded or a name is empty.
  */
 public final class Headers {
@@ -23,7 +23,7 @@ public final class Headers {
     /** No headers. */
     public static final Headers NONE = new Headers(new LinkedHashMap<>());
 
-    private static final int BYTES_EACH = 6;
+    private static final int HEADER_OVERHEAD_BYTES = 6;
 
     private final Map<String, byte[]> values;
 
@@ -52,7 +52,7 @@ public final class Headers {
             if (value.getKey().isEmpty()) {
                 throw new IllegalArgumentException("a header must have a name");
             }
-            bytes += BYTES_EACH
+            bytes += HEADER_OVERHEAD_BYTES
                     + value.getKey().getBytes(StandardCharsets.UTF_8).length
                     + (long) value.getValue().length;
         }

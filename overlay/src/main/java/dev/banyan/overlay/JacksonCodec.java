@@ -17,13 +17,16 @@ import org.jspecify.annotations.Nullable;
 
 /** Encodes values as JSON or CBOR with Jackson. */
 final class JacksonCodec<T> implements TopicCodec<T> {
-    /** Created at the first value: a node registers several codecs that it may never use, and a mapper takes half a second to initialize. */
+    /**
+     * Initialized when the first value is encoded or decoded: a node registers several codecs that it may never use, and a mapper takes
+     * half a second to initialize.
+     */
     private static final class Mappers {
-        static final ObjectMapper JSON = built(JsonMapper.builder());
-        /** A CBORMapper would report the bundled module's version as Jackson's, and the Scala module would reject it. */
-        static final ObjectMapper CBOR = built(JsonMapper.builder(new CBORFactory()));
+        static final ObjectMapper JSON = configure(JsonMapper.builder());
+        /** Not a CBORMapper, which would report the bundled CBOR module's version as Jackson's; the Scala module would reject that version. */
+        static final ObjectMapper CBOR = configure(JsonMapper.builder(new CBORFactory()));
 
-        private static ObjectMapper built(MapperBuilder<?, ?> builder) {
+        private static ObjectMapper configure(MapperBuilder<?, ?> builder) {
             return builder.addModules(JacksonModules.find(ApplicationLoader.find()))
                     .disable(SerializationFeature.WRITE_DATES_AS_TIMESTAMPS)
                     .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)

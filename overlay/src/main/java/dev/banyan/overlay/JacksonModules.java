@@ -10,11 +10,14 @@ import com.fasterxml.jackson.module.scala.DefaultScalaModule;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Selects the Jackson modules for application values. The bundled ones are not services, so that the application's mappers ignore them. */
+/**
+ * Selects the Jackson modules for application values. The bundled modules are not registered with {@code ServiceLoader}, so that the
+ * application's own mappers do not pick them up.
+ */
 final class JacksonModules {
     private JacksonModules() {}
 
-    /** Returns the bundled modules that the application lacks, and then its own, which take precedence. */
+    /** Returns the bundled modules that the application lacks, followed by the application's modules, which take precedence. */
     static List<Module> find(ClassLoader loader) {
         List<Module> modules = new ArrayList<>(List.of(new Jdk8Module(), new ParameterNamesModule()));
         try {
@@ -23,20 +26,21 @@ final class JacksonModules {
         } catch (NoClassDefFoundError | ClassNotFoundException expected) {
             // The application has excluded the support for Scala types.
         }
-        List<Module> own = ObjectMapper.findModules(loader);
-        List<String> names = own.stream().map(Module::getModuleName).toList();
+        List<Module> applicationModules = ObjectMapper.findModules(loader);
+        List<String> names =
+                applicationModules.stream().map(Module::getModuleName).toList();
         modules.removeIf(module -> names.contains(module.getModuleName()));
-        modules.addAll(own);
+        modules.addAll(applicationModules);
         return modules;
     }
 
     private static final class ScalaModule extends DefaultScalaModule {
-        /** Unlike a call of the constructor, this lets the enclosing class link without the module. */
+        /** Returns the supertype, so that the JVM can link the enclosing class even if the Scala module is absent. */
         static Module create() {
             return new ScalaModule();
         }
 
-        /** The module rejects any Jackson version but its own, although it uses nothing that is newer than 2.18. */
+        /** Reports Jackson's version, because the Scala module rejects a mismatch although it needs nothing newer than Jackson 2.18. */
         @Override
         public Version version() {
             return PackageVersion.VERSION;

@@ -64,8 +64,9 @@ public final class ListenOptions {
     }
 
     /**
-     * Returns options that start with each publisher's first message at or after a time, by the publisher's clock. If no node stores the topic and the time
-     * is more than {@code banyan.live.retain} ago, the first delivery is a notice of interruption.
+     * Returns options that start with each publisher's first message at or after a time, by the publisher's clock. If no node stores
+     * the topic and the time is more than {@code banyan.live.retain} ago, the first delivery is a
+     * {@linkplain Delivery#marksInterruption notice of interruption}.
      */
     public static ListenOptions since(Instant time) {
         ListenOptions options = of(SubscribeOptions.from(1));
@@ -92,7 +93,7 @@ public final class ListenOptions {
         return options;
     }
 
-    /** Returns the start position that the other options refine, and the slow policy. */
+    /** Returns the slow policy and the basic start position. Options such as {@link #startTime} narrow that position. */
     public SubscribeOptions basic() {
         return basic;
     }
@@ -107,7 +108,7 @@ public final class ListenOptions {
         return resumes;
     }
 
-    /** Returns the time at which the publishers start that are not in {@link #processed}. */
+    /** Returns the time from which messages are delivered, for the publishers that are not in {@link #processed}. */
     public Optional<Instant> startTime() {
         return since;
     }
@@ -132,7 +133,7 @@ public final class ListenOptions {
         return tracksCursor;
     }
 
-    /** Returns the cursor after which stored messages start. */
+    /** Returns the cursor after which the replay of stored messages starts. */
     public Optional<String> cursor() {
         return cursor;
     }
@@ -145,9 +146,10 @@ public final class ListenOptions {
     }
 
     /**
-     * As {@link #withCursor()}, but continues after a cursor from any node. For durable topics, it replaces the start time and depends on no publisher's clock.
-     * Use it with {@link #after(Map)} to skip the messages that were processed after the cursor, too. The subscription fails if the cursor is malformed, and
-     * delivers a notice of interruption if the set of stores has changed since. A durable name ignores it.
+     * As {@link #withCursor()}, but continues after a cursor, which may have been obtained on any node. For durable topics, the cursor
+     * replaces the start time and does not depend on any publisher's clock. Combine it with {@link #after(Map)} to also skip the
+     * messages that were processed after the cursor. The subscription fails if the cursor is malformed, and delivers a notice of
+     * interruption if the set of stores has changed. A subscription with a durable name ignores the cursor.
      */
     public ListenOptions withCursor(String resumed) {
         ListenOptions copy = withCursor();
@@ -168,7 +170,8 @@ public final class ListenOptions {
     }
 
     /**
-     * Returns a copy that continues where the last subscription of this name stopped on this node. The start position applies only to the first one.
+     * Returns a copy that continues where the last subscription of this name stopped on this node. The start position applies only when
+     * the name is first used.
      *
      * @throws IllegalArgumentException unless the name has 1 to 128 letters, digits, '.', '_' or '-'
      */
@@ -184,9 +187,10 @@ public final class ListenOptions {
     }
 
     /**
-     * Returns a copy that moves a message to a dead-letter topic once it has been delivered {@code attempts} times without being processed.
-     * An attempt is recorded before the delivery, so it also counts if the process crashes. A listener that throws gets the message again
-     * after a pause. A source emits nothing further until its message is {@linkplain Subscription#acknowledge acknowledged}.
+     * Returns a copy that moves a message to a dead-letter topic once it has been delivered {@code attempts} times without being
+     * processed. An attempt is recorded before the delivery, so it also counts if the process crashes. A listener that throws gets the
+     * message again after a pause. A Pekko Streams source emits nothing further until the last message is
+     * {@linkplain Subscription#acknowledge acknowledged}.
      *
      * @throws IllegalArgumentException if there is no durable name yet, or {@link DeliveryLimit} rejects an argument
      */
@@ -200,9 +204,9 @@ public final class ListenOptions {
     }
 
     /**
-     * Returns a copy whose listener survives an exception. The handler runs on the listener's thread, and the delivery then counts as processed,
-     * unless a {@linkplain #withDeliveryLimit delivery limit} repeats it. If the
-     * handler throws, the subscription ends. Sources do not use it.
+     * Returns a copy whose subscription continues if the listener throws an exception. The handler runs on the listener's thread, and
+     * the delivery then counts as processed, unless a {@linkplain #withDeliveryLimit delivery limit} repeats it. If the handler throws,
+     * the subscription ends. Pekko Streams sources ignore the handler.
      */
     public ListenOptions onError(BiConsumer<Delivery<?>, Exception> handler) {
         ListenOptions copy = copy();

@@ -48,11 +48,11 @@ public final class OpenTelemetryTracer implements TransferTracer {
     private static final AttributeKey<Long> RECEIVERS = AttributeKey.longKey("banyan.receivers");
     private static final AttributeKey<Long> MISSING = AttributeKey.longKey("banyan.receivers.missing");
 
-    private static final double NANOS = 1e9;
+    private static final double NANOS_PER_SECOND = 1e9;
 
-    private static final TextMapGetter<String> ONLY_PARENT = new TextMapGetter<>() {
+    private static final TextMapGetter<String> TRACEPARENT_GETTER = new TextMapGetter<>() {
         @Override
-        @SuppressWarnings("deprecation") // earlier versions ask for it
+        @SuppressWarnings("deprecation") // Earlier OpenTelemetry versions require this method.
         public Iterable<String> keys(String traceparent) {
             return List.of(TRACEPARENT);
         }
@@ -72,11 +72,11 @@ public final class OpenTelemetryTracer implements TransferTracer {
 
     @Override
     public Caller caller() {
-        Context present = Context.current();
+        Context captured = Context.current();
         return new Caller() {
             @Override
             public <T> T call(Supplier<T> task) {
-                return present.wrapSupplier(task).get();
+                return captured.wrapSupplier(task).get();
             }
         };
     }
@@ -85,7 +85,7 @@ public final class OpenTelemetryTracer implements TransferTracer {
     public Part begin(Beginning beginning, Optional<String> toldBy) {
         boolean isSource = toldBy.isEmpty();
         Context parent = toldBy.map(context ->
-                        W3CTraceContextPropagator.getInstance().extract(Context.root(), context, ONLY_PARENT))
+                        W3CTraceContextPropagator.getInstance().extract(Context.root(), context, TRACEPARENT_GETTER))
                 .orElseGet(Context::current);
         SpanBuilder span = tracer.spanBuilder(isSource ? "banyan send" : "banyan receive")
                 .setParent(parent)
@@ -137,7 +137,7 @@ public final class OpenTelemetryTracer implements TransferTracer {
 
         @Override
         public void end(TransferStatus result, Repairs repairs) {
-            double seconds = (System.nanoTime() - startedNanos) / NANOS;
+            double seconds = (System.nanoTime() - startedNanos) / NANOS_PER_SECOND;
             long moved = result.receivers().isPresent() ? result.bytesSent() : result.bytesReceived();
             span.setAttribute(FILE_BYTES, result.fileBytes())
                     .setAttribute(RECEIVED, result.bytesReceived())
@@ -145,7 +145,7 @@ public final class OpenTelemetryTracer implements TransferTracer {
                     .setAttribute(RESUMED, result.resumedBytes())
                     .setAttribute(SENT, result.bytesSent())
                     .setAttribute(RATE, Math.round(moved / seconds))
-                    .setAttribute(STALL, result.longestStall().toNanos() / NANOS)
+                    .setAttribute(STALL, result.longestStall().toNanos() / NANOS_PER_SECOND)
                     .setAttribute(REJECTED, result.rejectedChunks())
                     .setAttribute(REQUESTED, repairs.requestedChunks())
                     .setAttribute(LATE, repairs.lateChunks())

@@ -44,8 +44,8 @@ public interface Overlay extends AutoCloseable {
     NodeLimits limits();
 
     /**
-     * Changes the node's bandwidth limits, also for running transfers. The change lasts until the node stops; the next
-     * start uses the configured limits again.
+     * Changes the node's bandwidth limits, including for running transfers. The change lasts until the node stops; the next start uses
+     * the configured limits again.
      *
      * <p>The new up-limit is reported to the members that plan transfers. A link that is paused because it exceeded the
      * previous down-limit first completes that pause, which lasts at most 15 s.
@@ -58,8 +58,9 @@ public interface Overlay extends AutoCloseable {
     long crossSiteLimit();
 
     /**
-     * Limits the rate at which transfers enter this node's site, and the rate at which they leave it, also for running transfers. The nodes of the
-     * site share the rate, so set the same value on all of them. The change lasts until the node stops. The {@link #limits()} apply as well.
+     * Limits the rate at which transfers enter this node's site, and the rate at which they leave it, including for running transfers.
+     * The nodes of the site share the rate, so set the same value on all of them. The change lasts until the node stops. The
+     * {@link #limits()} apply as well.
      *
      * @param bitsPerSecond 0 for no limit; the initial value is {@code banyan.bulk.cross-site-limit}
      * @throws IllegalArgumentException if the rate is negative or above 1 Tbit/s
@@ -125,8 +126,8 @@ public interface Overlay extends AutoCloseable {
      *
      * <p>This method blocks for at most about the sum of the leave timeouts. A second call waits for the first one.
      *
-     * <p>Closing the last node also waits for the library's threads to end, except for the calling thread and for
-     * those that stay blocked, such as in a listener.
+     * <p>Closing the last node also waits for the library's threads to end, except for the calling thread and for threads that stay
+     * blocked, such as in a listener.
      */
     @Override
     void close();

@@ -94,8 +94,8 @@ public sealed interface OverlayEvent {
     record GroupRebuilt(Instant at, String cause) implements OverlayEvent {}
 
     /**
-     * The tree is less efficient than it could be, because members have incompatible settings or exceed a limit. Files
-     * still reach all members, except an edge node that reports that it has no parent.
+     * The tree is less efficient than it could be, because members have incompatible settings or exceed a limit. Files still reach all
+     * members, unless the reported problem is that an edge node has no parent.
      *
      * @param member the affected member, which may be this node
      * @param detail the problem and how to fix it
@@ -103,8 +103,8 @@ public sealed interface OverlayEvent {
     record TreeImpaired(Instant at, String member, String detail) implements OverlayEvent {}
 
     /**
-     * A slow receiver stalled a stream and is no longer waited for. It receives a gap in place of the messages that are
-     * released in the meantime.
+     * A slow receiver stalled a stream and is no longer waited for. It receives a gap in place of the messages whose buffers are freed
+     * in the meantime.
      *
      * @param receiver a child, the parent, or this node if the receiver is a local subscription
      * @param publisher the node that publishes the stream

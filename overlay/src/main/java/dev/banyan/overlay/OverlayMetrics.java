@@ -29,7 +29,7 @@ import java.util.concurrent.TimeoutException;
  */
 public final class OverlayMetrics implements MeterBinder {
     /** A registry reads meters one by one; reads within this time share one snapshot. */
-    private static final Duration SAME_MOMENT = Duration.ofMillis(500);
+    private static final Duration SNAPSHOT_TTL = Duration.ofMillis(500);
 
     /** The timeout for a snapshot. If the node is too busy to respond, the previous snapshot is used. */
     private static final Duration REFRESH_TIMEOUT = Duration.ofSeconds(1);
@@ -48,16 +48,15 @@ public final class OverlayMetrics implements MeterBinder {
     private final Overlay node;
     private final Tags tags;
     private final List<Registration> registrations = new CopyOnWriteArrayList<>();
-    private final Object asking = new Object();
-    private CompletableFuture<?> asked = CompletableFuture.completedFuture(null);
+    private final Object refreshLock = new Object();
+    private CompletableFuture<?> lastRefresh = CompletableFuture.completedFuture(null);
 
     /** When the last refresh ended. */
-    private volatile long toldNanos = System.nanoTime() - SAME_MOMENT.toNanos();
+    private volatile long refreshedNanos = System.nanoTime() - SNAPSHOT_TTL.toNanos();
 
     private volatile Map<Key, Double> values = Map.of();
 
-    /** Whether the node has stopped. */
-    private boolean over;
+    private boolean nodeStopped;
 
     /** Creates a binder for the metrics of a node. */
     public OverlayMetrics(Overlay node) {
@@ -77,28 +76,28 @@ public final class OverlayMetrics implements MeterBinder {
     @Override
     public void bindTo(MeterRegistry registry) {
         registrations.add(new Registration(registry, new HashMap<>()));
-        toldNanos = System.nanoTime() - SAME_MOMENT.toNanos();
-        ask(BIND_TIMEOUT);
-        node.ended().whenComplete((done, failure) -> end());
+        refreshedNanos = System.nanoTime() - SNAPSHOT_TTL.toNanos();
+        refresh(BIND_TIMEOUT);
+        node.ended().whenComplete((done, failure) -> removeAllMeters());
     }
 
     private double value(Key key) {
-        ask(REFRESH_TIMEOUT);
+        refresh(REFRESH_TIMEOUT);
         return values.getOrDefault(key, Double.NaN);
     }
 
     /** Refreshes the snapshot unless it is recent. Only the thread that starts the refresh waits for it. */
-    private void ask(Duration timeout) {
-        CompletableFuture<?> answer;
-        synchronized (asking) {
-            if (!asked.isDone() || System.nanoTime() - toldNanos < SAME_MOMENT.toNanos()) {
+    private void refresh(Duration timeout) {
+        CompletableFuture<?> snapshotApplied;
+        synchronized (refreshLock) {
+            if (!lastRefresh.isDone() || System.nanoTime() - refreshedNanos < SNAPSHOT_TTL.toNanos()) {
                 return;
             }
-            answer = node.metrics().thenAccept(this::told).toCompletableFuture();
-            asked = answer.whenComplete((done, failure) -> toldNanos = System.nanoTime());
+            snapshotApplied = node.metrics().thenAccept(this::applySnapshot).toCompletableFuture();
+            lastRefresh = snapshotApplied.whenComplete((done, failure) -> refreshedNanos = System.nanoTime());
         }
         try {
-            answer.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
+            snapshotApplied.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (ExecutionException | TimeoutException e) {
@@ -106,29 +105,29 @@ public final class OverlayMetrics implements MeterBinder {
         }
     }
 
-    /** Applies a new snapshot: registers new meters, and removes those that it lacks. */
-    private synchronized void told(List<Metric> metrics) {
-        if (over) {
+    /** Registers the snapshot's new meters, and removes the meters that the snapshot lacks. */
+    private synchronized void applySnapshot(List<Metric> metrics) {
+        if (nodeStopped) {
             return;
         }
-        Map<Key, Double> now = new HashMap<>();
+        Map<Key, Double> latest = new HashMap<>();
         for (Metric metric : metrics) {
             for (Metric.Value value : metric.values()) {
                 Key key = new Key(metric.name(), value.labels());
-                now.put(key, value.value());
+                latest.put(key, value.value());
                 registrations.forEach(to -> to.meters().computeIfAbsent(key, added -> register(to, metric, added)));
             }
         }
-        values = now;
-        registrations.forEach(from -> removeOthers(from, now));
+        values = latest;
+        registrations.forEach(from -> removeAbsentMeters(from, latest));
     }
 
-    private synchronized void end() {
-        over = true;
-        registrations.forEach(from -> removeOthers(from, Map.of()));
+    private synchronized void removeAllMeters() {
+        nodeStopped = true;
+        registrations.forEach(from -> removeAbsentMeters(from, Map.of()));
     }
 
-    private static void removeOthers(Registration from, Map<Key, Double> present) {
+    private static void removeAbsentMeters(Registration from, Map<Key, Double> present) {
         Iterator<Map.Entry<Key, Meter>> meters = from.meters().entrySet().iterator();
         while (meters.hasNext()) {
             Map.Entry<Key, Meter> meter = meters.next();
@@ -151,7 +150,8 @@ public final class OverlayMetrics implements MeterBinder {
             all = all.and(label.getKey(), label.getValue());
         }
         return switch (metric.kind()) {
-            // The registry refers to this object weakly for counters, so a gauge has to keep it.
+            // A counter refers to this binder only weakly; the gauges' strong references prevent its garbage
+            // collection.
             case COUNTER ->
                 FunctionCounter.builder(dotted, this, self -> self.value(key))
                         .description(metric.help())

@@ -37,9 +37,8 @@ public record OverlaySettings(Config config) {
     }
 
     /**
-     * Returns a copy with these seed nodes. Use the same list, in the same order, on all nodes: the first seed founds
-     * the cluster if no other seed responds, also after a restart. With an empty list, this node founds its own
-     * cluster.
+     * Returns a copy with these seed nodes. Use the same list, in the same order, on all nodes: the first seed founds the cluster if no
+     * other seed responds, even after a restart. With an empty list, this node founds its own cluster.
      *
      * @param seeds control addresses, each as {@code host:port}
      */
@@ -122,7 +121,7 @@ public record OverlaySettings(Config config) {
         return with("banyan.security.insecure", insecure);
     }
 
-    /** Returns a copy that keeps the node's state across restarts in this directory ({@code banyan.state-directory}). Each node needs its own. */
+    /** Returns a copy that keeps the node's state across restarts in this directory ({@code banyan.state-directory}). Nodes cannot share one. */
     public OverlaySettings withStateDirectory(Path directory) {
         return withPath("banyan.state-directory", directory);
     }
@@ -137,7 +136,7 @@ public record OverlaySettings(Config config) {
         return withPath("banyan.origin.directory", directory);
     }
 
-    /** The empty path denotes the working directory, but an empty setting would turn the feature off. */
+    /** Makes an empty path absolute: it denotes the working directory, but an empty setting would turn the feature off. */
     private OverlaySettings withPath(String key, Path path) {
         return with(key, path.toString().isEmpty() ? path.toAbsolutePath() : path);
     }

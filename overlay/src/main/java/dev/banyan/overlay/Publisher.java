@@ -16,7 +16,8 @@ import org.apache.pekko.stream.javadsl.Sink;
  *
  * <p>Stages complete in message order, one at a time. An action that blocks delays only the later stages of this publisher.
  *
- * <p>On a node with seeds that has not met another member yet, acknowledgements wait until it has, or until the topic has a local subscriber.
+ * <p>If this node has seeds configured but has not yet found another member, acknowledgements are delayed until it finds one, or until
+ * the topic has a local subscriber.
  *
  * @param <T> the type of the message values
  */
@@ -69,7 +70,8 @@ public interface Publisher<T> {
     Flow<T, Receipt, NotUsed> flow();
 
     /**
-     * Returns a {@link java.util.concurrent.Flow.Subscriber} that publishes its items with back-pressure. It accepts one subscription, and closes this publisher when that ends. If a value cannot be published, it cancels the subscription.
+     * Returns a {@link java.util.concurrent.Flow.Subscriber} that publishes its items with back-pressure. It accepts one subscription,
+     * and closes this publisher when that subscription ends. If a value cannot be published, it cancels the subscription.
      */
     PublishingSubscriber<T> flowSubscriber();
 

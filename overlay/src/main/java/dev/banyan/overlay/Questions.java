@@ -46,17 +46,15 @@ public interface Questions<Q, A> {
         return ask(question, atMost, selector.restrict(List.of()));
     }
 
-    /**
-     * Like {@link #ask(Object, Duration, List)}, but also distinguishes failed responders from members that have none.
-     */
+    /** Like {@link #ask(Object, Duration, List)}, but also distinguishes failed responders from members that have no responder. */
     default CompletionStage<QueryResult<A>> query(Q question, Duration atMost, List<String> members) {
         return ask(question, atMost, members).thenApply(answers -> new QueryResult<>(answers, new TreeMap<>()));
     }
 
     /**
-     * Registers this node's responder for queries of this kind. It runs only for this node and its deployers, provided
-     * that the node has joined with a token, or has certificates and {@code banyan.deploy.from}; {@link #answer(List,
-     * Function)} permits other nodes.
+     * Registers this node's responder for queries of this kind. If this node has joined with a token, or has certificates and
+     * {@code banyan.deploy.from}, the responder runs only for queries from this node and from the nodes that may deploy to it. Use
+     * {@link #answer(List, Function)} to permit other nodes.
      *
      * @param how computes a response. It is called for up to 8 queries concurrently, on threads where it may block. If
      *     it throws, the node logs the exception and sends no response; {@link #query} reports the message of an
@@ -71,7 +69,7 @@ public interface Questions<Q, A> {
 
     /**
      * Like {@link #answer(Function)}, but runs the responder only for queries that a listed node has signed for this member, and at
-     * most once for each. {@link #query} reports a failure to all other nodes.
+     * most once for each query. On a node that is not listed, {@link #query} reports a failure.
      *
      * @param from node names, in which {@code *} stands for any characters; this node may ask only if it is listed too.
      *     {@code "*"} alone permits all members, and needs neither signatures nor certificates

@@ -7,12 +7,12 @@ import java.util.List;
  *
  * @param number the message's sequence number within its publisher
  * @param ack the acknowledgement mode that was satisfied
- * @param members the number of subscribing members whose node has received the message; their subscriptions may not
- *     have read it yet. A demoted member ({@link SlowPolicy#DEMOTE}) counts again once it resumes reading. A subtree
- *     that is changing its parent may briefly be counted twice. With selected recipients, only those count.
- *     With {@link Ack#SENT} or {@link AckRequirement#stored}, the number of stored copies
- * @param departed the members that have not been waited for since the message was published and may lack it, oldest
- *     first. Empty except with {@link AckRequirement#members}
+ * @param members the number of subscribing members whose node has received the message; their subscriptions may not have read it yet. A
+ *     demoted member ({@link SlowPolicy#DEMOTE}) counts again once it resumes reading. A subtree that is changing its parent may
+ *     briefly be counted twice. If recipients are selected, only they count. With {@link Ack#SENT} or {@link AckRequirement#stored},
+ *     the number of stored copies
+ * @param departed the members that stopped being waited for after the message was published and may lack it, oldest first. Empty except
+ *     with {@link AckRequirement#members}
  * @param rootChanged whether the tree's root may have changed in the meantime. Members that were lost together with a
  *     previous root are not listed in {@code departed}. This is also {@code true} if the publisher's node had not yet
  *     heard from the current root about this stream, as is usual for the first messages

@@ -6,8 +6,8 @@ import java.time.Instant;
  * A version of a received directory on one member.
  *
  * @param name the directory's name
- * @param version the version ID: 64 hexadecimal digits that cover names, metadata and contents. The ID of a version
- *     that only nodes of the second 0.1.0 build have received does not cover the contents
+ * @param version the version ID: 64 hexadecimal digits that cover names, metadata and contents. If the version was received only by
+ *     nodes running the second build of 0.1.0, its ID does not cover the contents
  * @param isPresent whether this is the current version
  * @param before the ID of the version that it replaced; empty for the first version
  * @param transfer the ID of the transfer that delivered it

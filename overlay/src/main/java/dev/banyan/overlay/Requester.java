@@ -3,8 +3,8 @@ package dev.banyan.overlay;
 import java.util.Optional;
 
 /**
- * The client on whose behalf a node executes a command; see {@link Deployments#onBehalfOf}. The application must have authenticated it. The subject
- * and the job are reduced to one line of 200 characters.
+ * The client on whose behalf a node executes a command; see {@link Deployments#onBehalfOf}. The application must have authenticated the
+ * client. The subject and the job are reduced to one line of 200 characters.
  *
  * @param subject the person or pipeline, for the history
  * @param job the URL or ID of the CI job, for the history; empty if there is none

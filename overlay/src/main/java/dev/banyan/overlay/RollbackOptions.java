@@ -26,7 +26,7 @@ public final class RollbackOptions {
         return version;
     }
 
-    /** Returns the members to roll back; empty for those of the last deployment. */
+    /** Returns the members to roll back; empty for the targets of the last deployment. */
     public Optional<Selector> selector() {
         return selector;
     }
@@ -36,7 +36,7 @@ public final class RollbackOptions {
         return immediate;
     }
 
-    /** Returns the text for the history. */
+    /** Returns the message that describes the rollback in the deployment's history. */
     public String message() {
         return message;
     }
@@ -51,12 +51,12 @@ public final class RollbackOptions {
         return new RollbackOptions(version, Optional.of(members), immediate, message);
     }
 
-    /** Returns a copy that does or does not switch all members at once, without draining them, verifying their files or waiting for running hooks. */
+    /** Returns a copy with this {@link #immediate} flag. An immediate rollback does not drain members, verify their files or wait for running hooks. */
     public RollbackOptions withImmediate(boolean now) {
         return new RollbackOptions(version, selector, now, message);
     }
 
-    /** Returns a copy with this text for the history, which is reduced as in {@link DeployOptions#withMessage}. */
+    /** Returns a copy with this {@link #message}, which is reduced as in {@link DeployOptions#withMessage}. */
     public RollbackOptions withMessage(String text) {
         return new RollbackOptions(version, selector, immediate, DeployOptions.historyLine(text));
     }

@@ -5,7 +5,7 @@ import java.time.Instant;
 /**
  * A deployer's takeover of a rollout whose driver had stopped; see {@link Group#takeovers}.
  *
- * @param at by this node's clock
+ * @param at the time of the takeover, by this node's clock
  * @param deployment the name, as in {@link DeploymentStatus#name}
  * @param generation the number of the generation
  * @param from the former driver

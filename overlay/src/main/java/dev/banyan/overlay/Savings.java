@@ -5,12 +5,12 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The bytes that recipients did not have to receive, summed over the recipients. Each byte counts for one cause.
+ * The bytes that recipients did not have to receive, summed over the recipients. Each byte is attributed to only one cause.
  *
  * @param compressionBytes saved because chunks arrived compressed
  * @param reuseBytes found in a previous version or a partial copy
  * @param patchBytes restored from a patch, less the size of the patch
- * @param notPatched the number of recipients that used no patch, by reason; without those for which none was considered
+ * @param notPatched the number of recipients that used no patch, by reason; excludes recipients for which no patch was considered
  * @param unreported the number of recipients whose savings are unknown, for example because they or a relay run an earlier release
  */
 public record Savings(

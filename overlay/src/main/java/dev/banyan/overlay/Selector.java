@@ -21,7 +21,7 @@ import java.util.stream.Stream;
  * @see Questions#ask(Object, java.time.Duration, Selector)
  */
 public final class Selector {
-    /** A label has exactly one '=' and a member name has none, so an entry with this prefix and a condition is neither. */
+    /** Marks a condition in a list of recipients. Such an entry has at least two '=', unlike a label (one) or a member name (none). */
     private static final String ENTRY_PREFIX = "where=";
 
     private static final Pattern CONDITION = Pattern.compile("([^=\\p{Cntrl}]+?)(!=|==?)([^=\\p{Cntrl}]+)");

@@ -31,13 +31,16 @@ public record SendOptions(
         OptionalInt streamMode) {
     /** The conditions that fail a send unless it {@linkplain #allowing allows} them. */
     public enum Allow {
-        /** The file, stream or directory is empty. Otherwise it is refused, and the members keep what they have. */
+        /** The file, stream or directory is empty. Unless this is allowed, the send is refused, and the members keep what they have. */
         EMPTY,
-        /** A member failed in the last 24 hours, or a signal stopped it in the last 15 minutes, and it has not returned. Otherwise it is reported as gone. */
+        /**
+         * A member has not returned after it failed in the last 24 hours, or after a signal stopped it in the last 15 minutes. Unless
+         * this is allowed, the member is reported as gone.
+         */
         UNREACHABLE,
-        /** A recipient has a hook that this node may not start. Otherwise that hook is reported as failed. */
+        /** A recipient has a hook that this node may not start. Unless this is allowed, that hook is reported as failed. */
         SKIPPED_HOOK,
-        /** A directory without recipients goes to all members, although its last release went only to some. Otherwise it is refused. */
+        /** A directory is sent to all members, although its last release went only to some. Unless this is allowed, the send is refused. */
         ALL_MEMBERS
     }
 
@@ -140,8 +143,8 @@ public record SendOptions(
     }
 
     /**
-     * Returns a copy that stores a stream with these POSIX permissions, such as {@code 0600}. Without them, each
-     * recipient applies its umask, and grants no permission that the replaced file lacked. Files keep their own mode.
+     * Returns a copy that stores a stream with these POSIX permissions, such as {@code 0600}. Without them, each recipient applies its
+     * umask, and grants no permission that the replaced file lacked. A sent file keeps its own mode.
      *
      * @throws IllegalArgumentException if the mode is not between 0 and 0777
      */

@@ -23,10 +23,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Converts the values that {@link OverlaySettings#with} accepts to those of the configuration library. */
 final class SettingValues {
-    /** Stops at a collection that contains itself. */
+    /** Bounds the recursion, in case a collection contains itself. */
     private static final int DEPTH_MAX = 32;
 
-    private static final List<Class<?>> NATIVE =
+    private static final List<Class<?>> UNCONVERTED_TYPES =
             List.of(Boolean.class, Number.class, ConfigValue.class, ConfigMemorySize.class);
     private static final List<Class<?>> TEXTUAL =
             List.of(CharSequence.class, Character.class, File.class, URI.class, URL.class, UUID.class);
@@ -43,11 +43,11 @@ final class SettingValues {
     }
 
     private @Nullable Object convert(@Nullable Object value, int depth) {
-        if (value == null || NATIVE.stream().anyMatch(type -> type.isInstance(value))) {
+        if (value == null || UNCONVERTED_TYPES.stream().anyMatch(type -> type.isInstance(value))) {
             return value;
         }
         if (depth > DEPTH_MAX) {
-            throw refusal("the value is nested more than " + DEPTH_MAX + " levels deep, or contains itself");
+            throw invalidValue("the value is nested more than " + DEPTH_MAX + " levels deep, or contains itself");
         }
         if (value instanceof Config config) {
             return config.root();
@@ -81,7 +81,7 @@ final class SettingValues {
         }
         if (value instanceof Path path) {
             if (!path.getFileSystem().equals(FileSystems.getDefault())) {
-                throw refusal("must be a path of the default file system, was " + path.toUri());
+                throw invalidValue("must be a path of the default file system, was " + path.toUri());
             }
             return path.toString();
         }
@@ -98,20 +98,20 @@ final class SettingValues {
             String host = address.getHostString();
             return (host.contains(":") ? "[" + host + "]" : host) + ":" + address.getPort();
         }
-        throw refusal("a " + value.getClass().getName()
+        throw invalidValue("a " + value.getClass().getName()
                 + " cannot be a setting; pass a String, Number, Boolean, Duration or Path, or a List or Map of these");
     }
 
-    /** The configuration library would keep the bare number of milliseconds, and settings require a unit. */
+    /** Formats with a unit, which settings require; the configuration library would store a bare number of milliseconds. */
     private String nanos(Duration duration) {
         try {
             return duration.toNanos() + "ns";
         } catch (ArithmeticException e) {
-            throw refusal("must be a duration below 292 years, was " + duration.toDays() + " days");
+            throw invalidValue("must be a duration below 292 years, was " + duration.toDays() + " days");
         }
     }
 
-    private ConfigException refusal(String reason) {
+    private ConfigException invalidValue(String reason) {
         return new ConfigException.Generic(key + ": " + reason);
     }
 }

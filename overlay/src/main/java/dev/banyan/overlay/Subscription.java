@@ -27,13 +27,14 @@ public interface Subscription extends AutoCloseable {
     }
 
     /**
-     * Returns a stage that completes when the subscription is cancelled or this node leaves the group. The stage fails
-     * if the subscription or its listener fails. No call of the listener runs after it has completed.
+     * Returns a stage that completes when the subscription is cancelled or this node leaves the group. The stage fails if the
+     * subscription or its listener fails. The listener is not called after the stage has completed.
      */
     CompletionStage<Done> ended();
 
     /**
-     * Ends the subscription after it has delivered the messages that this node has already received. For anything but a topic, it is {@link #cancel}.
+     * Ends the subscription after it has delivered the messages that this node has already received. Except for topics, this is the
+     * same as {@link #cancel}.
      *
      * @return {@link #ended}; a listener must not wait for it
      */
@@ -43,14 +44,16 @@ public interface Subscription extends AutoCloseable {
     }
 
     /**
-     * Records that a delivery from the source of a durable subscription, and the earlier ones of its publisher, have been processed. A listener's deliveries
-     * are recorded when it returns. For other subscriptions, it does nothing.
+     * Records that a delivery, and all earlier deliveries of its publisher, have been processed. Call this method when reading a
+     * durable subscription as a Pekko Streams source; a listener's deliveries are recorded when the listener returns. This method does
+     * nothing for other subscriptions.
      */
     default void acknowledge(Delivery<?> delivery) {}
 
     /**
-     * Returns the point in the stored order of durable topics that this subscription has passed, for {@link ListenOptions#withCursor(String)}. It covers only
-     * deliveries that a listener has returned from, or that a source has emitted, and lags behind live messages by up to 16 s.
+     * Returns this subscription's position in the stored messages of durable topics, for {@link ListenOptions#withCursor(String)}. The
+     * cursor covers only deliveries that a listener has returned from, or that a source has emitted, and lags behind live messages by
+     * up to 16 s.
      *
      * @return at most 40 letters, digits, '-' and '_'; empty without {@link ListenOptions#withCursor()}, and until all stores of the topic have responded
      */

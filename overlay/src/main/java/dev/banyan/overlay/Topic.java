@@ -65,9 +65,12 @@ public interface Topic<T> {
     Source<Delivery<T>, Subscription> subscribe(SubscribeOptions options);
 
     /**
-     * Returns a {@link Flow.Publisher} that opens a subscription for each of its subscribers. Use {@link Publisher#awaitSubscribers} to wait until it is established.
+     * Returns a {@link Flow.Publisher} that opens a subscription for each of its subscribers. Use {@link Publisher#awaitSubscribers} to
+     * wait until a subscription is established.
      *
-     * <p>After {@code onSubscribe}, a subscriber is called on a thread where it may block. At most {@code banyan.topic.subscriber-buffer} bytes are buffered ahead of its demand. It receives a {@link Delivery.Gap} for a value that cannot be decoded, {@code onComplete} when this node leaves the group, and {@code onError} if the subscription fails.
+     * <p>After {@code onSubscribe}, a subscriber is called on a thread where it may block. At most
+     * {@code banyan.topic.subscriber-buffer} bytes are buffered ahead of its demand. It receives a {@link Delivery.Gap} for a value
+     * that cannot be decoded, {@code onComplete} when this node leaves the group, and {@code onError} if the subscription fails.
      */
     Flow.Publisher<Delivery<T>> flowPublisher(SubscribeOptions options);
 
@@ -100,9 +103,14 @@ public interface Topic<T> {
     /**
      * Like {@link #onMessage(SubscribeOptions, Consumer, Consumer)}, but runs the codec and the callbacks on the group's event loop. This saves a thread hand-off, and so latency and CPU time.
      *
-     * <p><b>The callbacks must not block and should return within microseconds.</b> While one runs, the event loop neither forwards messages nor serves other subscriptions, transfers or the tree, in this group or in others that share the loop. {@link SlowPolicy} does not protect them.
+     * <p><b>The callbacks must not block and should return within microseconds.</b> While one runs, the event loop neither forwards
+     * messages nor serves other subscriptions, transfers or the tree, in this group or in others that share the loop.
+     * {@link SlowPolicy} does not protect against a slow callback.
      *
-     * <p>A callback may publish with {@link Publisher#tryPublish} or {@link Publisher#publish}, cancel subscriptions, and call other methods that return a stage. {@link Await#result}, the other methods that block with a timeout, and {@link Overlay#close} throw {@link IllegalStateException} there. Other ways of blocking, such as {@code CompletableFuture.join}, are not detected and can deadlock the node.
+     * <p>A callback may publish with {@link Publisher#tryPublish} or {@link Publisher#publish}, cancel subscriptions, and call other
+     * methods that return a stage. {@link Await#result}, the other methods that block with a timeout, and {@link Overlay#close} throw
+     * {@link IllegalStateException} in a callback. Other ways of blocking, such as {@code CompletableFuture.join}, are not detected and
+     * can deadlock the node.
      */
     Subscription onMessageInEventLoop(
             SubscribeOptions options,
@@ -121,15 +129,15 @@ public interface Topic<T> {
     /** As {@link #listen(SubscribeOptions, Consumer)}, with further options, such as an error handler. */
     Subscription listen(ListenOptions options, Consumer<? super Delivery<T>> listener);
 
-    /** As {@link #onMessage(Consumer)}, with options. An error handler also receives the gaps, and the subscription then continues. */
+    /** As {@link #onMessage(Consumer)}, with options. If the options have an error handler, gaps are passed to it instead of ending the subscription. */
     Subscription onMessage(ListenOptions options, Consumer<? super Delivery.Message<T>> onMessage);
 
     /**
-     * Deletes the messages that are stored so far, on all stores of this durable topic. A store that is offline does so when it returns. Durable names get a
-     * gap. Messages that are published after the stage completes are not affected.
+     * Deletes the messages that are stored so far, on all stores of this durable topic. A store that is offline does so when it
+     * returns. Subscriptions with a durable name receive a gap. Messages that are published after the stage completes are not affected.
      *
-     * @return a stage that completes when the online stores have finished, or after 8 s with the unfinished ones as pending; it fails with an
-     *     {@link OverlayException} if no node stores the topic, or no store has recorded the purge
+     * @return a stage that completes when the online stores have finished, or after 8 s with the unfinished stores listed as pending;
+     *     it fails with an {@link OverlayException} if no node stores the topic, or no store has recorded the purge
      */
     CompletionStage<PurgeResult> purge();
 }

@@ -14,8 +14,8 @@ import org.apache.pekko.stream.javadsl.Source;
  * }</pre>
  *
  * <p>A subscription has the guarantees of a subscription to each matching {@link Topic}. Once it is
- * {@linkplain Subscription#ready ready}, it receives topics that are created later from their first message. There is
- * no order between topics. All of them share one buffer and one {@link SlowPolicy}.
+ * {@linkplain Subscription#ready ready}, it also receives all messages of topics that are created later. There is no order between
+ * topics. All matching topics share one buffer and one {@link SlowPolicy}.
  *
  * <p>The subscription fails if a member between this node and the root of the group's tree runs a version without
  * wildcard subscriptions, or has no room for the pattern within {@code banyan.live.topic-limit}.
@@ -61,7 +61,10 @@ public interface TopicPattern<T> {
     /** As {@link #subscribe(SubscribeOptions)}, with further options. */
     Source<TopicDelivery<T>, Subscription> subscribe(ListenOptions options);
 
-    /** As {@link #listen(SubscribeOptions, Consumer)}, with further options. The topic of a notice is the pattern. */
+    /**
+     * As {@link #listen(SubscribeOptions, Consumer)}, with further options. For a notice, such as of an interruption,
+     * {@link TopicDelivery#topic} is the pattern.
+     */
     Subscription listen(ListenOptions options, Consumer<? super TopicDelivery<T>> listener);
 
     /** As {@link Topic#purge}, for all matching topics. */

@@ -7,7 +7,7 @@ package dev.banyan.overlay;
  * @param streams the number of known streams; there is one per publisher in the group
  * @param publishers the number of open publishers on this node
  * @param subscriptions the number of subscriptions on this node
- * @param memoryBytes the memory that streams use or have reserved as credit, beyond the minimum that each is guaranteed
+ * @param memoryBytes the memory that streams use or have reserved as credit, beyond the minimum that each stream is guaranteed
  * @param memoryLimitBytes the limit of {@code memoryBytes}, derived from {@code banyan.live.memory}
  * @param demotions how often this node stopped waiting for a slow child or local subscription
  * @param refused the number of streams, topics, members, subscriptions and acknowledgements that were refused because

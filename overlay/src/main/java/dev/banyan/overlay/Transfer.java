@@ -14,9 +14,9 @@ public interface Transfer {
     String id();
 
     /**
-     * Returns warnings about the content, such as symbolic links that will not resolve or metadata that is dropped, and
-     * about unreachable members that are not counted. As results arrive,
-     * a last note names the members that are skipped because they have no receive directory.
+     * Returns warnings about the content, such as symbolic links that will not resolve or metadata that is dropped, and about
+     * unreachable members that are not counted as recipients. As results arrive, a note is appended that names the members that are
+     * skipped because they have no receive directory.
      */
     default List<String> notes() {
         return List.of();

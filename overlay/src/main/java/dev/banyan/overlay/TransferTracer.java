@@ -63,7 +63,7 @@ public interface TransferTracer {
         public static final Repairs NONE = new Repairs(0, 0, 0);
     }
 
-    /** One node's part of one transfer, such as a span. Its methods are never called concurrently. */
+    /** Records one node's part in one transfer, for example as a span. Its methods are never called concurrently. */
     interface Part {
         /**
          * Returns the W3C Trace Context {@code traceparent} that is forwarded with the announcement; empty for none.

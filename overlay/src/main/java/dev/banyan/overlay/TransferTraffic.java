@@ -3,8 +3,8 @@ package dev.banyan.overlay;
 import java.util.List;
 
 /**
- * The links over which the content of a transfer has flowed, as reported by the members that received it. For a recipient that has failed,
- * restarted or not responded, the senders report the links between sites.
+ * The links over which the content of a transfer has flowed, as reported by the members that received it. For a recipient that has
+ * failed, restarted or not responded, the senders report the links instead, but only those that cross sites.
  *
  * @param links sorted by recipient, then by sender
  * @param unreported the members that did not report, because they did not respond or run an earlier release; the links to them from their own site are missing
@@ -18,8 +18,8 @@ public record TransferTraffic(List<Link> links, List<String> unreported) {
     /**
      * The content that one member has received from another.
      *
-     * @param bytes payload as compressed, including duplicates
-     * @param crossesSites whether the two are known to be in different sites
+     * @param bytes the payload size after compression, including duplicates
+     * @param crossesSites whether the two members are known to be in different sites
      */
     public record Link(String from, String to, long bytes, boolean crossesSites) {}
 

@@ -7,8 +7,8 @@ import io.netty.buffer.PooledByteBufAllocator;
 /**
  * The buffer pools of a JVM. Thread-safe.
  *
- * <p>Neither is Netty's default, the adaptive allocator: where many received buffers are held for a while, it searches long lists of chunks.
- * With 32 nodes in a JVM, that took two thirds of the CPU time of the link threads.
+ * <p>Neither pool uses Netty's default, the adaptive allocator, which searches long lists of chunks if many received buffers are held
+ * for a while. With 32 nodes in a JVM, that took two thirds of the CPU time of the link threads.
  */
 public final class BufferPools {
     /** The alignment of offsets, lengths and addresses in direct I/O. */
@@ -22,14 +22,14 @@ public final class BufferPools {
     private static final int FILE_CHUNK_ORDER = 11;
 
     /**
-     * For publishers, stream logs, and links that carry no files. Each thread that allocates makes one chunk resident, so this pool's chunks have
-     * 512 KiB instead of the usual 4 MiB. It does not pool larger buffers.
+     * For publishers, stream logs, and links that carry no files. Each allocating thread makes one Netty chunk (block of pooled memory)
+     * resident, so this pool's chunks have 512 KiB instead of the usual 4 MiB. It does not pool larger buffers.
      */
     public static final ByteBufAllocator MESSAGES = pool(PooledByteBufAllocator.defaultNumDirectArena(), CHUNK_ORDER);
 
     /**
-     * For the chunks of files, and other large buffers. Netty frees a pool's chunk as soon as it is empty, and a new one
-     * must be mapped and zeroed. That is rare if all threads share a few chunks that each hold many buffers.
+     * For file content and other large buffers. Netty frees a pool's chunk as soon as it is empty, and a new one must be mapped and
+     * zeroed. Empty chunks are rare if all threads share a few large ones.
      */
     public static final ByteBufAllocator FILES = pool(1, FILE_CHUNK_ORDER);
 
@@ -47,14 +47,14 @@ public final class BufferPools {
                 PooledByteBufAllocator.defaultUseCacheForAllThreads());
     }
 
-    /** Allocates an empty buffer of fixed capacity, whose content after {@code headerBytes} needs no copy for direct I/O. */
+    /** Allocates an empty buffer of fixed capacity, in which the offset {@code headerBytes} is aligned for direct I/O. */
     public static ByteBuf aligned(ByteBufAllocator allocator, int bytes, int headerBytes) {
         ByteBuf memory = allocator.directBuffer(bytes + ALIGNMENT, bytes + ALIGNMENT);
         int misaligned = memory.nioBuffer(0, ALIGNMENT).alignmentOffset(headerBytes, ALIGNMENT);
         return memory.slice(ALIGNMENT - misaligned, bytes).clear();
     }
 
-    /** Returns the pool for a buffer that has the size of a message. */
+    /** Returns the pool for a message of this size. */
     public static ByteBufAllocator forMessage(int bytes) {
         return bytes <= CHUNK_BYTES ? MESSAGES : FILES;
     }

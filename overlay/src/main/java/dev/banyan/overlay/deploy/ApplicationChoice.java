@@ -30,27 +30,27 @@ record ApplicationChoice(DeploymentKey key, String selector, Ledger ledger, Surv
         return ledger.application(survey, selector);
     }
 
-    /** Chooses for a new build, which inherits from the running version whatever the options omit. */
+    /** Chooses the application of a new build. Hooks or images that the options omit are inherited from the running version. */
     Application ofBuild(DeployOptions options) {
-        return checked(override(running(), options));
+        return requireUsable(override(running(), options));
     }
 
-    /** Chooses for a promotion, which keeps the tested hooks and images, and therefore cannot inherit. */
+    /** Chooses the application of a promotion, which keeps the tested hooks and images instead of inheriting from the running version. */
     Application ofPromoted(Application tested, DeployOptions options) {
         if (options.hooks().isEmpty()
                 && tested.hooks().isEmpty()
                 && !running().hooks().isEmpty()) {
-            throw lost("hooks");
+            throw wouldDrop("hooks");
         }
         if (options.images().isEmpty()
                 && tested.images().isEmpty()
                 && !running().images().isEmpty()) {
-            throw lost("images");
+            throw wouldDrop("images");
         }
-        return checked(override(tested, options));
+        return requireUsable(override(tested, options));
     }
 
-    private OverlayException lost(String part) {
+    private OverlayException wouldDrop(String part) {
         return new OverlayException(key + " runs a version with " + part
                 + ", and the promoted one has none; deploy it with them first, or confirm with --no-" + part);
     }
@@ -102,37 +102,37 @@ record ApplicationChoice(DeploymentKey key, String selector, Ledger ledger, Surv
                 .filter(image -> image.name().equals(name))
                 .toList();
         if (tagged.isEmpty()) {
-            throw unknown(name);
+            throw unknownImage(name);
         }
-        List<Application.Image> meant = survey.selected()
+        List<Application.Image> onTargets = survey.selected()
                 .flatMap(member -> tagged.stream()
                         .filter(image -> survey.matches().test(member, image.selector()))
                         .limit(1))
                 .map(Application.Image::of)
                 .distinct()
                 .toList();
-        if (meant.size() > 1) {
+        if (onTargets.size() > 1) {
             throw new OverlayException("cannot deploy " + key + ": " + name
                     + " points to different images on its targets; push it to all of them, or name a digest");
         }
-        return meant.isEmpty() ? Application.Image.of(tagged.get(0)) : meant.get(0);
+        return onTargets.isEmpty() ? Application.Image.of(tagged.get(0)) : onTargets.get(0);
     }
 
-    private OverlayException unknown(Object image) {
+    private OverlayException unknownImage(Object image) {
         return new OverlayException("cannot deploy " + key + ": the image " + image
                 + " has not been pushed, or has expired; 'banyan image list' shows the pushed ones");
     }
 
-    private Application checked(Application chosen) {
+    private Application requireUsable(Application chosen) {
         if (chosen.equals(Application.NONE)) {
             return chosen;
         }
-        List<String> unwilling =
+        List<String> forbiddingHooks =
                 survey.where(report -> report.state().follows() && !report.is(Report.Flag.APPLICATION_HOOKS));
-        if (!unwilling.isEmpty() && Stream.of(Follower.Program.values()).anyMatch(chosen::defines)) {
+        if (!forbiddingHooks.isEmpty() && Stream.of(Follower.Program.values()).anyMatch(chosen::defines)) {
             throw new OverlayException(
                     "cannot deploy " + key + " with its hooks: " + DeploySettings.APPLICATION_HOOKS
-                            + " does not match its name on " + Commands.listed(unwilling)
+                            + " does not match its name on " + Commands.listed(forbiddingHooks)
                             + "; add the name there and restart the node, select other members with --where, or rely on the members' own hooks with --no-hooks");
         }
         requireImages(chosen);
@@ -143,7 +143,7 @@ record ApplicationChoice(DeploymentKey key, String selector, Ledger ledger, Surv
         for (Application.Image image : chosen.images()) {
             List<PushedImage> pushes = catalog.pushesOf(image);
             if (pushes.isEmpty()) {
-                throw unknown(image);
+                throw unknownImage(image);
             }
             List<String> missed = survey.selected()
                     .filter(member ->
@@ -158,11 +158,12 @@ record ApplicationChoice(DeploymentKey key, String selector, Ledger ledger, Surv
     }
 
     /**
-     * Checks a rollback to a version, whose images may have expired if it is no longer retained, and returns the warnings.
+     * Checks that a rollback to a version is possible, and returns any warnings. The images of a version that is no longer retained may
+     * have expired.
      *
      * @param isConfirmed whether the files may be switched although nothing restarts the service
      */
-    List<String> rollbackTo(Content target, boolean isConfirmed) {
+    List<String> checkRollback(Content target, boolean isConfirmed) {
         for (Application.Image image : target.application().images()) {
             if (catalog.pushesOf(image).isEmpty()) {
                 throw new OverlayException(

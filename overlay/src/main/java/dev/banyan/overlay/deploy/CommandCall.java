@@ -62,7 +62,7 @@ record CommandCall(DeploymentKey key, String requestId, boolean isRemote, String
         return Selectors.implies(selector, limit) ? selector : Selectors.both(limit, selector);
     }
 
-    /** Checks that a generation concerns only permitted members. A command that replaces it would change the desired state of the others. */
+    /** Checks that a generation concerns only permitted members. Otherwise, replacing it would change the desired state of other members. */
     void requireWithinLimit(Generation generation) {
         for (String selector :
                 List.of(generation.selector(), generation.intent().scope())) {
@@ -74,7 +74,10 @@ record CommandCall(DeploymentKey key, String requestId, boolean isRemote, String
         }
     }
 
-    /** Attributes the result of a command. A rollback or abort restores an earlier selector, which must not exceed the limit either. */
+    /**
+     * Records the remote client in a new generation, and restricts the generation's selectors to the limit. This is needed because a
+     * rollback or abort restores an earlier selector, which may exceed the limit.
+     */
     Generation complete(Ledger before, Generation result) {
         Intent intent = result.intent();
         if (!isRemote) {

@@ -29,12 +29,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
-/** The deployments of one group on this node, which outlive its sessions. Thread-safe. */
+/** The deployments of one group on this node. The service survives when the node rejoins the group after an error. Thread-safe. */
 public final class DeploymentService {
     /** The directory in the state directory that holds, for each group, the versions of a deployer without a receive directory. */
     public static final String OWN_STORES = "deployed";
 
-    /** The entry of the state directory in which uploaded blobs wait for their manifest. It counts towards the storage limit. */
+    /** The subdirectory of the state directory in which uploaded blobs wait for their manifest. It counts towards the storage limit. */
     public static final String REGISTRY_UPLOADS = "registry-uploads";
 
     private final DeployContext context;
@@ -128,7 +128,7 @@ public final class DeploymentService {
         context.thread().stop();
     }
 
-    /** Waits for a write in progress, after {@link #stop}. */
+    /** Waits until any disk write in progress has finished. Call it after {@link #stop}. */
     public void awaitStop() {
         context.thread().awaitStop();
         imageThread.awaitStop();
@@ -151,9 +151,9 @@ public final class DeploymentService {
     }
 
     /**
-     * Starts to keep pushed images, which only a standalone node does. Call it once.
+     * Starts to store pushed images, which only a standalone node does. Call it once.
      *
-     * @param mirrorPort where this member serves them; with 0, it keeps only those that it pushes
+     * @param mirrorPort the port on which this member serves the images; with 0, the member stores only the images that it pushes
      */
     public ImageCommands startImages(int mirrorPort) {
         images.start(mirrorPort);

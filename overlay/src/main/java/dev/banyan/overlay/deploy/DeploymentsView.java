@@ -42,7 +42,7 @@ import java.util.stream.Collectors;
 /**
  * The public interface to a group's deployments. Thread-safe.
  *
- * @param named the environment, normalized; empty to use the only one of each name
+ * @param chosenEnvironment the chosen environment, normalized; empty to use each deployment's only environment
  * @param requester empty for local commands
  */
 record DeploymentsView(
@@ -50,7 +50,7 @@ record DeploymentsView(
         OperatorCommands commands,
         StatusQueries queries,
         SavingsSurvey savingsSurvey,
-        Optional<String> named,
+        Optional<String> chosenEnvironment,
         Optional<Requester> requester)
         implements Deployments {
     @Override
@@ -66,7 +66,7 @@ record DeploymentsView(
 
     @Override
     public Deployments onBehalfOf(Requester client) {
-        return new DeploymentsView(context, commands, queries, savingsSurvey, named, Optional.of(client));
+        return new DeploymentsView(context, commands, queries, savingsSurvey, chosenEnvironment, Optional.of(client));
     }
 
     private CommandCall call(DeploymentKey key, String verb) {
@@ -125,42 +125,44 @@ record DeploymentsView(
         }
     }
 
-    private static void requireNoImage(String name) {
+    private static void rejectImageName(String name) {
         if (StoredImages.isName(name)) {
             throw new OverlayException("the name " + name + " is reserved for pushed images; use 'banyan image'");
         }
     }
 
     private DeploymentKey keyToChange(String name) {
-        requireNoImage(name);
+        rejectImageName(name);
         if (name.contains("/")) {
             return qualified(name)
                     .filter(key -> isIncluded(key.environment()))
                     .orElseThrow(() -> new OverlayException("there is no deployment named " + name
-                            + named.map(one -> " in the environment " + Environments.text(one))
+                            + chosenEnvironment
+                                    .map(one -> " in the environment " + Environments.text(one))
                                     .orElse("")));
         }
-        List<String> candidates = named.map(List::of).orElseGet(() -> knownEnvironments(name));
+        List<String> candidates = chosenEnvironment.map(List::of).orElseGet(() -> knownEnvironments(name));
         if (candidates.size() > 1) {
             throw ambiguous(name);
         }
         return new DeploymentKey(name, candidates.isEmpty() ? "" : candidates.get(0));
     }
 
-    /** Prefers the default environment, so that programs which know no environments continue to see it. */
+    /** Prefers the default environment, so that programs that are unaware of environments still see their deployment. */
     private DeploymentKey keyToShow(String name) {
-        return named.isEmpty() && knownEnvironments(name).contains("")
+        return chosenEnvironment.isEmpty() && knownEnvironments(name).contains("")
                 ? new DeploymentKey(name, "")
                 : keyToChange(name);
     }
 
-    /** Never implies an environment, because a forgotten option must not deploy to the live one. */
+    /** Never infers the environment, because a forgotten option must not cause a deployment to production. */
     private DeploymentKey keyToDeploy(String name) {
-        requireNoImage(name);
-        if (named.isEmpty() && live(context.trusted(name)).stream().anyMatch(environment -> !environment.isEmpty())) {
+        rejectImageName(name);
+        if (chosenEnvironment.isEmpty()
+                && live(context.trusted(name)).stream().anyMatch(environment -> !environment.isEmpty())) {
             throw ambiguous(name);
         }
-        return new DeploymentKey(name, named.orElse(""));
+        return new DeploymentKey(name, chosenEnvironment.orElse(""));
     }
 
     @Override
@@ -225,7 +227,7 @@ record DeploymentsView(
     public CompletionStage<DeploymentStatus> status(String name, String generation) {
         return query(() -> queries.status(
                 context.trusted(name).entrySet().stream()
-                        .filter(one -> named.isEmpty()
+                        .filter(one -> chosenEnvironment.isEmpty()
                                 && one.getValue().find(generation).isPresent())
                         .map(one -> new DeploymentKey(name, one.getKey()))
                         .findFirst()
@@ -241,7 +243,7 @@ record DeploymentsView(
     }
 
     private boolean isIncluded(String environment) {
-        return named.map(environment::equals).orElse(true);
+        return chosenEnvironment.map(environment::equals).orElse(true);
     }
 
     @Override
@@ -371,7 +373,7 @@ record DeploymentsView(
                 isVerification);
     }
 
-    /** Hands a result to the application, with a refused command or invalid name as an {@link OverlayException}. */
+    /** Hands a result to the application. A refused command or an invalid name becomes an {@link OverlayException}. */
     private static <T> CompletionStage<T> result(Supplier<CompletableFuture<T>> work) {
         return Callbacks.handOver(CompletableFuture.completedFuture(work)
                 .thenCompose(Supplier::get)

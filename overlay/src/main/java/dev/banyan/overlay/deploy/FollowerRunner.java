@@ -43,7 +43,10 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs the {@link Follower} of one name: executes its effects, and publishes its state. On the {@link DeployThread}, unless a method states otherwise. */
+/**
+ * Runs the {@link Follower} of one deployment name: executes its effects, and publishes its state. Confined to the
+ * {@link DeployThread}, unless a method states otherwise.
+ */
 final class FollowerRunner implements Follower.Actions {
     private static final Logger LOG = LoggerFactory.getLogger(FollowerRunner.class);
 
@@ -66,9 +69,9 @@ final class FollowerRunner implements Follower.Actions {
     private DeploymentFile stored;
 
     /** Whether the last write of {@link #stored} has failed. */
-    private boolean unwritten;
+    private boolean writeFailed;
 
-    private List<Content> deployed = List.of();
+    private List<Content> retainedVersions = List.of();
 
     private long wakeNanos = TreeProtocol.NEVER;
     private volatile FollowerSnapshot published;
@@ -102,8 +105,8 @@ final class FollowerRunner implements Follower.Actions {
 
     /** Applies the records and labels as they are now. */
     void update(Environments followed) {
-        // A deployer retains its versions for the others, even if it is no target.
-        deployed = context.trusted(name).values().stream()
+        // A deployer retains its versions for other members, even if it is not a target itself.
+        retainedVersions = context.trusted(name).values().stream()
                 .flatMap(ledger -> ledger.retained().stream())
                 .toList();
         follower.update(
@@ -127,19 +130,22 @@ final class FollowerRunner implements Follower.Actions {
 
     /** Whether the name is not deployed, and nothing remains to be done for it. */
     boolean isFinished() {
-        return deployed.isEmpty() && follower.isIdle() && !follower.downloads().isReceiving() && !unwritten;
+        return retainedVersions.isEmpty()
+                && follower.isIdle()
+                && !follower.downloads().isReceiving()
+                && !writeFailed;
     }
 
-    /** Checks the link and the presence of the versions. */
+    /** Checks that the symbolic link is correct and that the versions are present. */
     void refresh() {
-        if (unwritten) {
+        if (writeFailed) {
             write();
         }
         follower.refresh(false);
         reconcile();
     }
 
-    /** Starts a verification of the files. Any thread. */
+    /** Starts a verification of the files. May be called on any thread. */
     void verify() {
         if (verifyRequested.compareAndSet(false, true)) {
             context.thread().execute(() -> {
@@ -150,7 +156,7 @@ final class FollowerRunner implements Follower.Actions {
         }
     }
 
-    /** Any thread. */
+    /** May be called on any thread. */
     FollowerSnapshot snapshot() {
         boolean isRequested = verifyRequested.get();
         FollowerSnapshot last = published;
@@ -161,12 +167,15 @@ final class FollowerRunner implements Follower.Actions {
                 last.report().with(Report.Flag.VERIFYING, isRequested).noting(programs.note()));
     }
 
-    /** Any thread. */
+    /** May be called on any thread. */
     SupplyPlan.Demand demand(Content content) {
         return follower.downloads().demand(context.nowNanos(), content).orElse(SupplyPlan.Demand.NONE);
     }
 
-    /** Accepts the transfer of a version that the member lacks, if everything that its header announces agrees with the record. Any thread. */
+    /**
+     * Accepts the transfer of a version that the member lacks, if everything that its header announces agrees with the record. May be
+     * called on any thread.
+     */
     Optional<VersionSupply.Arrival> accept(TransferHeader header) {
         return follower.downloads()
                 .accept(content -> DeployedName.announces(header, name, content))
@@ -189,9 +198,9 @@ final class FollowerRunner implements Follower.Actions {
         deleteIfRemoved();
     }
 
-    private void input(Runnable input) {
+    private void applyInput(Runnable applyInput) {
         context.thread().execute(() -> {
-            input.run();
+            applyInput.run();
             reconcile();
         });
     }
@@ -225,7 +234,7 @@ final class FollowerRunner implements Follower.Actions {
     private void store() {
         DeploymentFile next = DeploymentFile.of(
                 stored.group(),
-                Stream.concat(deployed.stream(), follower.pinned().stream())
+                Stream.concat(retainedVersions.stream(), follower.pinned().stream())
                         .distinct()
                         .toList(),
                 follower.stored());
@@ -240,9 +249,9 @@ final class FollowerRunner implements Follower.Actions {
             if (conflict.isEmpty()) {
                 versions.store(stored);
             }
-            unwritten = false;
+            writeFailed = false;
         } catch (IOException e) {
-            unwritten = true;
+            writeFailed = true;
             LOG.warn(
                     "cannot store the deployment state of {}, so its hook may run again after a restart: {}",
                     versions.path(),
@@ -254,8 +263,8 @@ final class FollowerRunner implements Follower.Actions {
     public void inspect(long number, Content content, boolean verify) {
         Consumer<Boolean> inspection = isFallback -> {
             Inspection result = inspection(content, verify, isFallback);
-            input(() -> {
-                // The pins could not be stored while the name had no version.
+            applyInput(() -> {
+                // Pins cannot be stored until the name has a version on disk, so store them now.
                 if (stored.installed().isEmpty() && result.presence() == Inspection.Presence.INTACT) {
                     write();
                 }
@@ -265,7 +274,8 @@ final class FollowerRunner implements Follower.Actions {
                 }
             });
         };
-        // Queued behind the current step, which pins the version, so that it cannot be pruned after the inspection.
+        // Queued behind the current step, which pins the version. Otherwise the version could be pruned after the
+        // inspection.
         context.thread().execute(() -> {
             boolean isFallback = isFallback(content);
             Callbacks.POOL.execute(() -> inspection.accept(isFallback));
@@ -295,7 +305,7 @@ final class FollowerRunner implements Follower.Actions {
             }
             Inspection files =
                     versions.inspect(content, verify, context.settings().hasHook());
-            // A copy that is to be downloaded must not wait for the images.
+            // Report missing files at once, so that their download does not wait for the images.
             if (files.presence() == Inspection.Presence.MISSING) {
                 return files;
             }
@@ -322,7 +332,7 @@ final class FollowerRunner implements Follower.Actions {
 
     @Override
     public void permit(Permits.Request request) {
-        root.permit(request, reply -> input(() -> follower.permitted(context.nowNanos(), request, reply)));
+        root.permit(request, reply -> applyInput(() -> follower.permitted(context.nowNanos(), request, reply)));
     }
 
     @Override
@@ -349,7 +359,7 @@ final class FollowerRunner implements Follower.Actions {
     }
 
     private void activated(Follower.Result result) {
-        input(() -> follower.activated(context.nowNanos(), result));
+        applyInput(() -> follower.activated(context.nowNanos(), result));
     }
 
     @Override
@@ -360,8 +370,8 @@ final class FollowerRunner implements Follower.Actions {
     @Override
     public void migrate(Intent intent, String previousVersion) {
         store();
-        if (unwritten) {
-            input(() -> follower.migrated(
+        if (writeFailed) {
+            applyInput(() -> follower.migrated(
                     new Follower.Result(
                             "the migration did not run, because its start cannot be recorded in " + versions.path()
                                     + ".versions",
@@ -369,17 +379,18 @@ final class FollowerRunner implements Follower.Actions {
                     true));
         } else {
             programs.migrate(
-                    intent, previousVersion, (result, isKnown) -> input(() -> follower.migrated(result, isKnown)));
+                    intent, previousVersion, (result, isKnown) -> applyInput(() -> follower.migrated(result, isKnown)));
         }
     }
 
     @Override
     public void check(long number, Installed installed, Intent intent) {
-        Consumer<Follower.Result> report = result -> input(() -> follower.checked(context.nowNanos(), number, result));
+        Consumer<Follower.Result> report =
+                result -> applyInput(() -> follower.checked(context.nowNanos(), number, result));
         programs.check(
                 installed,
                 intent,
-                result -> input(() -> {
+                result -> applyInput(() -> {
                     long nowNanos = context.nowNanos();
                     // Checks often fail while a service starts, and only the last failure is reported.
                     if (!result.failure().isEmpty() && follower.isCheckDecisive(nowNanos)) {

@@ -35,11 +35,11 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** This member's part in all deployments of a group: keeps a {@link FollowerRunner} for each name, and responds for them. Thread-safe. */
+/** This member's part in all deployments of a group: keeps a {@link FollowerRunner} for each name, and responds to queries about them. Thread-safe. */
 final class Followers {
     private static final Logger LOG = LoggerFactory.getLogger(Followers.class);
 
-    /** The time after a start in which the neighbours can replace outdated records. */
+    /** The delay before following begins, which gives the neighbours time to replace this member's outdated records. */
     private static final Duration STARTUP_DELAY = Duration.ofSeconds(2);
 
     /** The interval at which links and versions are checked for drift. Files are read only on request. */
@@ -55,7 +55,7 @@ final class Followers {
     private volatile boolean started;
 
     /** Confined to the {@code DeployThread}. */
-    private final WarningBackoff warnings = new WarningBackoff();
+    private final WarningBackoff warningBackoff = new WarningBackoff();
 
     Followers(DeployContext context, RootRequests root, NeededImages images) {
         this.images = images;
@@ -123,7 +123,7 @@ final class Followers {
                 runners.put(name, runner);
             }
         } catch (IOException | InvalidPathException e) {
-            if (warnings.takeDue(context.nowNanos())) {
+            if (warningBackoff.takeDue(context.nowNanos())) {
                 LOG.warn(
                         "cannot follow the deployment of {}: {}; retrying every {}",
                         name,
@@ -196,7 +196,8 @@ final class Followers {
                     : Report.of(Report.State.REFUSED, "banyan.bulk.receive-directory is not set there; set it");
         }
         boolean isAuthorised = context.settings().follows(probe.author());
-        // One snapshot decides both, so that a member which responds as a target has also started the verification.
+        // The verification and the response use the same snapshot, so that a member that responds as a target also
+        // verifies.
         FollowerSnapshot snapshot = snapshot(key.name());
         FollowerRunner runner = runners.get(key.name());
         if (probe.verify()

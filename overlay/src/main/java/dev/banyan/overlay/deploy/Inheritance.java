@@ -17,10 +17,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** Completes the options of a deployment from those of the last one. */
+/** Completes the options of a deployment with those of the last deployment. */
 record Inheritance(DeploymentKey key, Ledger ledger, DeployOptions given) {
     /**
-     * Returns the given selector, or else the last one.
+     * Returns the given selector, or else the last deployment's selector.
      *
      * @param limit the selector of the members that the client may affect; empty for all
      * @param hasOtherEnvironments whether the name is or was deployed in another environment
@@ -53,7 +53,7 @@ record Inheritance(DeploymentKey key, Ledger ledger, DeployOptions given) {
             throw ambiguous("the last deployment of " + key + " went to " + Selectors.text(deployed.get(0))
                     + ", and its rollback has restored the selector of " + Selectors.text(head.selector()));
         }
-        // The name is deployed to several stages in turn, so the last selector may be that of the live servers.
+        // The name is deployed to several stages in turn, so the last selector may be that of production.
         if (deployed.size() > 1
                 && Selectors.contradict(deployed.get(0), deployed.get(1))
                 && Selectors.implies(deployed.get(1), limit)) {
@@ -67,7 +67,7 @@ record Inheritance(DeploymentKey key, Ledger ledger, DeployOptions given) {
         return new OverlayException(reason + "; select the members with --where or --all-members");
     }
 
-    /** Includes rollbacks, which repeat the strategy of the deployment that they undo. */
+    /** Returns the last generation's strategy, skipping removals. Rollbacks count, because they repeat the strategy of the deployment that they undo. */
     private Optional<Strategy> lastStrategy() {
         return ledger.generations().stream()
                 .map(Generation::intent)

@@ -38,14 +38,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Switches one name, and runs the hooks and the health check of the version or the member. Called on the {@link DeployThread}, without blocking it. Results arrive on other
- * threads, unless the node stops first.
+ * Switches one deployed name to a version, and runs the hooks and the health check, which the version or the member's settings define.
+ * Called on the {@link DeployThread}, without blocking it. Results arrive on other threads, unless the node stops first.
  */
 final class MemberPrograms {
     private static final Logger LOG = LoggerFactory.getLogger(MemberPrograms.class);
 
     /** The exit codes of a program that SIGHUP, SIGINT, SIGKILL or SIGTERM has ended. */
-    private static final Set<Integer> KILLED = Set.of(129, 130, 137, 143);
+    private static final Set<Integer> SIGNAL_EXIT_CODES = Set.of(129, 130, 137, 143);
 
     private final DeployContext context;
     private final DeployedName versions;
@@ -71,7 +71,8 @@ final class MemberPrograms {
     private Map<String, String> variables(Content version, String previous, boolean isRollback) {
         Map<String, String> variables = new HashMap<>(images.variables(version.application()));
         variables.put("BANYAN_ENVIRONMENT", Environments.text(environment.get()));
-        // The invocation names only the files, because the success of the hook is recorded with them.
+        // The invocation's own ID covers only the files, under which the hook's success is recorded. The hook gets the
+        // full ID.
         variables.put("BANYAN_DIGEST", version.version());
         variables.put("BANYAN_PREVIOUS_DIGEST", previous);
         variables.put("BANYAN_ROLLBACK", String.valueOf(isRollback));
@@ -91,7 +92,7 @@ final class MemberPrograms {
                 .filter(command -> programs.runsApplicationHooks());
     }
 
-    /** The version's program takes precedence over that of the member. Blocking. */
+    /** The version's program takes precedence over the one in the member's settings. Blocking. */
     private Invocation.Program program(Follower.Program program, Content version) throws IOException {
         Optional<List<String>> own = applicationHook(Application.key(program), version);
         return own.isPresent()
@@ -100,7 +101,10 @@ final class MemberPrograms {
                         Objects.requireNonNull(context.settings().commands().get(program)), Optional.empty());
     }
 
-    /** The reason why the member must not activate a version: it has {@link Follower.Programs#unmet} hooks, or owners that it cannot apply. Any thread. */
+    /**
+     * The reason why the member must not activate a version: the version has {@link Follower.Programs#unmet} hooks, or file owners that
+     * the member cannot apply. May be called on any thread.
+     */
     Optional<String> refusal(Content version, boolean isFallback) {
         return Optional.of(programs.unmet(version, isFallback))
                 .filter(unmet -> !unmet.isEmpty())
@@ -112,7 +116,7 @@ final class MemberPrograms {
                 .or(() -> isFallback ? Optional.empty() : versions.ownersRefusal(version));
     }
 
-    /** The warning of the last successful activation; empty if there is none. Any thread. */
+    /** The warning of the last successful activation; empty if there is none. May be called on any thread. */
     String note() {
         return note;
     }
@@ -142,7 +146,7 @@ final class MemberPrograms {
                 intent.author());
         Invocation invocation = invocation(installed, intent);
         cancellable = invocation;
-        // An activation that a restart has interrupted is not staged again, although the settings may have changed.
+        // Check again: after a restart, an interrupted activation skips staging, and the settings may have changed.
         Optional<String> refusal = refusal(version, true);
         if (refusal.isPresent()) {
             done.accept(new Follower.Result(refusal.get(), List.of()));
@@ -150,8 +154,9 @@ final class MemberPrograms {
         }
         inBackground("activate", done, () -> {
             Optional<StoredVersion> replaced = versions.current();
-            // After the hook, so that the switch is not delayed and the application has stopped writing.
-            Consumer<Follower.Result> noting = result -> Callbacks.POOL.execute(() -> {
+            // Compute the note after the hook, so that the switch is not delayed and the application has stopped
+            // writing.
+            Consumer<Follower.Result> noteAndReport = result -> Callbacks.POOL.execute(() -> {
                 try {
                     note = result.failure().isEmpty() ? note(installed, replaced) : "";
                 } finally {
@@ -160,7 +165,7 @@ final class MemberPrograms {
             });
             Path linked = versions.activate(version, intent, intent.author() + "/deployment/" + UUID.randomUUID());
             if (installed.run().isEmpty() || !programs.has(Follower.Program.HOOK, version)) {
-                noting.accept(Follower.Result.OK);
+                noteAndReport.accept(Follower.Result.OK);
             } else {
                 context.storage()
                         .hooks()
@@ -168,7 +173,7 @@ final class MemberPrograms {
                                 installed.run(),
                                 invocation.of(program(Follower.Program.HOOK, version)),
                                 linked,
-                                run -> noting.accept(result("the hook", run)));
+                                run -> noteAndReport.accept(result("the hook", run)));
             }
         });
     }
@@ -257,7 +262,8 @@ final class MemberPrograms {
                             version,
                             invocation,
                             result("the migration", run),
-                            result -> done.accept(result, run.exitCode() >= 0 && !KILLED.contains(run.exitCode()))));
+                            result -> done.accept(
+                                    result, run.exitCode() >= 0 && !SIGNAL_EXIT_CODES.contains(run.exitCode()))));
         });
     }
 

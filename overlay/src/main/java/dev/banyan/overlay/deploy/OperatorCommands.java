@@ -64,7 +64,7 @@ final class OperatorCommands {
     record Started(String generation, List<String> notes) {}
 
     /**
-     * A deployment that has passed the checks that need no content.
+     * A deployment that has passed the checks that do not need its content.
      *
      * @param selector as given or inherited, and within the client's limit
      */
@@ -82,7 +82,7 @@ final class OperatorCommands {
         }
     }
 
-    /** A version to deploy, with the text for the history and warnings. */
+    /** A version to deploy, with its history message and any warnings. */
     record Build(Content content, String fingerprint, long contentBytes, String message, List<String> notes) {}
 
     /** Provides the version of a deployment. */
@@ -240,7 +240,7 @@ final class OperatorCommands {
     }
 
     Origin path(Path path) {
-        return reading(
+        return originReading(
                 path,
                 (name, options) -> DeploySource.open(
                         path,
@@ -250,19 +250,19 @@ final class OperatorCommands {
     }
 
     Origin upload(UploadedVersion upload) {
-        return reading(
+        return originReading(
                 upload.stream().path(),
                 (name, options) -> DeploySource.of(upload, options.directory(), options.shared()));
     }
 
-    private Origin reading(Path shown, DeploySource.Opener opener) {
+    private Origin originReading(Path shown, DeploySource.Opener opener) {
         return (request, isDryRun) -> CompletableFuture.supplyAsync(
                         () -> read(shown, opener, request, isDryRun), Callbacks.POOL)
-                .thenCompose(
-                        build -> isDryRun ? CompletableFuture.completedFuture(build) : withBase(request.key(), build));
+                .thenCompose(build ->
+                        isDryRun ? CompletableFuture.completedFuture(build) : obtainPatchBase(request.key(), build));
     }
 
-    private CompletableFuture<Build> withBase(DeploymentKey key, Build build) {
+    private CompletableFuture<Build> obtainPatchBase(DeploymentKey key, Build build) {
         return context.trusted(key)
                 .live()
                 .filter(head -> build.content().streamBytes() >= TransferHeader.REUSE_BYTES_MIN)
@@ -315,7 +315,7 @@ final class OperatorCommands {
                                         + ": this node has nowhere to keep the version; set banyan.state-directory or banyan.bulk.receive-directory"));
     }
 
-    /** A stable version of another environment, which members supply. */
+    /** Returns the origin of a promotion: a stable version of another environment, which members supply. */
     Origin environment(DeploymentKey from, Optional<String> version) {
         return (request, isDryRun) -> surveyHead(from).thenCompose(survey -> {
             Assignment tested = commands(from, survey).promoted(version);
@@ -386,7 +386,7 @@ final class OperatorCommands {
         });
     }
 
-    /** Rolls back, unless no member that responds has the version. */
+    /** Rolls back. Fails if no member that responds has the version to return to. */
     CompletableFuture<Started> rollback(CommandCall call, RollbackOptions options) {
         DeploymentKey key = call.key();
         Rollback.Request request = new Rollback.Request(
@@ -417,7 +417,8 @@ final class OperatorCommands {
                         notes.add(
                                 "continuing the unfinished rollback; to go further back, choose a version with --version-id");
                     }
-                    // Ending a rollout must never be refused.
+                    // An abort keeps the ID of the head and skips this check, because ending a rollout must never be
+                    // refused.
                     if (!planned.id().equals(head.id())) {
                         notes.addAll(new ApplicationChoice(
                                         key,
@@ -425,7 +426,7 @@ final class OperatorCommands {
                                         commands.ledger(),
                                         survey,
                                         context.images().trusted())
-                                .rollbackTo(
+                                .checkRollback(
                                         target,
                                         request.version().isPresent()
                                                 || head.reverts()
@@ -437,7 +438,7 @@ final class OperatorCommands {
                 }));
     }
 
-    /** Whether a rollback would go behind an earlier rollback of the same members, instead of continuing it. */
+    /** Whether a rollback would go further back than an earlier rollback of the same members, instead of continuing it. */
     private static boolean goesFurtherBack(Ledger ledger, Generation planned, Optional<String> scope) {
         return ledger.generations().stream()
                         .takeWhile(Generation::reverts)
@@ -454,7 +455,10 @@ final class OperatorCommands {
         return surveyHead(key, Optional.empty());
     }
 
-    /** Also surveys the members that the head reverts, whatever the selector, to notice an unfinished rollback. */
+    /**
+     * Surveys the members that match the selector, by default the head's. Members that the head reverts are always included, so that an
+     * unfinished rollback is noticed.
+     */
     private CompletableFuture<Survey> surveyHead(DeploymentKey key, Optional<String> selector) {
         return context.displayed(key)
                 .head()

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Queues the deployments of remote clients, and executes a repeated request only once. Thread-safe; no method blocks. */
 final class RemoteRequests {
-    /** Results that are remembered. Requests that have added a generation are also recognised by its ID, for as long as the history has it. */
+    /** The maximum number of cached results. A request that added a generation is also recognised while that generation is in the history. */
     private static final int RESULTS_MAX = 1000;
 
     private final DeployContext context;
@@ -73,7 +73,7 @@ final class RemoteRequests {
         queues.values().removeIf(one -> one.isEmpty(context.nowNanos()));
     }
 
-    /** Throws {@link DeploymentBusyException} unless a deployment, which {@link #once} is executing, may start now. */
+    /** Throws {@link DeploymentBusyException} unless the deployment may start now. Call it only from a command passed to {@link #once}. */
     synchronized void requireTurn(CommandCall call) {
         DeploymentKey key = call.key();
         Optional<Generation> running =

@@ -10,8 +10,8 @@ import java.time.Duration;
  * Values are numbers: milliseconds for a time, and 0 or 1 for a flag or a choice. {@link DeployOptions} has their
  * defaults and checks their ranges.
  *
- * <p>A new option needs a constant here, and its constant and accessors in {@code DeployOptions}. The rules read it with
- * {@link Strategy#extension}, which is 0 in earlier generations, so 0 must mean the behaviour without the option.
+ * <p>A new option needs a constant here, and a constant and accessors in {@code DeployOptions}. The rollout logic reads it with
+ * {@link Strategy#extension}, which returns 0 for generations that predate the option, so 0 must mean the behaviour without the option.
  */
 public enum RolloutOption {
     CANARY("canary", "canary", Type.COUNT, "Activate this many members first, and continue only if they are healthy."),
@@ -86,7 +86,7 @@ public enum RolloutOption {
 
     public final Type type;
 
-    /** A format string; empty if the option has no argument of its own. */
+    /** The help text, as a format string; empty if the option has no argument of its own. */
     public final String help;
 
     RolloutOption(String key, String field, Type type, String help) {
@@ -131,12 +131,12 @@ public enum RolloutOption {
         };
     }
 
-    /** Whether the option has been set, even if to its default. Either form of the batch size sets both. */
+    /** Whether the option has been set, even if to its default. {@link #BATCH} and {@link #BATCH_PERCENT} count as set together. */
     public boolean isSetIn(DeployOptions options) {
         return options.isSet(this == BATCH_PERCENT ? Option.BATCH : Option.valueOf(name()));
     }
 
-    /** The value of an omitted option. A tolerance for one emergency must not apply to every later build. */
+    /** The value of an omitted option. Relaxed tolerances are not inherited: one emergency must not weaken later deployments. */
     long inherit(long last, long byDefault) {
         return switch (this) {
             case MAX_FAILURES -> byDefault;

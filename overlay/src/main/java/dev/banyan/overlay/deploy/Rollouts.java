@@ -29,13 +29,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs a {@link Driver} for each unfinished rollout that this node drives and, on a deployer, a {@link Standby} for each other one. On the {@link
- * DeployThread}.
+ * Runs a {@link Driver} for each unfinished rollout that this node drives and, on a deployer, a {@link Standby} for every other
+ * unfinished rollout. Confined to the {@link DeployThread}, unless a method states otherwise.
  */
 final class Rollouts {
     private static final Logger LOG = LoggerFactory.getLogger(Rollouts.class);
 
-    /** A rollout can be held for days, so its members are queried less often then. */
+    /** Multiplies the survey interval while a rollout is held, which can last for days. */
     private static final int HELD_SLOWDOWN = 5;
 
     /** The number of takeovers that are kept for the event log. */
@@ -57,7 +57,10 @@ final class Rollouts {
         this.surveys = surveys;
     }
 
-    /** Watches for rollouts without a driver once the member has a position in the tree, and its damaged records have been replaced. Any thread. */
+    /**
+     * Watches for rollouts without a driver once the member has a position in the tree, and its damaged records have been replaced. May
+     * be called on any thread.
+     */
     void watch(CompletionStage<?> attached) {
         context.records().listen(context.group(), listener);
         attached.runAfterBoth(context.records().restored(), () -> {
@@ -66,17 +69,17 @@ final class Rollouts {
         });
     }
 
-    /** Any thread. */
+    /** May be called on any thread. */
     void stop() {
         context.records().unlisten(context.group(), listener);
     }
 
-    /** Any thread. */
+    /** May be called on any thread. */
     boolean drives(DeploymentKey key) {
         return runs.containsKey(key);
     }
 
-    /** The last takeovers in which this node took part, oldest first. Any thread. */
+    /** The last takeovers in which this node took part, oldest first. May be called on any thread. */
     List<RolloutTakeover> takeovers() {
         return takeovers;
     }
@@ -84,7 +87,7 @@ final class Rollouts {
     /** Records the result of a command, and drives it if necessary. */
     void start(DeploymentKey key, Generation generation) {
         Run previous = runs.get(key);
-        // Before the record is written, so that no survey finds the rollout without a driver.
+        // Start driving before the record is written, so that no survey finds the rollout without a driver.
         Optional<Run> run = generation.phase().isWatched() ? Optional.of(drive(key, generation)) : Optional.empty();
         try {
             write(key, generation);
@@ -119,14 +122,14 @@ final class Rollouts {
                 progress.failures().size());
     }
 
-    private Optional<Generation> driven(Run run) {
+    private Optional<Generation> headIfStillDriven(Run run) {
         return context.trusted(run.key())
                 .head()
                 .filter(head -> run.equals(runs.get(run.key())) && head.isDrivenAs(run.started()));
     }
 
     private void poll(Run run) {
-        Generation head = driven(run).orElse(null);
+        Generation head = headIfStillDriven(run).orElse(null);
         if (head == null) {
             if (runs.remove(run.key(), run)) {
                 reportSuccessor(run);
@@ -137,7 +140,7 @@ final class Rollouts {
         long askedNanos = System.nanoTime();
         var unused = surveys.ask(MemberSurveys.probe(run.key(), head, false))
                 .thenAcceptAsync(
-                        survey -> driven(run)
+                        survey -> headIfStillDriven(run)
                                 .filter(now -> isFresh(askedNanos))
                                 .ifPresent(now -> run.driver()
                                         .step(context.nowNanos(), now, survey)
@@ -163,7 +166,10 @@ final class Rollouts {
                         context.thread());
     }
 
-    /** A survey from before a pause of this process may predate a takeover. The host's clock omits such pauses. */
+    /**
+     * Whether a survey is recent enough to act on: after a pause of this process, it may predate a takeover. Uses
+     * {@link System#nanoTime}, because {@code context.nowNanos()} does not advance during such pauses.
+     */
     private static boolean isFresh(long askedNanos) {
         return System.nanoTime() - askedNanos < Standby.TAKEOVER_DELAY.toNanos();
     }
@@ -241,7 +247,7 @@ final class Rollouts {
                 });
     }
 
-    /** Queries only the driver, and all members if the driver does not confirm that it drives. */
+    /** Queries the driver first, and all members only if the driver does not confirm that it drives. */
     private CompletableFuture<Survey> survey(DeploymentKey key, Generation head) {
         String driver = head.progress().turn().driver();
         DeployMessages.Probe probe = MemberSurveys.probe(key, head, false).from(context.self());

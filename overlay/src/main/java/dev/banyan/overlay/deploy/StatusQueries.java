@@ -22,7 +22,7 @@ import java.util.stream.Stream;
 
 /** Computes the status of deployments from this node's records and from surveys. Thread-safe; no method blocks. */
 final class StatusQueries {
-    /** Deployments for which the time of the last change is remembered. */
+    /** The maximum number of deployments for which the time of the last change is remembered. */
     private static final int CHANGES_MAX = 1000;
 
     private record Change(String token, long sinceNanos) {}
@@ -120,16 +120,16 @@ final class StatusQueries {
         Verification verification = new Verification(context.nowNanos());
         return CompletableFuture.completedFuture(key)
                 .thenCompose(known -> surveys.ask(probe(key, true)))
-                .thenAccept(responses -> verification.requested(relative(key, responses)))
+                .thenAccept(responses -> verification.requested(relativeToHead(key, responses)))
                 .thenCompose(started -> poll(() -> advance(key, verification), Optional::isPresent))
                 .thenApply(survey -> view(key, survey.orElseThrow()).status());
     }
 
-    /** Surveys the members, and repeats the request for those that have missed it. Returns the survey if it is final. */
+    /** Surveys the members, and repeats the verification request for members that have missed it. Returns the survey if it is final. */
     private CompletableFuture<Optional<Survey>> advance(DeploymentKey key, Verification verification) {
         return surveys.ask(probe(key, false))
                 .thenCompose(survey -> surveys.withLateMembers(probe(key, false), survey))
-                .thenApply(survey -> relative(key, survey))
+                .thenApply(survey -> relativeToHead(key, survey))
                 .thenCompose(survey -> {
                     long nowNanos = context.nowNanos();
                     if (verification.isFinished(nowNanos, survey)) {
@@ -137,13 +137,13 @@ final class StatusQueries {
                     }
                     return surveys.askOnly(verification.due(nowNanos, survey), probe(key, true))
                             .thenApply(responses -> {
-                                responses.ifPresent(some -> verification.requested(relative(key, some)));
+                                responses.ifPresent(some -> verification.requested(relativeToHead(key, some)));
                                 return Optional.empty();
                             });
                 });
     }
 
-    private Survey relative(DeploymentKey key, Survey survey) {
+    private Survey relativeToHead(DeploymentKey key, Survey survey) {
         return survey.relativeTo(ledger(key).head().orElseThrow());
     }
 
@@ -153,7 +153,7 @@ final class StatusQueries {
         return result;
     }
 
-    /** Completes one future, because a chain of composed futures would grow while a rollout is paused. */
+    /** Polls into a single future, because a chain of composed futures would grow without bound while a rollout is paused. */
     private <T> void poll(Supplier<CompletableFuture<T>> query, Predicate<T> isFinal, CompletableFuture<T> result) {
         var unused = context.thread()
                 .call(MemberSurveys.interval(context.host()), () -> query)

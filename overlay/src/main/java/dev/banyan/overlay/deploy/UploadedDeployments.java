@@ -20,15 +20,15 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** Deploys uploaded versions, and finds the earlier versions that an upload need not repeat. Thread-safe; only a {@link Base} blocks. */
+/** Deploys uploaded versions, and finds earlier versions whose chunks need not be uploaded again. Thread-safe; only {@link Base#open} blocks. */
 public final class UploadedDeployments {
-    /** Limited, because each base is read completely while an upload lacks chunks. */
+    /** The maximum number of bases. It is small, because the search for missing chunks may read each base completely. */
     private static final int BASES_MAX = 3;
 
-    /** A version in the history, as the stream in which it is transferred. */
+    /** A version in the history, read as the same byte stream that a transfer carries. */
     @FunctionalInterface
     public interface Base {
-        /** Empty unless this node has the version. The caller closes it. */
+        /** Opens the version; empty unless this node has it. The caller closes the result. */
         Optional<SourceContent> open() throws IOException;
     }
 
@@ -51,10 +51,11 @@ public final class UploadedDeployments {
     }
 
     /**
-     * The newest versions of a name that a client may know. The environments of a name share their versions on disk, so the history selects them.
+     * The newest versions of a name that a client is permitted to see. They are selected from the history, because the versions on disk
+     * are shared by all environments of the name.
      *
-     * @param environments accepts the environments, where the default one is empty
-     * @param selectors accepts the recorded selectors
+     * @param environments tests whether the client may see an environment; the default environment is the empty string
+     * @param selectors tests whether the client may see a generation with this selector
      */
     public List<Base> versions(String name, Predicate<String> environments, Predicate<String> selectors) {
         Stream<Content> contents = context.trusted(name).entrySet().stream()
@@ -68,7 +69,7 @@ public final class UploadedDeployments {
         return bases(name, contents);
     }
 
-    /** The newest images of a repository whose recorded selectors are accepted. */
+    /** The newest images of a repository whose recorded selectors pass the predicate. */
     public List<Base> images(String repository, Predicate<String> selectors) {
         return bases(
                 context.imageName(repository),

@@ -9,10 +9,11 @@ import java.util.stream.IntStream;
 import java.util.zip.CRC32C;
 
 /**
- * Detects damage to small stored values. A value is followed by a separator and {@code crc32c:XXXXXXXX}, which covers both.
+ * Detects damage to small stored values. A value is followed by a separator and {@code crc32c:XXXXXXXX}, which covers the value and the
+ * separator.
  *
- * <p>The suffix is optional, because earlier releases ignore it and do not write it. If a flipped bit makes it unrecognisable, the value
- * before it is intact.
+ * <p>The suffix is optional, because earlier releases ignore it and do not write it. A suffix that one damaged character has made
+ * malformed is still recognized and removed, since the rest of it shows that the value is intact.
  */
 public final class Checksum {
     private static final String LABEL = "crc32c:";

@@ -28,7 +28,7 @@ public final class FieldReader {
     }
 
     public byte[] bytes() {
-        byte[] value = new byte[count(Integer.MAX_VALUE)];
+        byte[] value = new byte[readLength(Integer.MAX_VALUE)];
         in.get(value);
         return value;
     }
@@ -45,7 +45,7 @@ public final class FieldReader {
     /** Reads a list of at most {@code max} elements. */
     public <T> List<T> list(int max, Function<FieldReader, T> element) {
         List<T> elements = new ArrayList<>();
-        for (int left = count(max); left > 0; left--) {
+        for (int left = readLength(max); left > 0; left--) {
             elements.add(element.apply(this));
         }
         return List.copyOf(elements);
@@ -56,14 +56,14 @@ public final class FieldReader {
         return list(max, FieldReader::text);
     }
 
-    private int count(int max) {
+    private int readLength(int max) {
         require(Integer.BYTES);
-        int count = in.getInt();
-        if (count < 0 || count > max) {
-            throw new IllegalArgumentException("invalid length " + count);
+        int readLength = in.getInt();
+        if (readLength < 0 || readLength > max) {
+            throw new IllegalArgumentException("invalid length " + readLength);
         }
-        require(count);
-        return count;
+        require(readLength);
+        return readLength;
     }
 
     private void require(int bytes) {
@@ -72,7 +72,7 @@ public final class FieldReader {
         }
     }
 
-    /** Whether fields remain, which a later version has appended. */
+    /** Whether unread bytes remain. Use this before reading a field that earlier versions do not write. */
     public boolean hasMore() {
         return in.hasRemaining();
     }

@@ -24,7 +24,7 @@ public final class FieldWriter {
 
     /** Appends the length in 4 bytes, and the bytes. */
     public FieldWriter bytes(byte[] value) {
-        count(value.length);
+        writeLength(value.length);
         out.writeBytes(value);
         return this;
     }
@@ -36,7 +36,7 @@ public final class FieldWriter {
 
     /** Appends the number of elements in 4 bytes, and each element. */
     public <T> FieldWriter list(List<T> elements, BiConsumer<FieldWriter, T> element) {
-        count(elements.size());
+        writeLength(elements.size());
         elements.forEach(one -> element.accept(this, one));
         return this;
     }
@@ -46,8 +46,8 @@ public final class FieldWriter {
         return list(values, FieldWriter::text);
     }
 
-    private void count(int count) {
-        out.writeBytes(ByteBuffer.allocate(Integer.BYTES).putInt(count).array());
+    private void writeLength(int writeLength) {
+        out.writeBytes(ByteBuffer.allocate(Integer.BYTES).putInt(writeLength).array());
     }
 
     /** Returns all fields written so far. */

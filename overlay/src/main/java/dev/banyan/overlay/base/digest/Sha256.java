@@ -9,14 +9,14 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 
-/** SHA-256 and its text forms. Any thread. */
+/** SHA-256 and its text forms. Thread-safe. */
 public final class Sha256 {
     /** The prefix of a digest in a cache key, and in the notation of container registries. */
     public static final String PREFIX = "sha256:";
 
     private Sha256() {}
 
-    /** A new digest, for one thread at a time. */
+    /** Returns a new digest, which is not thread-safe. */
     public static MessageDigest create() {
         try {
             return MessageDigest.getInstance("SHA-256");

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads and writes files that hold a JSON value and its {@link Checksum}. The caller decides how to respond to damage. Blocking. */
 public final class JsonFile {
-    /** A class of its own, so that {@link #readJson} and {@link #writeJson} do not initialize Jackson. */
+    /** A lazy holder, so that {@link #readJson} and {@link #writeJson} do not initialize Jackson. */
     private static final class Lenient {
         static final ObjectMapper MAPPER = JsonMapper.builder()
                 .addModule(new Jdk8Module())
@@ -33,16 +33,16 @@ public final class JsonFile {
 
     /** Reads a value, and ignores unknown fields. */
     public static <T> T read(Path file, Class<T> type) throws IOException {
-        return present(Lenient.MAPPER.readValue(readJson(file), type), file);
+        return requireValue(Lenient.MAPPER.readValue(readJson(file), type), file);
     }
 
-    /** Reads an object with the field {@code format}. Any other value counts as damage. */
+    /** Reads an object whose field {@code format} must equal the argument. A JSON value that is not an object counts as damage. */
     public static <T> T read(Path file, Class<T> type, int format) throws IOException {
         JsonNode tree = read(file, JsonNode.class);
-        return tree.isObject() ? bind(tree, type, format) : present(Lenient.MAPPER.treeToValue(tree, type), file);
+        return tree.isObject() ? bind(tree, type, format) : requireValue(Lenient.MAPPER.treeToValue(tree, type), file);
     }
 
-    /** Converts a value after checking its field {@code format}, so that a later format is not mistaken for damage. */
+    /** Converts a JSON tree after checking its field {@code format}, so that a newer format is not mistaken for damage. */
     public static <T> T bind(JsonNode tree, Class<T> type, int format) throws IOException {
         int found = tree.path("format").asInt();
         if (found != format) {
@@ -51,14 +51,14 @@ public final class JsonFile {
         return Lenient.MAPPER.treeToValue(tree, type);
     }
 
-    private static <T> T present(@Nullable T value, Path file) throws IOException {
+    private static <T> T requireValue(@Nullable T value, Path file) throws IOException {
         if (value == null) {
             throw new IOException(file + " does not contain a JSON object");
         }
         return value;
     }
 
-    /** Whether {@link #read} has failed because of damage, rather than an I/O error or a later format. */
+    /** Whether {@link #read} has failed because of damage, rather than an I/O error or a newer format. */
     public static boolean isDamage(IOException failure) {
         return failure instanceof Checksum.MismatchException
                 || failure instanceof JsonProcessingException
@@ -70,7 +70,7 @@ public final class JsonFile {
         writeJson(AtomicFile.at(file), Lenient.MAPPER.writeValueAsBytes(value));
     }
 
-    /** As {@link #write(Path, Object)}, with another opener. */
+    /** As {@link #write(Path, Object)}, but opens files through {@code opener}. */
     public static void write(Path file, Object value, AtomicFile.Opener opener) throws IOException {
         writeJson(AtomicFile.at(file, opener), Lenient.MAPPER.writeValueAsBytes(value));
     }

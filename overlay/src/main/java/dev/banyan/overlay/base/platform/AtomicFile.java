@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
  * <p>Immutable. File access blocks and must not run on an event loop. Writes of the same file must not overlap.
  */
 public final class AtomicFile {
-    /** Suffix of a file that is being written. A crash can leave one behind; the next write removes it. */
+    /** Suffix of a file that is being written. A crash can leave such a file behind; the next write removes it. */
     public static final String TEMPORARY_SUFFIX = ".new";
 
     private static final int SECTOR_BYTES = 512;
@@ -39,10 +39,10 @@ public final class AtomicFile {
     private static final Set<StandardOpenOption> CREATE =
             Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
 
-    /** Bounds {@link #UNSYNCABLE}. When it is full it is cleared, so warnings may repeat. */
+    /** Bounds {@link #UNSYNCABLE_DIRECTORIES}. The set is cleared when it is full, so warnings may repeat. */
     private static final int UNSYNCABLE_MAX = 1000;
 
-    private static final Set<Path> UNSYNCABLE = ConcurrentHashMap.newKeySet();
+    private static final Set<Path> UNSYNCABLE_DIRECTORIES = ConcurrentHashMap.newKeySet();
 
     /** Opens files and directories. Tests inject storage faults here. */
     @FunctionalInterface
@@ -52,7 +52,7 @@ public final class AtomicFile {
                 throws IOException;
     }
 
-    /** Adjusts a new file while it is still empty, for example its owner. */
+    /** Prepares a new file while it is still empty, for example by setting its owner. */
     @FunctionalInterface
     public interface Setup {
         /** A failure aborts the write. */
@@ -62,7 +62,7 @@ public final class AtomicFile {
     /** Streams the content of a file. */
     @FunctionalInterface
     public interface Content {
-        /** Writes to a buffered stream, which the caller closes. */
+        /** Writes to a buffered stream, which the implementation need not close. */
         void writeTo(OutputStream out) throws IOException;
     }
 
@@ -83,12 +83,12 @@ public final class AtomicFile {
         return at(path, FileChannel::open);
     }
 
-    /** As {@link #at(Path)}, with another opener. */
+    /** As {@link #at(Path)}, but opens files through {@code opener}. */
     public static AtomicFile at(Path path, Opener opener) {
         return new AtomicFile(path, opener, null, created -> {});
     }
 
-    /** Sets the {@linkplain Permissions permissions} from creation on, such as {@code rw-------}. The umask applies. */
+    /** Returns a copy that creates the file with these {@linkplain Permissions permissions}, such as {@code rw-------}. The umask applies. */
     public AtomicFile withPermissions(String wanted) {
         return new AtomicFile(path, opener, wanted, setup);
     }
@@ -104,7 +104,7 @@ public final class AtomicFile {
         setup.apply(created);
     }
 
-    /** Sets the step that follows the creation of a file or directory. Its changes are synced too. */
+    /** Returns a copy that runs this step after creating a file or directory. The step's changes are synced too. */
     public AtomicFile withSetup(Setup step) {
         return new AtomicFile(path, opener, permissions, step);
     }
@@ -120,8 +120,8 @@ public final class AtomicFile {
     }
 
     /**
-     * As {@link #write(byte[])}, but overwrites the existing file if there is no room for a second one. That needs no new block, and is atomic for a
-     * file of one sector, except that the new length follows the content.
+     * As {@link #write(byte[])}, but if that fails, as on a full disk, overwrites the existing file in place. This needs no new block.
+     * It is done only for content that fits in one sector, which is written atomically; the file is truncated in a separate step.
      */
     public void writeEvenIfFull(byte[] content) throws IOException {
         try {
@@ -187,7 +187,7 @@ public final class AtomicFile {
         }
     }
 
-    /** Renames a file or tree of the same file system to this path. The caller has synced its content. */
+    /** Renames a file or tree of the same file system to this path. The caller must have synced the source's content. */
     public void moveFrom(Path source) throws IOException {
         Replacement.system().move(source, path);
         syncName();
@@ -219,7 +219,8 @@ public final class AtomicFile {
     }
 
     /**
-     * Creates a directory at this path, unless there is one. Missing parents get the setup, but the default permissions.
+     * Creates a directory at this path, unless there is one. Missing parents are created with the {@link Setup} step, but with default
+     * permissions.
      *
      * @throws FileAlreadyExistsException if the path or a parent is not a directory
      */
@@ -242,7 +243,7 @@ public final class AtomicFile {
         syncName();
     }
 
-    /** Makes the name durable after the caller has created it by other means. */
+    /** Syncs the parent directory, which makes the file's directory entry durable even if the file was created by other means. */
     public void syncName() {
         syncDirectory(parentOf(path), opener);
     }
@@ -252,8 +253,8 @@ public final class AtomicFile {
     }
 
     /**
-     * Makes the names in a directory durable. Shared folders of virtual machines, some network file systems and unreadable directories do not
-     * support this. Their files are still complete, so a failure is only logged, once per directory.
+     * Makes the entries of a directory durable. Shared folders of virtual machines, some network file systems and unreadable
+     * directories do not support this. Their files are still complete, so a failure is only logged, once per directory.
      */
     public static void syncDirectory(Path directory, Opener opener) {
         if (OperatingSystem.current() == OperatingSystem.WINDOWS) {
@@ -262,10 +263,10 @@ public final class AtomicFile {
         try (FileChannel handle = opener.open(directory, READ)) {
             handle.force(true);
         } catch (IOException e) {
-            if (UNSYNCABLE.size() >= UNSYNCABLE_MAX) {
-                UNSYNCABLE.clear();
+            if (UNSYNCABLE_DIRECTORIES.size() >= UNSYNCABLE_MAX) {
+                UNSYNCABLE_DIRECTORIES.clear();
             }
-            if (UNSYNCABLE.add(directory)) {
+            if (UNSYNCABLE_DIRECTORIES.add(directory)) {
                 LOG.warn(
                         "cannot fsync the directory {} ({}); its files are complete, but recent changes may be lost"
                                 + " if power fails",

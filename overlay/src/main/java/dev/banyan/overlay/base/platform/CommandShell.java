@@ -33,10 +33,10 @@ public enum CommandShell {
         }
     };
 
-    private final Pattern plain;
+    private final Pattern needsNoQuotes;
 
-    CommandShell(String plain) {
-        this.plain = Pattern.compile(plain);
+    CommandShell(String needsNoQuotes) {
+        this.needsNoQuotes = Pattern.compile(needsNoQuotes);
     }
 
     /** The interpreter of this system. */
@@ -47,7 +47,7 @@ public enum CommandShell {
     /** The program and arguments that run a command line. */
     public abstract List<String> command(String line);
 
-    /** Whether a variable with this value could become part of a command. {@code cmd.exe} expands variables before it parses a line. */
+    /** Whether an environment variable with this value could inject shell syntax. {@code cmd.exe} expands variables before it parses a line. */
     public boolean mayInterpret(String value) {
         return this == CMD && value.chars().anyMatch(c -> c < ' ' || "\"&|<>^%!()".indexOf(c) >= 0);
     }
@@ -61,6 +61,6 @@ public enum CommandShell {
 
     /** Returns the text as one argument, quoted if necessary. */
     public String word(String text) {
-        return plain.matcher(text).matches() ? text : quote(text);
+        return needsNoQuotes.matcher(text).matches() ? text : quote(text);
     }
 }

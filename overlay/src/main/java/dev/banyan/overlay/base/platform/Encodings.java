@@ -9,18 +9,20 @@ public final class Encodings {
     private Encodings() {}
 
     /**
-     * The encoding of standard output, according to a JVM's system properties; UTF-8 if it is unknown. On Windows, files and pipes get UTF-8, because the
-     * ANSI code page would turn the other characters of a message into question marks.
+     * The encoding of standard output, according to a JVM's system properties; UTF-8 if it is unknown. On Windows, files and pipes get
+     * UTF-8, because the ANSI code page would turn the characters that it lacks into question marks.
      */
     public static Charset ofOutput(Properties properties) {
         if (OperatingSystem.named(properties.getProperty("os.name", "")) != OperatingSystem.WINDOWS) {
             return ofArguments(properties);
         }
-        // Without a console, Java 17 sets neither property, and Java 19 copies native.encoding. A console's code page
-        // is spelt differently.
-        String recent = properties.getProperty("stdout.encoding", "");
+        // Without a console, Java 17 sets neither stdout property, and Java 19 sets stdout.encoding to native.encoding.
+        // A console's code page is spelt differently from native.encoding, so equal values mean that there is no
+        // console.
+        String stdoutEncoding = properties.getProperty("stdout.encoding", "");
         return named(properties.getProperty(
-                "sun.stdout.encoding", recent.equals(properties.getProperty("native.encoding")) ? "" : recent));
+                "sun.stdout.encoding",
+                stdoutEncoding.equals(properties.getProperty("native.encoding")) ? "" : stdoutEncoding));
     }
 
     /** The encoding in which the JVM receives its arguments. */

@@ -5,9 +5,9 @@ import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
 
 /**
- * Locks that exclude other processes. Windows enforces a lock on every reader of its range, so a lock covers one byte far beyond any content. It
- * still conflicts with the whole-file locks of earlier releases. A lock lasts until its channel is closed, and on POSIX systems only until the
- * process closes any channel of the file.
+ * Locks that exclude other processes. On Windows, a lock also blocks reads of the locked range, so each lock covers one byte far beyond
+ * any content. Such a lock still conflicts with the whole-file locks of earlier releases. A lock lasts until its channel is closed, and
+ * on POSIX systems only until the process closes any channel of the file.
  */
 public final class FileLocks {
     private static final long POSITION = 1L << 62;
@@ -31,7 +31,7 @@ public final class FileLocks {
         return attempt(file, true);
     }
 
-    /** Locks a writable file, and waits for other processes as long as necessary. The caller excludes the threads of this JVM. */
+    /** Locks a writable file, and waits for other processes as long as necessary. The caller must ensure that no other thread of this JVM locks it. */
     public static void awaitExclusive(FileChannel file) throws IOException {
         file.lock(POSITION, 1, false);
     }

@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** POSIX modes as numbers, as they travel in transfers. All methods block and follow links. */
+/** POSIX modes in the numeric form that transfers carry. All methods block and follow links. */
 public final class FileModes {
     /** The mode of a file on a system without modes. */
     public static final int NONE = UnixAttributes.ABSENT;
@@ -28,15 +28,17 @@ public final class FileModes {
 
     /** The mode that the umask and the default ACL give a new file in a directory, or {@link #NONE}. Creates a file to find out. */
     public static int ofNewFiles(Path directory) throws IOException {
-        return UnixAttributes.exist(directory) ? ofProbe(Files.createFile(Links.probeIn(directory))) : NONE;
+        return UnixAttributes.exist(directory) ? readModeAndDelete(Files.createFile(Links.probeIn(directory))) : NONE;
     }
 
     /** As {@link #ofNewFiles}, for a subdirectory. */
     public static int ofNewDirectories(Path directory) throws IOException {
-        return UnixAttributes.exist(directory) ? ofProbe(Files.createDirectory(Links.probeIn(directory))) : NONE;
+        return UnixAttributes.exist(directory)
+                ? readModeAndDelete(Files.createDirectory(Links.probeIn(directory)))
+                : NONE;
     }
 
-    private static int ofProbe(Path created) throws IOException {
+    private static int readModeAndDelete(Path created) throws IOException {
         try {
             return of(created);
         } finally {

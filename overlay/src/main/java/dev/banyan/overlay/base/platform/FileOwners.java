@@ -12,7 +12,7 @@ import java.nio.file.attribute.UserPrincipalNotFoundException;
 import java.util.HashMap;
 import java.util.Map;
 
-/** Sets the owners of files, and caches the lookups of users and groups. Blocking; one thread. */
+/** Sets the owners of files, and caches the lookups of users and groups. Blocking; not thread-safe. */
 public final class FileOwners {
     private final Map<String, UserPrincipal> users = new HashMap<>();
     private final Map<String, GroupPrincipal> groups = new HashMap<>();
@@ -41,13 +41,13 @@ public final class FileOwners {
         if (posix == null) {
             return;
         }
-        UserPrincipalLookupService known = file.getFileSystem().getUserPrincipalLookupService();
+        UserPrincipalLookupService lookup = file.getFileSystem().getUserPrincipalLookupService();
         try {
             if (!users.containsKey(userName)) {
-                users.put(userName, known.lookupPrincipalByName(userName));
+                users.put(userName, lookup.lookupPrincipalByName(userName));
             }
             if (!groups.containsKey(groupName)) {
-                groups.put(groupName, known.lookupPrincipalByGroupName(groupName));
+                groups.put(groupName, lookup.lookupPrincipalByGroupName(groupName));
             }
         } catch (UserPrincipalNotFoundException e) {
             throw new UnknownException(users.containsKey(userName), e);

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * The attributes of a file, as {@code lstat(2)} reports them: symbolic links are not followed.
  *
  * @param mode POSIX bits, 0..07777; -1 on a system without modes
- * @param identity equal for all hard links to one file; null if the file has only one
+ * @param identity equal for all hard links to one file; null unless this is a regular file with several hard links
  */
 public record FileStatus(
         Type type,
@@ -36,7 +36,7 @@ public record FileStatus(
         OTHER
     }
 
-    /** Identifies a file on this machine. */
+    /** Identifies a file on this machine. {@code names} is its number of hard links. */
     public record Identity(long device, long inode, int names) {}
 
     private static final int TYPE_BITS = 0170000;
@@ -68,7 +68,7 @@ public record FileStatus(
         return new FileStatus(
                 type,
                 mode & MODE_BITS,
-                // No JDK gives a link a finer time.
+                // No JDK sets a link's time with more than microsecond precision.
                 type == Type.LINK ? modified.truncatedTo(ChronoUnit.MICROS) : modified,
                 value(unix, "size", Long.class),
                 type == Type.FILE && linkCount > 1
@@ -86,10 +86,10 @@ public record FileStatus(
         return changed(file, new LinkOption[0]);
     }
 
-    /** The result of {@link #changed(Path)}, and the number of the file's device; 0 on a system without such numbers. */
+    /** The result of {@link #changed(Path)}, and the file's device number, which is 0 on a system without device numbers. */
     public record Change(Instant time, long device) {}
 
-    /** Reads both with one system call. */
+    /** Reads the change time and the device number with one system call. */
     public static Change change(Path file) throws IOException {
         if (!UnixAttributes.exist(file)) {
             return new Change(changed(file), 0);
@@ -98,15 +98,11 @@ public record FileStatus(
         return new Change(value(unix, "ctime", FileTime.class).toInstant(), value(unix, "dev", Long.class));
     }
 
-    /** Whether writing to a synced file through a memory mapping updates its change time here, with sub-second precision. */
+    /** Whether writing to a synced file through a memory mapping updates its change time on this path's file system, with sub-second precision. */
     public static boolean tracksMappedWrites(Path path) throws IOException {
         return OperatingSystem.current() == OperatingSystem.LINUX
                 && TRACKING_MAPPED_WRITES.contains(Files.getFileStore(path).type())
                 && targetChanged(path).get(ChronoField.NANO_OF_SECOND) != 0;
-    }
-
-    public static boolean timesStores(Path path) throws IOException {
-        return tracksMappedWrites(path);
     }
 
     private static Instant changed(Path file, LinkOption... options) throws IOException {

@@ -12,7 +12,7 @@ public final class FileSystemSync {
     /**
      * Starts a program that exits with 0 once the file system of a path is on disk.
      *
-     * @return empty except on Linux. Elsewhere, {@code sync} ignores its arguments and may exit before the writes are complete
+     * @return empty except on Linux. On other systems, {@code sync} ignores its arguments and may exit before the writes are complete
      */
     public static Optional<Process> start(OperatingSystem system, Path path) throws IOException {
         if (system != OperatingSystem.LINUX) {

@@ -4,7 +4,7 @@ import java.util.regex.Pattern;
 
 /** The C library of this process. */
 public final class Libc {
-    /** Musl is its own loader. Alpine and Debian name the file differently. */
+    /** Matches musl's library file, which is also its dynamic loader. Alpine and Debian name the file differently. */
     private static final Pattern MUSL =
             Pattern.compile("/(ld-musl-[^/\\s]+|libc\\.musl-[^/\\s]+|[^/\\s]*musl/(lib/)?libc\\.so)");
 
@@ -18,7 +18,7 @@ public final class Libc {
         return IS_MUSL;
     }
 
-    /** Takes the memory map of a process, because a system may have both C libraries installed. */
+    /** Whether a process's memory map includes musl. Looking for the file is not enough, because a system may have both C libraries installed. */
     static boolean mapsMusl(String maps) {
         return MUSL.matcher(maps).find();
     }

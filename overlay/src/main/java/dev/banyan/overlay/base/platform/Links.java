@@ -14,8 +14,8 @@ import java.util.concurrent.ThreadLocalRandom;
 
 /** Symbolic and hard links. A received directory is committed by replacing a symbolic link. Blocking; thread-safe. */
 public final class Links {
-    /** Bounds {@link #probed}, which is cleared when it is full. */
-    private static final int PROBED_MAX = 1000;
+    /** Bounds {@link #linkCapable}, which is cleared when it is full. */
+    private static final int LINK_CAPABLE_MAX = 1000;
 
     private static final Links SYSTEM = new Links(OperatingSystem.current(), Links::createSymbolic);
 
@@ -28,8 +28,8 @@ public final class Links {
     private final OperatingSystem system;
     private final Linker linker;
 
-    /** The directories that support links. A failure is not remembered, so that a repair needs no restart. */
-    private final Set<Path> probed = ConcurrentHashMap.newKeySet();
+    /** The directories that support links. Failures are not cached, so that fixing the file system needs no restart. */
+    private final Set<Path> linkCapable = ConcurrentHashMap.newKeySet();
 
     Links(OperatingSystem system, Linker linker) {
         this.system = system;
@@ -65,39 +65,39 @@ public final class Links {
     }
 
     /**
-     * Returns the reason why directories, deployments and images cannot be received here, with the remedy. Empty also if the directory is missing, full or read-only,
-     * which the next write reports more precisely.
+     * Returns the reason why directories, deployments and images cannot be received into a directory, with the remedy. The result is
+     * also empty if the directory is missing, full or read-only, which the next write reports more precisely.
      */
     public Optional<String> obstacle(Path directory) {
         if (system == OperatingSystem.WINDOWS) {
-            // Even with the privilege to create links, a rename cannot replace one that points to a directory.
+            // Even with the privilege to create links, a rename cannot replace a link that points to a directory.
             return Optional.of("a Windows member cannot receive directories, deployments or images, because it cannot"
                     + " switch a symbolic link atomically; select other members, or send an archive");
         }
-        if (probed.contains(directory)) {
+        if (linkCapable.contains(directory)) {
             return Optional.empty();
         }
         Path probe = probeIn(directory);
-        if (!probe(probe)) {
+        if (!tryLink(probe)) {
             return canCreate(probe)
                     ? Optional.of("the file system of " + directory + " has no symbolic links, which directories,"
                             + " deployments and images need; choose another receive directory, or send an archive")
                     : Optional.empty();
         }
-        if (probed.size() >= PROBED_MAX) {
-            probed.clear();
+        if (linkCapable.size() >= LINK_CAPABLE_MAX) {
+            linkCapable.clear();
         }
-        probed.add(directory);
+        linkCapable.add(directory);
         return Optional.empty();
     }
 
-    /** An unused name of the form of a partial copy, so that it is cleaned up after a crash. */
+    /** Returns an unused path for a probe file. It is named like a partial download, so that it is cleaned up after a crash. */
     static Path probeIn(Path directory) {
         return directory.resolve(
                 ".new." + HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextLong()) + ".part");
     }
 
-    private boolean probe(Path link) {
+    private boolean tryLink(Path link) {
         try {
             linker.create(link, Path.of("probe"));
             boolean isLink = Files.isSymbolicLink(link);
@@ -108,7 +108,7 @@ public final class Links {
         }
     }
 
-    /** Writes a byte, because on a full disk a link may also fail for lack of a block. */
+    /** Whether a regular file can be created. Writes a byte to detect a full disk, on which creating a link may fail too. */
     private static boolean canCreate(Path file) {
         try (FileChannel channel = FileChannel.open(
                 file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE, StandardOpenOption.DELETE_ON_CLOSE)) {

@@ -18,13 +18,13 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * The file names that one system can store unchanged, given the encoding that its JVM uses for names. Callers exclude separators, control
- * characters, {@code .} and {@code ..} themselves where these matter. Immutable.
+ * The file names that one system can store unchanged, given the encoding that its JVM uses for names. Callers must reject separators,
+ * control characters, {@code .} and {@code ..} themselves where these matter. Immutable.
  */
 public record NameRules(OperatingSystem system, Charset encoding) {
     private static final String WINDOWS_CHARACTERS = "<>\"|?*\\";
 
-    /** An extension does not help: {@code nul.txt} is the device too. */
+    /** Reserved device names, with or without an extension: {@code nul.txt} is a device too. */
     private static final Pattern WINDOWS_DEVICE = Pattern.compile(
             "(CON|PRN|AUX|NUL|CONIN\\$|CONOUT\\$|(COM|LPT)[0-9\u00B9\u00B2\u00B3]) *(\\..*)?",
             Pattern.CASE_INSENSITIVE | Pattern.DOTALL);
@@ -66,7 +66,7 @@ public record NameRules(OperatingSystem system, Charset encoding) {
                         .map(other -> "this system treats it as '" + other + "'; use another name"));
     }
 
-    /** As {@link #violation}, for one of the {@link RawNames}, which do not depend on the locale. */
+    /** As {@link #violation}, for a {@linkplain RawNames raw name}, which does not depend on the locale. */
     public Optional<String> rawViolation(String raw) {
         if (!mayConfuseNames()) {
             return Optional.empty();
@@ -112,7 +112,7 @@ public record NameRules(OperatingSystem system, Charset encoding) {
                 : Optional.empty();
     }
 
-    /** Whether the usual file system ignores case or Unicode normalization. */
+    /** Whether this system's default file system ignores case or Unicode normalization. */
     public boolean mayConfuseNames() {
         return system == OperatingSystem.WINDOWS || system == OperatingSystem.MACOS;
     }
@@ -122,7 +122,7 @@ public record NameRules(OperatingSystem system, Charset encoding) {
         return Normalizer.normalize(name.toUpperCase(Locale.ROOT).toLowerCase(Locale.ROOT), Normalizer.Form.NFD);
     }
 
-    /** Finds an existing file to which this absolute path resolves although its name differs, for example in case. Blocking. */
+    /** Finds an existing file to which this absolute path resolves although the two names differ, for example in case. Blocking. */
     public static Optional<Path> namesake(Path target) throws IOException {
         Path directory = target.getParent();
         if (directory == null || !Files.exists(target, LinkOption.NOFOLLOW_LINKS)) {
@@ -137,7 +137,7 @@ public record NameRules(OperatingSystem system, Charset encoding) {
         }
     }
 
-    /** @param listed the entries of the directory, in which the target exists */
+    /** @param listed the entries of the target's directory; the target must exist */
     static Optional<Path> namesake(Path target, Iterable<Path> listed) {
         List<Path> others = new ArrayList<>();
         for (Path file : listed) {
@@ -147,7 +147,7 @@ public record NameRules(OperatingSystem system, Charset encoding) {
             }
             others.add(file);
         }
-        // FUSE and SMB mounts can give each spelling its own inode number.
+        // FUSE and SMB mounts can give each spelling its own inode number, so fall back to comparing folded names.
         return others.stream()
                 .filter(file -> isSameFile(file, target))
                 .findFirst()
@@ -166,7 +166,7 @@ public record NameRules(OperatingSystem system, Charset encoding) {
         }
     }
 
-    /** Tests whether the file system treats two {@link RawNames} as the same name, in a temporary subdirectory. Blocking. */
+    /** Tests in a temporary subdirectory whether the file system treats two {@linkplain RawNames raw names} as the same name. Blocking. */
     public static boolean areConfused(Path directory, String raw, String otherRaw) throws IOException {
         Path probe = Files.createTempDirectory(directory, "names");
         Path file = probe.resolve(RawNames.toPath(raw));

@@ -16,27 +16,29 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Stream;
 
 /**
- * Chooses where native libraries are unpacked from their jars: the JVM's temporary directory, or the {@linkplain Scratch#offer state directory} if that one
- * is read-only or mounted {@code noexec}. A directory that the application has configured for a library takes precedence. Thread-safe; all methods block.
+ * Chooses where native libraries are unpacked from their jars: the JVM's temporary directory, or the
+ * {@linkplain Scratch#offer state directory} if the former is read-only or mounted {@code noexec}. A directory that the application has
+ * configured for a library takes precedence. Thread-safe; all methods block.
  */
 public final class NativeLibraries {
     private static final String PREFIX = "banyan-native";
     private static final String NETTY_DIRECTORY = "io.netty.native.workdir";
 
-    /** A younger directory may belong to a process that is about to load its library. */
+    /** The age at which a leftover directory is deleted. A younger one may belong to a process that is about to load its library. */
     private static final Duration LEFTOVER_AGE = Duration.ofMinutes(10);
 
     /** Unpacks and loads one library. */
     @FunctionalInterface
     public interface Loader {
-        /** Reads the directory from the library's system property. */
+        /** Loads the library, which reads its directory from the library's system property. */
         void load() throws Exception;
     }
 
     private NativeLibraries() {}
 
     /**
-     * Redirects Netty if necessary. Netty reads its property once, so this must precede the first use of epoll or BoringSSL.
+     * Makes Netty unpack its libraries into the state directory if necessary. Netty reads its property once, so this must precede the
+     * first use of epoll or BoringSSL.
      *
      * @return a warning with the remedy, if no directory is usable
      */
@@ -46,9 +48,9 @@ public final class NativeLibraries {
                 || canExecute(Scratch.systemDirectory())) {
             return Optional.empty();
         }
-        Optional<Path> replacement = replacement();
-        replacement.ifPresent(directory -> System.setProperty(NETTY_DIRECTORY, directory.toString()));
-        return replacement.isPresent() ? Optional.empty() : Optional.of(warning(Scratch.systemDirectory()));
+        Optional<Path> alternativeDirectory = alternativeDirectory();
+        alternativeDirectory.ifPresent(directory -> System.setProperty(NETTY_DIRECTORY, directory.toString()));
+        return alternativeDirectory.isPresent() ? Optional.empty() : Optional.of(warning(Scratch.systemDirectory()));
     }
 
     /** The consequence and the remedy if neither this temporary directory nor the state directory is usable. */
@@ -59,14 +61,17 @@ public final class NativeLibraries {
     }
 
     /**
-     * Loads a library from a private directory, which is deleted afterwards. Left alone, a library may leave a copy behind whenever the process is killed.
+     * Loads a library from a private directory, which is deleted afterwards. By default, a library may leave a copy behind whenever the
+     * process is killed.
      *
      * @param property the system property in which the library looks for its directory; it is restored afterwards
      * @throws IOException with the remedy, if the library cannot be unpacked or loaded
      */
     public static synchronized void load(String property, Loader loader) throws IOException {
         String configured = System.getProperty(property);
-        Path parent = configured != null ? Path.of(configured) : replacement().orElseGet(Scratch::systemDirectory);
+        Path parent = configured != null
+                ? Path.of(configured)
+                : alternativeDirectory().orElseGet(Scratch::systemDirectory);
         try {
             Path own = Scratch.createDirectory(parent, PREFIX);
             if (OperatingSystem.current() == OperatingSystem.WINDOWS) {
@@ -88,7 +93,7 @@ public final class NativeLibraries {
         }
     }
 
-    private static Optional<Path> replacement() {
+    private static Optional<Path> alternativeDirectory() {
         return Scratch.fallback().filter(state -> !canExecute(Scratch.systemDirectory()) && canExecute(state));
     }
 
@@ -110,8 +115,9 @@ public final class NativeLibraries {
     }
 
     /**
-     * Windows refuses to delete a loaded library, so a later process does it. In a shared temporary directory, another user could plant a junction,
-     * which Java walks like a directory; so only directories that have the same owner as {@code own} are deleted.
+     * Deletes the directories of earlier processes, because Windows refuses to delete a library while it is loaded. In a shared
+     * temporary directory, another user could plant a junction, which Java walks like a directory. Therefore, only directories that
+     * have the same owner as {@code own} are deleted.
      */
     static void deleteLeftovers(Path parent, Path own) {
         long limitMillis = System.currentTimeMillis() - LEFTOVER_AGE.toMillis();

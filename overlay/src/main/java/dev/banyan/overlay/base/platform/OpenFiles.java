@@ -14,7 +14,7 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * The paths that processes have open, mapped, or as their program or working directory, according to Linux's {@code /proc}.
+ * The paths that processes have opened or mapped, or use as their program or working directory, according to Linux's {@code /proc}.
  *
  * @param isComplete false if processes are hidden, as those of other users and other containers are
  */
@@ -32,7 +32,7 @@ public record OpenFiles(NavigableSet<String> paths, boolean isComplete) {
         boolean isComplete = showsWholeHost();
         for (Path process : processes()) {
             if (Character.isDigit(String.valueOf(process.getFileName()).charAt(0))) {
-                // The init process may be protected even from root, and is no application.
+                // The init process may be protected even from root, and is not an application, so it may stay hidden.
                 isComplete &= inspect(process, found) || process.endsWith("1");
             }
         }
@@ -47,7 +47,7 @@ public record OpenFiles(NavigableSet<String> paths, boolean isComplete) {
         }
     }
 
-    /** Kernel threads are visible only in the host's PID namespace. */
+    /** Whether all of the host's processes are listed. Looks for a kernel thread, which is visible only in the host's PID namespace. */
     private static boolean showsWholeHost() {
         try {
             return Files.readString(PROC.resolve("2/comm")).strip().equals("kthreadd");
@@ -56,7 +56,7 @@ public record OpenFiles(NavigableSet<String> paths, boolean isComplete) {
         }
     }
 
-    /** Returns false if access is denied. */
+    /** Passes the paths that a process uses to {@code found}. Returns false if access is denied. */
     private static boolean inspect(Path process, Consumer<String> found) {
         try (Stream<Path> descriptors = Files.list(process.resolve("fd"))) {
             Stream.concat(Stream.of(process.resolve("cwd"), process.resolve("exe")), descriptors)

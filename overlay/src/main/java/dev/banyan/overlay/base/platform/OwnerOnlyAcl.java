@@ -18,17 +18,17 @@ import org.jspecify.annotations.Nullable;
 /** The Windows equivalent of the modes 600 and 700: one entry that gives this process's account full control. All methods block. */
 final class OwnerOnlyAcl {
     /** Cached, because the lookup of a domain account can be a network request. */
-    private static volatile @Nullable Account known;
+    private static volatile @Nullable Account cachedAccount;
 
     private record Account(Object fileSystem, UserPrincipal user) {}
 
-    private record Initial(String name, List<AclEntry> value) implements FileAttribute<List<AclEntry>> {}
+    private record AclAttribute(String name, List<AclEntry> value) implements FileAttribute<List<AclEntry>> {}
 
     private OwnerOnlyAcl() {}
 
-    /** The ACL as an attribute of a new file, so that no other account can open it before {@link #apply}. */
+    /** The ACL as an attribute of a new file, so that no other account can open the file before {@link #apply}. */
     static FileAttribute<?> attribute(Path path, boolean isDirectory) throws IOException {
-        return new Initial("acl:acl", entries(path, isDirectory));
+        return new AclAttribute("acl:acl", entries(path, isDirectory));
     }
 
     /** Replaces all entries, including the inherited ones. */
@@ -49,9 +49,9 @@ final class OwnerOnlyAcl {
         return List.of(entry.build());
     }
 
-    /** Not the owner of a new file: in an elevated process, that is the group Administrators. */
+    /** Returns this process's account. The owner of a new file will not do: in an elevated process, it is the group Administrators. */
     private static UserPrincipal user(Path path) throws IOException {
-        Account account = known;
+        Account account = cachedAccount;
         if (account == null || !account.fileSystem().equals(path.getFileSystem())) {
             // Unlike user.name, this includes the domain, and is correct for a service account.
             String name = ProcessHandle.current().info().user().orElseGet(() -> System.getProperty("user.name", ""));
@@ -62,7 +62,7 @@ final class OwnerOnlyAcl {
             } catch (IOException e) {
                 throw new IOException("cannot restrict access to the account '" + name + "': " + e, e);
             }
-            known = account;
+            cachedAccount = account;
         }
         return account.user();
     }

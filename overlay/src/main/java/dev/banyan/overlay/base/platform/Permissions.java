@@ -13,8 +13,9 @@ import java.nio.file.attribute.PosixFilePermissions;
 import org.jspecify.annotations.Nullable;
 
 /**
- * File permissions. They are written as {@code ls -l} shows them, such as {@code rw-r-----}. Where a file system has ACLs instead of modes,
- * permissions that exclude other users become an {@linkplain OwnerOnlyAcl owner-only ACL}, and all others leave the inherited ACL in place.
+ * File permissions. They are written as {@code ls -l} shows them, such as {@code rw-r-----}. Where a file system has ACLs instead of
+ * modes, permissions that exclude other users become an {@linkplain OwnerOnlyAcl owner-only ACL}, and any other permissions leave the
+ * inherited ACL in place.
  *
  * <p>All methods block.
  */
@@ -68,7 +69,7 @@ public final class Permissions {
         }
     }
 
-    /** The permissions of a file; empty without modes. Follows links. */
+    /** The permissions of a file; empty if its file system has no modes. Follows links. */
     public static String of(Path file) throws IOException {
         return arePosix(file) ? PosixFilePermissions.toString(Files.getPosixFilePermissions(file)) : "";
     }
@@ -79,7 +80,7 @@ public final class Permissions {
         return file;
     }
 
-    /** Creates a directory and its missing parents for this user alone, not durably. An existing directory keeps its permissions. */
+    /** Creates a directory and its missing parents for this user alone, without syncing them. An existing directory keeps its permissions. */
     public static void createPrivateDirectories(Path directory) throws IOException {
         if (!Files.isDirectory(directory)) {
             Files.createDirectories(directory, atCreation(directory, PRIVATE_DIRECTORY));
@@ -87,7 +88,7 @@ public final class Permissions {
         }
     }
 
-    /** Whether the mode lets every user read the file. False without modes. */
+    /** Whether the mode lets every user read the file. False if the file system has no modes. */
     public static boolean isReadableByAll(Path file) throws IOException {
         return arePosix(file) && Files.getPosixFilePermissions(file).contains(PosixFilePermission.OTHERS_READ);
     }
@@ -98,7 +99,7 @@ public final class Permissions {
                 || (arePosix(file) && !Files.getPosixFilePermissions(file).contains(PosixFilePermission.OWNER_WRITE));
     }
 
-    /** Lets every user read a new file or directory, whatever the umask. Follows no link, and does nothing without modes. */
+    /** Lets every user read a new file or directory, whatever the umask. Follows no link, and does nothing if the file system has no modes. */
     public static void makeReadableByAll(Path created) throws IOException {
         PosixFileAttributeView view = viewWithoutLinks(created);
         if (view != null) {
@@ -107,7 +108,7 @@ public final class Permissions {
         }
     }
 
-    /** Gives a new file the owner, group and mode of another. Follows no link to the new file, and does nothing without modes. */
+    /** Gives a new file the owner, group and mode of {@code model}. Follows no link to the new file, and does nothing if the file system has no modes. */
     public static void copyAccess(Path model, Path created) throws IOException {
         PosixFileAttributeView view = viewWithoutLinks(created);
         if (view == null) {
@@ -118,7 +119,7 @@ public final class Permissions {
             view.setGroup(wanted.group());
             view.setOwner(wanted.owner());
         } catch (FileSystemException e) {
-            // A container lacks the capability. Nobody loses read access if everybody has it.
+            // A container may lack the capability to change owners. That is harmless if every user may read the file.
             if (!wanted.permissions().contains(PosixFilePermission.OTHERS_READ)) {
                 throw e;
             }
@@ -126,7 +127,7 @@ public final class Permissions {
         view.setPermissions(wanted.permissions());
     }
 
-    /** Follows no link, because the owner of the directory could replace a new file with one. */
+    /** Follows no link, because the owner of the directory could replace a new file with a link. */
     private static @Nullable PosixFileAttributeView viewWithoutLinks(Path path) {
         return Files.getFileAttributeView(path, PosixFileAttributeView.class, LinkOption.NOFOLLOW_LINKS);
     }

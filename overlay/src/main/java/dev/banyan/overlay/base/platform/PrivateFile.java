@@ -18,8 +18,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Opens files that only the node's user may read and write. A partial copy and the digests of its chunks may belong to a private
- * file. On a file system without modes, permissions are left unchanged. All methods block.
+ * Opens files that only the node's user may read and write. Partial copies and their chunk digests need this, because the original file
+ * may be private. On a file system without modes, permissions are left unchanged. All methods block.
  */
 public final class PrivateFile {
     private static final Logger LOG = LoggerFactory.getLogger(PrivateFile.class);

@@ -23,12 +23,13 @@ public final class Programs {
     }
 
     /**
-     * Prepares a process. Windows would look for a name in the working directory first, where another member may have put a program. So there,
-     * the name is resolved on the search path alone, and the process is told to do the same. Blocks.
+     * Prepares a process. Windows would look for a name in the working directory first, where another member may have put a program. On
+     * Windows, the name is therefore resolved on the search path alone, and the process is told to do the same. Blocks.
      */
     public static ProcessBuilder builder(List<String> command) throws IOException {
         ProcessBuilder builder = builder(command, IS_WINDOWS, System.getenv());
-        // The launcher's default is meant for the node alone.
+        // The leading zero marks the launcher script's default, which is meant for the node but not for its child
+        // processes.
         builder.environment().remove("MALLOC_ARENA_MAX", "02");
         return builder;
     }

@@ -13,7 +13,7 @@ import java.util.HexFormat;
  * <p>A {@link Path} keeps such bytes, but shows them as text in the encoding of this process. Only its URI preserves every byte.
  */
 public final class RawNames {
-    private static final boolean HAS_BYTES = File.separatorChar == '/';
+    private static final boolean NAMES_ARE_BYTES = File.separatorChar == '/';
     private static final Path ROOT = Path.of(File.separator);
     private static final char ASCII_MAX = 0x7F;
 
@@ -23,7 +23,7 @@ public final class RawNames {
 
     private RawNames() {}
 
-    /** The last name of a path. */
+    /** The raw form of a path's file name. */
     public static String of(Path file) {
         return ofRelative(file.getFileName());
     }
@@ -32,7 +32,7 @@ public final class RawNames {
     public static String ofTarget(Path target) {
         // Path.relativize would drop "x/..", which changes the meaning if x is a link.
         String raw = ofRelative(target);
-        return target.isAbsolute() && HAS_BYTES && !raw.startsWith("/") ? "/" + raw : raw;
+        return target.isAbsolute() && NAMES_ARE_BYTES && !raw.startsWith("/") ? "/" + raw : raw;
     }
 
     private static String ofRelative(Path name) {
@@ -40,7 +40,7 @@ public final class RawNames {
         if (isAscii(text)) {
             return text;
         }
-        if (isExact(text)) {
+        if (convertsLosslessly(text)) {
             return ofText(text);
         }
         String uri = ROOT.resolve(name).toUri().getRawPath();
@@ -66,7 +66,7 @@ public final class RawNames {
         }
         byte[] bytes = raw.getBytes(StandardCharsets.ISO_8859_1);
         String text = new String(bytes, StandardCharsets.UTF_8);
-        if (isExact(text)) {
+        if (convertsLosslessly(text)) {
             return Path.of(text);
         }
         StringBuilder uri = new StringBuilder("file://");
@@ -85,9 +85,9 @@ public final class RawNames {
         return bytes[0] == '/' ? absolute : absolute.subpath(0, absolute.getNameCount());
     }
 
-    /** Whether a name's text determines its bytes. */
-    private static boolean isExact(String text) {
-        return !HAS_BYTES || (KEEPS_UTF_8 && text.indexOf('\uFFFD') < 0);
+    /** Whether a name converts between text and bytes as UTF-8 without loss, so that no URI is needed. */
+    private static boolean convertsLosslessly(String text) {
+        return !NAMES_ARE_BYTES || (KEEPS_UTF_8 && text.indexOf('\uFFFD') < 0);
     }
 
     /** The raw form of a text in UTF-8. */

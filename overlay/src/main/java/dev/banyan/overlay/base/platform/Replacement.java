@@ -14,9 +14,9 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Renames files atomically, but not durably; see {@link AtomicFile} for that. Windows refuses to replace a file that is open, so there a rename
- * closes the {@linkplain #track tracked} handles of this process, and waits briefly for other programs, such as virus scanners. Blocking;
- * thread-safe.
+ * Renames files atomically, but not durably; {@link AtomicFile} adds durability. Windows refuses to replace an open file, so on Windows
+ * a rename closes the {@linkplain #track tracked} handles of this process, and waits briefly for other programs, such as virus
+ * scanners. Blocking; thread-safe.
  */
 public final class Replacement {
     private static final int ATTEMPTS_MAX = 40;
@@ -41,7 +41,7 @@ public final class Replacement {
     /** One element for each tracked file that is open. */
     private final Set<Handle> handles = ConcurrentHashMap.newKeySet();
 
-    /** @param pause between two attempts */
+    /** @param pause the delay between two attempts to rename */
     public Replacement(OperatingSystem system, Rename rename, Duration pause) {
         this.isBlockedByReaders = system == OperatingSystem.WINDOWS;
         this.rename = rename;
@@ -59,10 +59,10 @@ public final class Replacement {
     }
 
     /**
-     * Registers a file that stays open for long, and whose reader tolerates its being closed.
+     * Registers a file that stays open for long, and that may be closed while its reader is still using it.
      *
      * @param path the current path of the file
-     * @param file closed with the result, and earlier if that is necessary to replace it
+     * @param file is closed when the returned handle is closed, or earlier if the file must be replaced
      */
     public Handle track(Path path, Closeable file) {
         Handle handle = new Handle(isBlockedByReaders ? realPath(path) : path, file);
@@ -129,7 +129,7 @@ public final class Replacement {
         }
     }
 
-    /** Java has no subclass for a sharing violation. */
+    /** Java reports a Windows sharing violation as a plain {@link FileSystemException}, not as a subclass. */
     private boolean mayBeInUse(FileSystemException failure, Path target) {
         return isBlockedByReaders
                 && (failure instanceof AccessDeniedException || failure.getClass() == FileSystemException.class)

@@ -26,15 +26,16 @@ import java.util.Objects;
 import java.util.Set;
 
 /**
- * File access for root in the directories of another user, who can replace any entry with a symbolic link at any time. Each operation is relative to an
- * open directory, so it applies to what was checked. Where the platform lacks {@code openat}, the check precedes the operation. All methods block.
+ * File access for root in the directories of another user, who can replace any entry with a symbolic link at any time. Each operation
+ * is relative to an open directory, so an entry cannot be swapped between the check and the operation. Where the platform lacks
+ * {@code openat}, that race remains. All methods block.
  */
 public final class RootAccess {
     private static final String ROOT = "root";
 
     private RootAccess() {}
 
-    /** Throws if this is root, and the path passes through another user's symbolic link to something that this user does not own. */
+    /** Throws if this process runs as root, and the path passes through another user's symbolic link to a file that the link's owner does not own. */
     public static void refuseForeignLinks(Path path) throws IOException {
         if (isRoot()) {
             resolve(path);
@@ -67,7 +68,7 @@ public final class RootAccess {
         }
     }
 
-    /** Fails if any part of the path has become a link. Opens for reading by default. */
+    /** Opens a result of {@link #resolve}, for reading by default. Fails if any part of the path has since become a link. */
     static SeekableByteChannel openResolved(Path real, OpenOption... options) throws IOException {
         Set<OpenOption> all = new HashSet<>(List.of(options));
         all.add(LinkOption.NOFOLLOW_LINKS);
@@ -111,7 +112,7 @@ public final class RootAccess {
                 entry.setOwner(directory.owner());
             });
         } catch (FileSystemException e) {
-            // Root in a container may lack CAP_CHOWN. It then runs the node itself.
+            // Root in a container may lack CAP_CHOWN. The node then runs as root too, so it can still use the file.
         }
     }
 
@@ -120,12 +121,12 @@ public final class RootAccess {
         change(created, (entry, directory) -> entry.setPermissions(PosixFilePermissions.fromString(permissions)));
     }
 
-    /** Gives a file that root has just created the owner of another. */
+    /** Gives a file that root has just created the owner of {@code model}. */
     public static void copyOwner(Path model, Path created) throws IOException {
         change(created, (entry, directory) -> entry.setOwner(Files.getOwner(model)));
     }
 
-    /** Gives a file that root has just created the group of another. */
+    /** Gives a file that root has just created the group of {@code model}. */
     public static void copyGroup(Path model, Path created) throws IOException {
         change(
                 created,
@@ -133,7 +134,7 @@ public final class RootAccess {
                         Files.readAttributes(model, PosixFileAttributes.class).group()));
     }
 
-    /** Returns the path without links. It need not exist. */
+    /** Resolves the symbolic links in a path, which need not exist. Throws as described for {@link #refuseForeignLinks}. */
     static Path resolve(Path path) throws IOException {
         Path absolute = path.toAbsolutePath();
         Path real = Objects.requireNonNull(absolute.getRoot());
@@ -145,17 +146,17 @@ public final class RootAccess {
     }
 
     private static Path follow(Path link) throws IOException {
-        PosixFileAttributes own = attributes(link);
-        if (!own.isSymbolicLink()) {
+        PosixFileAttributes linkAttributes = attributes(link);
+        if (!linkAttributes.isSymbolicLink()) {
             return link;
         }
         boolean exists = Files.exists(link);
         Path target = exists ? link.toRealPath() : link;
-        if (!own.owner().getName().equals(ROOT)
-                && !(exists && attributes(target).owner().equals(own.owner()))) {
-            throw new IOException(
-                    link + " is a symbolic link of the user " + own.owner().getName()
-                            + " to a file that this user does not own; remove it, or run this as that user");
+        if (!linkAttributes.owner().getName().equals(ROOT)
+                && !(exists && attributes(target).owner().equals(linkAttributes.owner()))) {
+            throw new IOException(link + " is a symbolic link of the user "
+                    + linkAttributes.owner().getName()
+                    + " to a file that this user does not own; remove it, or run this as that user");
         }
         return target;
     }

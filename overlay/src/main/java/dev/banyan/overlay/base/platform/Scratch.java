@@ -9,15 +9,15 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Temporary files. They go into the JVM's temporary directory, or into a node's state directory if that one is missing or read-only, as in hardened
- * containers. Thread-safe; all methods block.
+ * Temporary files. They go into the JVM's temporary directory, or into a node's state directory if the former is missing or read-only,
+ * as in hardened containers. Thread-safe; all methods block.
  */
 public final class Scratch {
     private static volatile @Nullable Path fallback;
 
     private Scratch() {}
 
-    /** Makes the existing state directory of a starting node the fallback. It replaces that of an earlier node, which may have been removed. */
+    /** Makes the existing state directory of a starting node the fallback. It replaces an earlier node's directory, which may have been removed. */
     public static void offer(Path stateDirectory) {
         fallback = stateDirectory.toAbsolutePath();
     }
@@ -31,7 +31,7 @@ public final class Scratch {
         return Path.of(System.getProperty("java.io.tmpdir", "."));
     }
 
-    /** The directory for temporary files. If there is no writable one, it is the JVM's. */
+    /** The directory for temporary files. If no candidate is writable, this is {@link #systemDirectory}. */
     public static Path directory() {
         Path system = systemDirectory();
         return isWritable(system) ? system : fallback().orElse(system);
@@ -67,12 +67,15 @@ public final class Scratch {
         return directory;
     }
 
-    /** As {@link #createDirectory}, for files that are moved into the parent later. It inherits its ACL, because a moved file would keep a private one. */
+    /**
+     * As {@link #createDirectory}, for files that are moved into the parent later. The directory inherits the parent's ACL, because
+     * files would keep an owner-only ACL after the move.
+     */
     public static Path createStagingDirectory(Path parent, String prefix) throws IOException {
         return Files.createTempDirectory(parent, prefix);
     }
 
-    /** Opens a new private file for reading and writing. It disappears when it is closed, or however the process ends. */
+    /** Opens a new private file for reading and writing. It disappears when it is closed, or when the process ends, even by a crash. */
     public static FileChannel open(Path directory, String prefix, String suffix) throws IOException {
         return FileChannel.open(
                 createFile(directory, prefix, suffix),

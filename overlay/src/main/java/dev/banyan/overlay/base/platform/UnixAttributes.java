@@ -5,9 +5,9 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 
-/** The fields of {@code stat(2)} that Java has no portable API for. On other systems, each method returns the default that it names. All methods block. */
+/** The fields of {@code stat(2)} that Java has no portable API for. On non-Unix systems, each method returns its documented default. All methods block. */
 public final class UnixAttributes {
-    /** The result of {@link #uid}, {@link #gid} and {@link #mode} on other systems. */
+    /** The result of {@link #uid}, {@link #gid} and {@link #mode} on non-Unix systems. */
     public static final int ABSENT = -1;
 
     private UnixAttributes() {}

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Recovers the arguments that {@code java.exe} damages, from the command line that {@code banyan.cmd} puts in a variable.
+ * Recovers the arguments that {@code java.exe} damages, from the command line that {@code banyan.cmd} puts in an environment variable.
  *
  * <ul>
  *   <li>Characters outside the ANSI code page become similar letters or question marks, which are then expanded as wildcards.
@@ -14,7 +14,7 @@ import java.util.Optional;
  * </ul>
  */
 public final class WindowsArguments {
-    /** Names the variable. Other processes inherit the variable, but not this property. */
+    /** The system property that names the environment variable. Child processes inherit the variable but not the property, so they ignore it. */
     private static final String PROPERTY = "banyan.arguments-variable";
 
     private WindowsArguments() {}
@@ -28,7 +28,7 @@ public final class WindowsArguments {
                 .orElse(given);
     }
 
-    /** Returns the arguments without expanding wildcards; empty if those that Java has parsed are correct. */
+    /** Returns the arguments without expanding wildcards; empty if the arguments that Java has parsed are correct. */
     static Optional<List<String>> recover(String line, Charset codePage) {
         Optional<List<String>> standard = split(line, false);
         if (standard.isEmpty()) {
@@ -40,9 +40,9 @@ public final class WindowsArguments {
     /**
      * Splits a line as the C runtime does. Empty if a quote is left open.
      *
-     * @param hasDirectories whether a quote at the end of a word closes it even after a backslash
+     * @param allowsTrailingBackslash whether a quote at the end of a word closes the quoted text even after a backslash
      */
-    private static Optional<List<String>> split(String line, boolean hasDirectories) {
+    private static Optional<List<String>> split(String line, boolean allowsTrailingBackslash) {
         List<String> words = new ArrayList<>();
         StringBuilder word = new StringBuilder();
         boolean isInWord = false;
@@ -52,7 +52,7 @@ public final class WindowsArguments {
             char c = line.charAt(i);
             if (c == '"') {
                 boolean isEscaped = backslashes % 2 == 1;
-                if (isEscaped && hasDirectories && isQuoted && endsWord(line, i + 1)) {
+                if (isEscaped && allowsTrailingBackslash && isQuoted && endsWord(line, i + 1)) {
                     isQuoted = false;
                 } else {
                     word.setLength(word.length() - (backslashes + 1) / 2);

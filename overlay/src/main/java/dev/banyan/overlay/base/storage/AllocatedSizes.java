@@ -9,13 +9,13 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Asks the system's {@code du} for the space of files, because Java reports only their lengths, which include holes. Blocking. */
+/** Asks the system's {@code du} for the allocated size of files, because Java reports only their lengths, which include holes. Blocking. */
 final class AllocatedSizes {
     private static final Pattern LINE = Pattern.compile("(\\d{1,15})\t(.+)");
 
     private AllocatedSizes() {}
 
-    /** Returns bytes by file. Omits the files that {@code du} does not report. */
+    /** Returns the allocated bytes of each file. Omits the files that {@code du} does not report. */
     static Map<Path, Long> of(Collection<Path> files) {
         Map<String, Path> byText = new HashMap<>();
         files.forEach(file -> byText.put(file.toAbsolutePath().toString(), file));

@@ -5,8 +5,8 @@ import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Disk space that is promised to one writer, until it is written or the claim is closed. Thread-safe: while one thread evicts for the claim, the
- * others wait, because the space is not free yet.
+ * Disk space that is promised to one writer, until the space is used or the claim is closed. Thread-safe: while one thread evicts for
+ * the claim, other threads wait, because the space is not free yet.
  */
 public final class Claim implements AutoCloseable {
     /** Other programs write too, so the free space is checked again after this many bytes. */
@@ -45,7 +45,7 @@ public final class Claim implements AutoCloseable {
         require(remainingBytes() + bytes);
     }
 
-    /** Announces a write, and extends the claim if necessary. Blocking. */
+    /** Deducts an imminent write from the claim, after extending the claim if necessary. Blocking. */
     public synchronized void write(int bytes) throws NoSpaceException {
         if (remainingBytes() < bytes) {
             require(Math.max(bytes, GROWTH_BYTES));

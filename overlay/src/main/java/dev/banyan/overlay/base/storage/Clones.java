@@ -12,8 +12,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes copies that share their blocks with the original until either is modified, on file systems such as XFS and Btrfs. Java 17 has no API for
- * that, so this runs {@code cp --reflink}. Blocking; any thread.
+ * Makes copies that share their blocks with the original until either is modified, on file systems such as XFS and Btrfs. Java 17 has
+ * no API for that, so this runs {@code cp --reflink}. Blocking; thread-safe.
  */
 public final class Clones {
     private static final Logger LOG = LoggerFactory.getLogger(Clones.class);
@@ -21,7 +21,7 @@ public final class Clones {
     /** The file system types on which cloning is attempted. */
     private static final Set<String> TYPES = Set.of("xfs", "btrfs", "bcachefs", "zfs", "ocfs2");
 
-    /** One entry per mounted file system. */
+    /** Caches the result of {@link #mayWorkIn}, with one entry per mounted file system. */
     private static final Map<Object, Boolean> SUPPORTED = new ConcurrentHashMap<>();
 
     private Clones() {}
@@ -39,9 +39,10 @@ public final class Clones {
     }
 
     /**
-     * Clones files into a directory, under their own names, which must differ. A file that cannot be cloned is missing there, or is empty.
+     * Clones files into a directory, under their own names, which must differ. A file that cannot be cloned is missing or empty in that
+     * directory.
      *
-     * @param directory exists, and is private to the caller
+     * @param directory must exist, and be private to the caller
      */
     public static void into(Path directory, List<Path> files) {
         SystemCommand.run(

@@ -20,8 +20,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Finds stored content whatever its name. The areas derive their answers from their directories, so there is no index file that could be lost or
- * out of date. Every result is only a candidate, which the caller verifies. Blocking; any thread.
+ * Finds stored content whatever its name. The {@link StorageArea}s derive their answers from their directories, so there is no index
+ * file that could be lost or out of date. Every result is only a candidate, which the caller verifies. Blocking; thread-safe.
  */
 public final class ContentIndex {
     /** Shorter files are cheaper to transfer than to find, unless their digest is known. */
@@ -43,14 +43,14 @@ public final class ContentIndex {
         this.areas = areas;
     }
 
-    /** Returns distinct files that should have this SHA-256, given in hexadecimal digits, and do have this length. */
+    /** Returns distinct files of this length that were stored with this SHA-256, given in hexadecimal digits. */
     public List<Path> withDigest(String hex, long bytes) {
         return byLength(areas.stream().flatMap(area -> area.withDigest(hex).stream()))
                 .getOrDefault(bytes, List.of());
     }
 
     /**
-     * Returns the readable, non-empty files that are named by this SHA-256, as the blobs of images are and cache entries are not.
+     * Returns the readable, non-empty files whose name is this SHA-256. Image blobs have such names, but cache entries do not.
      *
      * @param hex may come from another member; nothing is found unless it has 64 lower-case hexadecimal digits
      * @param withReadOnly whether to include {@link StorageArea#readOnlyWithDigest}
@@ -69,7 +69,7 @@ public final class ContentIndex {
                 .toList();
     }
 
-    /** Returns distinct files of these lengths, the last modified first. */
+    /** Returns distinct files of these lengths, the most recently modified first. */
     public Map<Long, List<Path>> withLength(Set<Long> lengths) {
         return lengths.isEmpty()
                 ? Map.of()
@@ -84,10 +84,10 @@ public final class ContentIndex {
         Set<Object> seen = new HashSet<>();
         Map<Long, List<Path>> found = new HashMap<>();
         for (Candidate one : candidates) {
-            List<Path> alike = found.computeIfAbsent(one.attributes().size(), bytes -> new ArrayList<>());
-            if (alike.size() < CANDIDATES_MAX
+            List<Path> sameLength = found.computeIfAbsent(one.attributes().size(), bytes -> new ArrayList<>());
+            if (sameLength.size() < CANDIDATES_MAX
                     && seen.add(Objects.requireNonNullElse(one.attributes().fileKey(), one.path()))) {
-                alike.add(one.path());
+                sameLength.add(one.path());
             }
         }
         return found;

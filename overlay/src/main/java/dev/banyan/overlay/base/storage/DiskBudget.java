@@ -21,21 +21,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Admits all content that a node writes. It keeps a reserve free on each file system and the content within its limit, by evicting unprotected
- * items in the order of {@link StorageKind}. Blocking unless stated otherwise; any thread.
+ * Grants the disk space for all content that a node writes. It keeps a reserve free on each file system and the content within its
+ * limit, by evicting unprotected items in the order of {@link StorageKind}. Blocking unless stated otherwise; thread-safe.
  */
 public final class DiskBudget {
     private static final Logger LOG = LoggerFactory.getLogger(DiskBudget.class);
 
-    /** The number of largest entries that a refusal names. */
+    /** A {@link NoSpaceException} names this many of the largest users of space. */
     private static final int NAMED_MAX = 2;
 
-    /** An eviction frees this share of the reserve in addition, so that not every small download needs one. */
+    /** An eviction frees an extra 1/16 of the reserve, so that not every small download needs an eviction. */
     private static final int HEADROOM_DIVISOR = 16;
 
     private static final int LIMIT_HEADROOM_DIVISOR = 256;
 
-    /** The time for which claims that fit below the limit rely on the last count of the content. */
+    /** For this long after the content was measured, claims that fit below the limit are granted without measuring it again. */
     private static final long COUNT_VALID_NANOS = Duration.ofSeconds(5).toNanos();
 
     private static final int CLOSING_POLLS_MAX = 200;
@@ -45,18 +45,18 @@ public final class DiskBudget {
     private final List<StorageArea> areas = new CopyOnWriteArrayList<>();
     private final ContentIndex index = new ContentIndex(areas);
 
-    /** By file. The transfers and downloads bound their number. */
+    /** The open claims, by file. Their number is bounded by the number of transfers and downloads. */
     private final Map<Path, Claim> claims = new ConcurrentHashMap<>();
 
-    /** Held while content is counted or evicted, which takes long. Taken before the lock of this object. */
-    private final Object evicting = new Object();
+    /** Held while content is counted or evicted, which takes long. Must be acquired before the budget's own monitor. */
+    private final Object evictionLock = new Object();
 
-    /** The room below the limit at the last count, less what has been granted since. Guarded by this object. */
+    /** The room below the limit when the content was last measured, less what has been granted since. Guarded by this object. */
     private long belowLimitBytes;
 
     private long countedNanos;
 
-    /** Guarded by {@link #evicting}. */
+    /** Guarded by {@link #evictionLock}. */
     private boolean hasCounted;
 
     public DiskBudget(StorageSettings settings) {
@@ -85,7 +85,7 @@ public final class DiskBudget {
     /**
      * Returns the existing claim for a file or tree, or else a new one of 0 bytes. The caller closes it.
      *
-     * @param name describes the content in a refusal
+     * @param name describes the content in error messages
      */
     public Claim claim(Path file, String name) {
         return Optional.ofNullable(claims.get(file)).orElseGet(() -> new Claim(this, file, name));
@@ -116,18 +116,18 @@ public final class DiskBudget {
         return spareBytes(FileSystemSpace.of(directory), claim -> true);
     }
 
-    private long spareBytes(FileSystemSpace space, Predicate<Claim> counts) {
+    private long spareBytes(FileSystemSpace space, Predicate<Claim> countedClaims) {
         if (space.freeBytes().isEmpty()) {
             return Long.MAX_VALUE / 2;
         }
         return space.freeBytes().getAsLong()
                 - settings.reserveOf(space.sizeBytes())
-                - claimedBytes(counts.and(claim -> claim.fileSystem.equals(space.id())));
+                - claimedBytes(countedClaims.and(claim -> claim.fileSystem.equals(space.id())));
     }
 
-    private long claimedBytes(Predicate<Claim> counts) {
+    private long claimedBytes(Predicate<Claim> countedClaims) {
         return claims.values().stream()
-                .filter(counts)
+                .filter(countedClaims)
                 .mapToLong(Claim::remainingBytes)
                 .sum();
     }
@@ -140,12 +140,12 @@ public final class DiskBudget {
         if (tryGrant(claim, bytes)) {
             return;
         }
-        synchronized (evicting) {
-            // Recorded first, so that other writers do not take the space that is evicted for this one.
+        synchronized (evictionLock) {
+            // Record the claim first, so that other writers do not take the space that is evicted for this claim.
             long before = claims.containsKey(claim.file) ? claim.remainingBytes() : 0;
             record(claim, bytes);
             try {
-                // The limit first: if it refuses the content, nothing has been evicted.
+                // Check the limit first, so that nothing is evicted for content that the limit refuses.
                 enforceLimit(claim, bytes, mayEvict);
                 makeRoom(claim, bytes, otherThan(claim), mayEvict);
             } catch (NoSpaceException e) {
@@ -180,15 +180,16 @@ public final class DiskBudget {
     /** Fails if the next bytes of a granted claim would breach the reserve, because another program has taken the space. */
     void protectReserve(Claim claim, long bytes) throws NoSpaceException {
         if (spareBytes(FileSystemSpace.of(claim.directory), other -> false) < bytes) {
-            synchronized (evicting) {
+            synchronized (evictionLock) {
                 makeRoom(claim, bytes, other -> false, true);
             }
         }
     }
 
-    private void makeRoom(Claim claim, long bytes, Predicate<Claim> counts, boolean mayEvict) throws NoSpaceException {
+    private void makeRoom(Claim claim, long bytes, Predicate<Claim> countedClaims, boolean mayEvict)
+            throws NoSpaceException {
         FileSystemSpace before = FileSystemSpace.of(claim.directory);
-        long spareBefore = spareBytes(before, counts);
+        long spareBefore = spareBytes(before, countedClaims);
         if (spareBefore >= bytes) {
             return;
         }
@@ -197,22 +198,22 @@ public final class DiskBudget {
         }
         Eviction eviction = new Eviction(itemsOn(before.id()).filter(StoredItem::isEvictable));
         LongSupplier spare = () -> {
-            long measured = spareBytes(FileSystemSpace.of(claim.directory), counts);
+            long measured = spareBytes(FileSystemSpace.of(claim.directory), countedClaims);
             return Math.max(
                     measured, Math.min(measured + eviction.delayedBytes(), spareBefore + eviction.freedBytes()));
         };
         if (spare.getAsLong() + eviction.possibleBytes() >= bytes) {
             long wanted = bytes + settings.reserveOf(before.sizeBytes()) / HEADROOM_DIVISOR;
             evict(eviction, () -> spare.getAsLong() < wanted, "to make room for " + claim.name);
-            awaitClosing(
-                    () -> spareBytes(FileSystemSpace.of(claim.directory), counts) < Math.min(bytes, spare.getAsLong()));
+            awaitClosing(() -> spareBytes(FileSystemSpace.of(claim.directory), countedClaims)
+                    < Math.min(bytes, spare.getAsLong()));
         }
         if (spare.getAsLong() < bytes) {
-            throw diskFull(claim, bytes, counts);
+            throw diskFull(claim, bytes, countedClaims);
         }
     }
 
-    /** An evicted cache entry keeps its space until the transfer that offers it has closed it. */
+    /** Waits up to 2 s for evicted space. A cache entry occupies its space until the transfer that offers it closes the file. */
     private static void awaitClosing(BooleanSupplier isPending) {
         for (int poll = 0; poll < CLOSING_POLLS_MAX && isPending.getAsBoolean(); poll++) {
             LockSupport.parkNanos(CLOSING_POLL_NANOS);
@@ -240,12 +241,12 @@ public final class DiskBudget {
         }
     }
 
-    /** A member's result has room for 200 characters. */
-    private NoSpaceException diskFull(Claim claim, long bytes, Predicate<Claim> counts) {
+    /** Keeps the message short, because a member's transfer result carries at most 200 characters. */
+    private NoSpaceException diskFull(Claim claim, long bytes, Predicate<Claim> countedClaims) {
         FileSystemSpace space = FileSystemSpace.of(claim.directory);
         long reserveBytes = settings.reserveOf(space.sizeBytes());
         return new NoSpaceException("disk full: " + claim.name + " needs " + text(bytes) + ", but "
-                + text(Math.max(0, spareBytes(space, counts))) + " are available"
+                + text(Math.max(0, spareBytes(space, countedClaims))) + " are available"
                 + (reserveBytes == 0 ? "" : " (reserve " + text(reserveBytes) + ")")
                 + usage(itemsOn(space.id()).toList()));
     }
@@ -255,9 +256,9 @@ public final class DiskBudget {
                 + text(settings.limitBytes()) + usage(content));
     }
 
-    /** Evicts the unprotected versions, images and partial copies, for when inodes or a quota have run out despite free space. */
+    /** Evicts the unprotected versions, images and partial copies, because inodes or a quota may have run out despite free space. */
     void evictAfterFailedWrite(Claim claim) {
-        synchronized (evicting) {
+        synchronized (evictionLock) {
             Set<StorageKind> kinds = Set.of(StorageKind.VERSION, StorageKind.IMAGE, StorageKind.PARTIAL);
             evict(
                     new Eviction(itemsOn(claim.fileSystem).filter(item -> kinds.contains(item.kind()))),
@@ -283,13 +284,13 @@ public final class DiskBudget {
         return items().filter(item -> item.kind().isContent()).toList();
     }
 
-    /** Returns whether the content and {@code moreBytes} are within the limit. */
+    /** Evicts if permitted and necessary, and returns whether the content plus {@code moreBytes} is then within the limit. */
     private boolean evictBeyondLimit(
-            List<StoredItem> content, long moreBytes, boolean mayEvict, boolean evenIfTooLittle) {
+            List<StoredItem> content, long moreBytes, boolean mayEvict, boolean evenIfInsufficient) {
         Footprints sizes = new Footprints(content);
         long excess = content.stream().mapToLong(sizes::bytes).sum() + moreBytes - settings.limitBytes();
         Eviction eviction = new Eviction(content.stream().filter(item -> excess > 0 && mayEvict && item.isEvictable()));
-        if (evenIfTooLittle || eviction.possibleBytes() >= excess) {
+        if (evenIfInsufficient || eviction.possibleBytes() >= excess) {
             long wanted = excess + settings.limitBytes() / LIMIT_HEADROOM_DIVISOR;
             evict(eviction, () -> eviction.freedBytes() < wanted, "to stay within banyan.storage.limit");
         }
@@ -326,7 +327,7 @@ public final class DiskBudget {
     public boolean restoreReserve(Path directory, long moreBytes) {
         BooleanSupplier isBreached = () -> spareBytes(FileSystemSpace.of(directory), claim -> false) < moreBytes;
         if (isBreached.getAsBoolean()) {
-            synchronized (evicting) {
+            synchronized (evictionLock) {
                 FileSystemSpace space = FileSystemSpace.of(directory);
                 long missing = moreBytes - spareBytes(space, claim -> false);
                 Eviction eviction = new Eviction(itemsOn(space.id()).filter(StoredItem::isEvictable));
@@ -336,9 +337,9 @@ public final class DiskBudget {
         return !isBreached.getAsBoolean();
     }
 
-    /** Evicts items until the content is within a limit that has been lowered since the last run. */
+    /** Evicts items until the content is within the limit, which may have been lowered since the node last ran. */
     public void restoreLimit() {
-        synchronized (evicting) {
+        synchronized (evictionLock) {
             if (settings.limitBytes() > 0 && !hasCounted) {
                 evictBeyondLimit(content(), claimedBytes(claim -> true), true, true);
             }
@@ -347,7 +348,7 @@ public final class DiskBudget {
 
     /** Removes all unprotected items of some kinds. */
     public PruneReport prune(Set<StorageKind> kinds, boolean dryRun) {
-        synchronized (evicting) {
+        synchronized (evictionLock) {
             Eviction eviction = new Eviction(items().filter(item -> kinds.contains(item.kind())));
             eviction.removeWhile(() -> true, dryRun);
             return eviction.report(dryRun);
@@ -357,7 +358,7 @@ public final class DiskBudget {
     /**
      * Measures all items.
      *
-     * @param directories those that the node writes to
+     * @param directories the directories that the node writes to
      */
     public StorageUsage usage(Collection<Path> directories) {
         Map<Object, StorageUsage.Disk> disks = new LinkedHashMap<>();
@@ -388,7 +389,7 @@ public final class DiskBudget {
         return items().filter(item -> FileSystemSpace.idOf(item.path()).equals(fileSystem));
     }
 
-    /** Names the largest content, and the command that helps. Pushed images stay until a user removes them. */
+    /** Names the largest users of space and suggests a command: for pushed images, the one that removes them. */
     private static String usage(List<StoredItem> items) {
         List<StorageUsage.Entry> entries = StorageUsage.entriesOf(items);
         long total = entries.stream().mapToLong(StorageUsage.Entry::bytes).sum();

@@ -39,14 +39,14 @@ final class Footprints {
     private final Map<StoredItem, Long> used = new HashMap<>();
     private final Map<StoredItem, Long> freed = new HashMap<>();
     private final Map<Object, Inode> inodes = new HashMap<>();
-    private final Map<Path, Inode> large = new HashMap<>();
+    private final Map<Path, Inode> possiblySparse = new HashMap<>();
 
     /** Walks all files of the items. Blocking. */
     Footprints(List<StoredItem> items) {
         this.items = List.copyOf(items);
         items.forEach(item -> item.paths().forEach(path -> walk(item, path)));
-        AllocatedSizes.of(large.keySet()).forEach((path, bytes) -> {
-            Inode inode = Objects.requireNonNull(large.get(path));
+        AllocatedSizes.of(possiblySparse.keySet()).forEach((path, bytes) -> {
+            Inode inode = Objects.requireNonNull(possiblySparse.get(path));
             // XFS allocates beyond the end of a growing file, and takes that back when it needs the space.
             inode.bytes = Math.min(inode.bytes, bytes);
         });
@@ -63,7 +63,7 @@ final class Footprints {
         return items;
     }
 
-    /** The space of an item. A file with several hard links counts for the first item that contains one. */
+    /** The space of an item. A file with several hard links counts for the first item that contains any of its links. */
     long bytes(StoredItem item) {
         return used.getOrDefault(item, 0L);
     }
@@ -123,7 +123,7 @@ final class Footprints {
         Inode inode = inodes.computeIfAbsent(
                 Objects.requireNonNullElse(attributes.fileKey(), file), key -> new Inode(linkCount, bytes));
         if (inode.owners.isEmpty() && bytes >= SPARSE_BYTES_MIN) {
-            large.put(file, inode);
+            possiblySparse.put(file, inode);
         }
         inode.owners.add(item);
     }

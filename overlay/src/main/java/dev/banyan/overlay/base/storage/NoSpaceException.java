@@ -10,10 +10,13 @@ public final class NoSpaceException extends IOException {
     /** Precedes the names of the largest content in a message. */
     static final String USAGE = "; Banyan uses ";
 
-    /** Ends at the next part of the message or, if that has been cut off, at the end of the text or of a JSON string. */
+    /** Matches the usage report in a message. The match ends at "; see" or, if the message was truncated, at the end of the text or of a JSON string. */
     private static final Pattern USAGE_PART = Pattern.compile(USAGE + "\\d(?:(?!; see ')[^\"\\\\]|\\\\.)*+");
 
-    /** Removes the names of other content from the messages in a text, which may be JSON. Members report such a failure only as text. */
+    /**
+     * Removes the usage report, which names unrelated content, from all such messages in a text or JSON document. This works on text
+     * because members report the failure only as a message.
+     */
     public static String withoutUsage(String text) {
         return USAGE_PART.matcher(text).replaceAll("");
     }

@@ -4,7 +4,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 
-/** The data of one feature, as its directories show it now. Blocking; any thread. Unreadable entries are omitted. */
+/** The data of one feature, as its directories show it now. Blocking; thread-safe. Unreadable entries are omitted. */
 public interface StorageArea {
     /** Lists the items. No file belongs to two of them, except through hard links. */
     List<StoredItem> items();
@@ -14,12 +14,12 @@ public interface StorageArea {
         return List.of();
     }
 
-    /** Lists more files like {@link #withDigest}, which may only be read, and only on behalf of a client that is authorized for the digest. */
+    /** Like {@link #withDigest}, but lists further files that may only be read, and only on behalf of a client that is authorized for the digest. */
     default List<Path> readOnlyWithDigest(String hex) {
         return List.of();
     }
 
-    /** Lists files that were stored with one of these lengths, none of which is below {@link ContentIndex#FILE_BYTES_MIN}. */
+    /** Lists files that were stored with one of these lengths. Each length is at least {@link ContentIndex#FILE_BYTES_MIN}. */
     default List<Path> withLength(Set<Long> lengths) {
         return List.of();
     }

@@ -30,17 +30,17 @@ public enum StorageKind {
         return name().toLowerCase(Locale.ROOT);
     }
 
-    /** Whether it counts towards {@code banyan.storage.limit}. */
+    /** Whether this kind counts towards {@code banyan.storage.limit}. */
     boolean isContent() {
         return compareTo(FILE) <= 0;
     }
 
-    /** Whether its items can be evicted at all. */
+    /** Whether items of this kind can be evicted at all. */
     boolean isEvictable() {
         return compareTo(PARTIAL) <= 0;
     }
 
-    /** Whether an operator can prune it. */
+    /** Whether an operator can prune items of this kind. */
     public boolean isPrunable() {
         return isEvictable() || this == UNSHARED;
     }

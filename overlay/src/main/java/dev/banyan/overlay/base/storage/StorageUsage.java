@@ -14,10 +14,10 @@ import java.util.stream.Stream;
  * The disk space that one node uses. The components are fields of the admin API.
  *
  * @param limitBytes {@code banyan.storage.limit}; 0 for none
- * @param entries the largest first
+ * @param entries sorted by size, the largest first
  */
 public record StorageUsage(long bytes, long limitBytes, List<Disk> disks, List<Entry> entries) {
-    /** The name of the entry that sums the smallest ones of a kind. No file can have it. */
+    /** The name of the entry that sums the remaining small entries of a kind. No file can have this name. */
     public static final String OTHERS = "/others";
 
     /**
@@ -54,7 +54,7 @@ public record StorageUsage(long bytes, long limitBytes, List<Disk> disks, List<E
         entries = List.copyOf(entries);
     }
 
-    /** Returns a report with the {@code countMax} largest entries, and one for the others of each kind. */
+    /** Returns a report with the {@code countMax} largest entries, plus one entry per kind that sums the rest. */
     public StorageUsage abbreviated(int countMax) {
         List<Entry> shown = entries.stream().limit(countMax).collect(Collectors.toCollection(ArrayList::new));
         shown.addAll(entries.stream()

@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs a system utility on many files. Callers work without it, so a missing or failing one is not an error. Blocking. */
+/** Runs a system utility on many files. Callers have a fallback, so a missing or failing utility is not an error. Blocking. */
 final class SystemCommand {
     private static final Logger LOG = LoggerFactory.getLogger(SystemCommand.class);
 

@@ -5,12 +5,12 @@ import java.util.stream.Collectors;
 
 /** Quotes the output of a failed hook or health check. */
 public final class ProgramOutput {
-    /** Separates the output of the failed program from that of the version's {@code failure-output} hook. */
+    /** Separates the output of the failed program from the output of the version's {@code failure-output} hook. */
     public static final String LOG_HEADING = "--- failure-output ---";
 
     private ProgramOutput() {}
 
-    /** The lines from {@link #LOG_HEADING} on, which are too many for {@link #inOneLine}; empty if there are none. */
+    /** Returns {@link #LOG_HEADING} and the lines after it, which {@link #inOneLine} omits; empty if there is no heading. */
     public static List<String> log(List<String> lines) {
         return lines.stream().dropWhile(line -> !line.equals(LOG_HEADING)).toList();
     }
@@ -21,7 +21,7 @@ public final class ProgramOutput {
         return output.isEmpty() ? failure : failure + ": " + output;
     }
 
-    /** Joins the lines of the failed program, because the last one is often only advice, and the cause precedes it. */
+    /** Joins all output lines of the failed program. The last line alone would often give advice but not the cause. */
     public static String inOneLine(List<String> lines) {
         return lines.stream()
                 .takeWhile(line -> !line.equals(LOG_HEADING))

@@ -21,12 +21,12 @@ public final class WarningBackoff {
         this(Duration.ofMinutes(1));
     }
 
-    /** @param firstInterval the minimum time between the first and the second line */
+    /** @param firstInterval the minimum time between the first and the second logged warning */
     public WarningBackoff(Duration firstInterval) {
         this.firstIntervalNanos = firstInterval.toNanos();
     }
 
-    /** Returns the interval that follows this one, for callers that schedule their warnings themselves. */
+    /** Returns the interval that follows the given interval, for callers that schedule their warnings themselves. */
     public static long nextIntervalNanos(long intervalNanos) {
         return intervalNanos >= INTERVAL_MAX_NANOS
                 ? intervalNanos

@@ -6,7 +6,7 @@ import java.util.List;
 public final class Wildcards {
     private Wildcards() {}
 
-    /** Whether one of the patterns matches the whole text. */
+    /** Whether any of the patterns matches the whole text. */
     public static boolean anyMatches(List<String> patterns, String text) {
         return patterns.stream().anyMatch(pattern -> matches(pattern, text));
     }

@@ -23,7 +23,10 @@ public final class FeedSubscription<T> implements Subscription {
     private final Consumer<? super T> listener;
     private final CompletableFuture<Done> ended = new CompletableFuture<>();
 
-    /** Wake-ups that have not been served; above zero while a thread drains. It starts at 1 to hold them back until the feed is open, and never returns to zero after the end. */
+    /**
+     * The number of wake-ups not yet handled; above zero while a thread drains the feed. It starts at 1, so that no wake-up starts a
+     * thread before the feed is open, and stays above zero once the subscription has ended.
+     */
     private final AtomicLong wakeUps = new AtomicLong(1);
 
     private final Feed<T> feed;
@@ -39,7 +42,8 @@ public final class FeedSubscription<T> implements Subscription {
      * Opens a feed on this thread and starts to drain it.
      *
      * @param subject what the listener receives, for the log; for example "the events of group main"
-     * @param open is given a task that the feed must run, on any thread, when it may have a new element or has ended. The task does not block
+     * @param open creates the feed. It is given a task that the feed must run, on any thread, when it may have a new element or has
+     *     ended. The task does not block
      */
     public static <T> Subscription start(
             String subject, Function<Runnable, Feed<T>> open, Consumer<? super T> listener) {
@@ -89,7 +93,7 @@ public final class FeedSubscription<T> implements Subscription {
         ended.complete(Done.getInstance());
     }
 
-    /** Returns whether the subscription continues. */
+    /** Delivers the available elements, and returns whether the subscription continues. */
     private boolean deliverAvailable() {
         while (!cancelled) {
             T next = feed.poll();

@@ -8,10 +8,10 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A feature that starts on first use, so that a node neither loads nor runs the code of the others. Thread-safe.
+ * A feature that starts on first use, so that a node neither loads nor runs the code of unused features. Thread-safe.
  *
- * <p>The factory runs on the first user's thread, which may be an event loop, while other callers wait. It must not wait for another thread, and
- * may start only features that do not start this one. If it throws, the next use calls it again.
+ * <p>The factory runs on the first user's thread, which may be an event loop, while other callers wait. It must not wait for another
+ * thread, and features must not start each other in a cycle. If the factory throws, the next use calls it again.
  */
 public final class Lazy<T> implements Supplier<T> {
     private final Supplier<T> factory;
@@ -47,14 +47,15 @@ public final class Lazy<T> implements Supplier<T> {
         return known;
     }
 
-    /** Returns the feature without starting it. If the result is empty, a later start sees all that the caller has done so far. */
+    /** Returns the feature without starting it. If the result is empty, the caller's earlier actions happen-before any later start. */
     public synchronized Optional<T> ifStarted() {
         return Optional.ofNullable(value);
     }
 
     /**
-     * Applies a step now if the feature has started, and otherwise when it starts, before its first user gets it. A feature that is closed this
-     * way rejects late users as usual. Steps are retained, so this is for the few steps of a lifecycle and not for events.
+     * Applies a step now if the feature has started, and otherwise when it starts, before its first user gets it. If the step closes
+     * the feature, a late user thus gets a closed feature. Pending steps stay in memory, so use this for lifecycle steps, not for
+     * events.
      */
     public void whenStarted(Consumer<? super T> step) {
         T known;

@@ -14,21 +14,21 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tracks the threads of all nodes of a class loader, so that none outlives the last node. An application server reports a remaining thread as a
- * leak, and cannot unload the application while it runs. Thread-safe.
+ * Tracks the threads of all nodes of a class loader, so that none outlives the last node. An application server reports a remaining
+ * thread as a leak, and cannot unload the application while that thread runs. Thread-safe.
  */
 public final class LibraryThreads {
-    /** {@link #awaitEnd} gives up if no thread ends for this long. Such a thread is blocked in the application's code, a disk or a lookup. */
+    /** {@link #awaitEnd} gives up if no thread ends for this long. Such a thread is blocked in application code, disk I/O or a DNS lookup. */
     private static final Duration PROGRESS_TIMEOUT = Duration.ofSeconds(2);
 
     private static final long POLL_MILLIS = 5;
 
-    /** The keep-alive time of the pools after the last node has stopped. They still run late tasks. */
-    private static final long UNUSED_KEEP_ALIVE_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
+    /** The keep-alive time of the pools after the last node has stopped. The pools still run tasks that arrive later. */
+    private static final long STOPPED_KEEP_ALIVE_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
     private static final Object LOCK = new Object();
 
-    /** Holds weak references, so the number of existing threads bounds it. */
+    /** A weak set, so its size is bounded by the number of existing threads. */
     private static final Set<Thread> THREADS = Collections.newSetFromMap(new WeakHashMap<>());
 
     /** The pools with their usual keep-alive times, in nanoseconds. */
@@ -38,11 +38,11 @@ public final class LibraryThreads {
     private static final Set<Thread> WAITING = new HashSet<>();
 
     private static int nodes;
-    private static boolean unused;
+    private static boolean allNodesStopped;
 
     private LibraryThreads() {}
 
-    /** Adds a thread to those that {@link #awaitEnd} waits for, and returns it. Its owner must end it when its node stops. */
+    /** Adds a thread to those that {@link #awaitEnd} waits for, and returns it. The thread's owner must end it when the node stops. */
     public static <T extends Thread> T track(T thread) {
         synchronized (LOCK) {
             THREADS.add(thread);
@@ -67,18 +67,18 @@ public final class LibraryThreads {
     public static ThreadPoolExecutor drainedWithLastNode(ThreadPoolExecutor pool) {
         synchronized (LOCK) {
             POOLS.put(pool, pool.getKeepAliveTime(TimeUnit.NANOSECONDS));
-            if (unused) {
-                pool.setKeepAliveTime(UNUSED_KEEP_ALIVE_NANOS, TimeUnit.NANOSECONDS);
+            if (allNodesStopped) {
+                pool.setKeepAliveTime(STOPPED_KEEP_ALIVE_NANOS, TimeUnit.NANOSECONDS);
             }
         }
         return pool;
     }
 
-    /** Counts a node, before it starts its first thread. Never waits for a node that is stopping. */
+    /** Registers a node. Must be called before the node starts its first thread. Never waits for a node that is stopping. */
     public static void nodeStarting() {
         synchronized (LOCK) {
             nodes++;
-            setUnused(false);
+            setAllNodesStopped(false);
         }
     }
 
@@ -86,15 +86,15 @@ public final class LibraryThreads {
     public static void nodeStopped() {
         synchronized (LOCK) {
             nodes--;
-            setUnused(nodes == 0);
+            setAllNodesStopped(nodes == 0);
         }
     }
 
-    private static void setUnused(boolean now) {
-        if (unused != now) {
-            unused = now;
+    private static void setAllNodesStopped(boolean stopped) {
+        if (allNodesStopped != stopped) {
+            allNodesStopped = stopped;
             POOLS.forEach((pool, usualNanos) ->
-                    pool.setKeepAliveTime(now ? UNUSED_KEEP_ALIVE_NANOS : usualNanos, TimeUnit.NANOSECONDS));
+                    pool.setKeepAliveTime(stopped ? STOPPED_KEEP_ALIVE_NANOS : usualNanos, TimeUnit.NANOSECONDS));
         }
     }
 

@@ -9,7 +9,7 @@ import java.util.concurrent.TimeUnit;
 public final class ListenerThreads {
     private static final int IDLE_SECONDS = 10;
 
-    /** Starts a thread whenever all are busy, because a listener may wait for another. Each subscription or publisher uses at most one. */
+    /** Starts a thread whenever all are busy, because a listener may wait for another listener. Each subscription or publisher uses at most one thread. */
     public static final Executor POOL = LibraryThreads.drainedWithLastNode(new ThreadPoolExecutor(
             0,
             Integer.MAX_VALUE,

@@ -5,14 +5,14 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** An executor that several nodes share. The first lease starts it, and the end of the last one stops it; a later lease starts another. Thread-safe. */
+/** An executor that several nodes share. The first lease starts it, and the end of the last lease stops it; a later lease starts a new executor. Thread-safe. */
 public final class Shared<T> {
     private final Supplier<T> start;
     private final Consumer<T> stop;
     private @Nullable T current;
     private int leases;
 
-    /** @param stop must not wait for the threads */
+    /** @param stop stops an executor; it must not wait for the executor's threads to end */
     public Shared(Supplier<T> start, Consumer<T> stop) {
         this.start = start;
         this.stop = stop;

@@ -40,13 +40,13 @@ public final class ContentSupply {
     /** The time for other members to request the same version, and for a transfer to be announced. */
     private static final Duration BATCH_DELAY = Duration.ofMillis(300);
 
-    /** Queries after which the root no longer waits for undecided members. They get a later transfer. */
+    /** The number of query rounds after which the root stops waiting for undecided members. Those get a later transfer. */
     private static final int ROUNDS_MAX = 10;
 
-    /** Versions that the root plans, or a holder sends, at once. */
+    /** The maximum number of versions that the root plans, or a holder sends, at once. */
     private static final int VERSIONS_MAX = 16;
 
-    /** Recipients of one transfer, so that the request fits into {@code banyan.state.value-limit}. */
+    /** The maximum number of recipients of one transfer, so that the request fits into {@code banyan.state.value-limit}. */
     private static final int RECIPIENTS_MAX = 2000;
 
     private final DeployContext context;
@@ -58,7 +58,7 @@ public final class ContentSupply {
     /** One element for each transfer in progress. */
     private final Queue<String> sending = new ConcurrentLinkedQueue<>();
 
-    /** @param demand this member's need for a version; must not block */
+    /** @param demand returns this member's need for a version; must not block */
     public ContentSupply(
             DeployContext context, QueryService queries, Function<DeployMessages.Want, SupplyPlan.Demand> demand) {
         this.context = context;
@@ -144,7 +144,7 @@ public final class ContentSupply {
         }
     }
 
-    /** Returns the ID of the transfer; empty if there is none. */
+    /** Starts the requested transfer and returns its ID; empty if the request is declined. */
     private String send(DeployMessages.SendRequest request) {
         VersionId id = DeployedName.idOf(request.content());
         String key = DeployedName.supplyName(request.name(), request.content());
@@ -155,7 +155,8 @@ public final class ContentSupply {
         DeployedName versions = context.versionsOf(request.name()).orElse(null);
         // Small versions have additional slots, so that they do not wait for large ones.
         boolean isSmall = request.content().streamBytes() <= TransferHeader.SMALL_BYTES_MAX;
-        // Any member can forge a request, so it must not expose a directory that was only sent to this one.
+        // Any member can forge a request, so supply only recorded versions, never a directory that was merely sent to
+        // this member.
         if (versions == null
                 || recipients.isEmpty()
                 || sending.size() >= (isSmall ? 2 * VERSIONS_MAX : VERSIONS_MAX)

@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 
-/** The group, as deployments use it. Thread-safe; no method blocks. */
+/** The view of the group that deployments need. Thread-safe; no method blocks. */
 public interface DeployHost {
     String group();
 
@@ -41,12 +41,12 @@ public interface DeployHost {
     /** The name of the root of the tree; empty while this node is detached. */
     CompletionStage<Optional<String>> root();
 
-    /** Starts transfers in the current session. */
+    /** Returns the sender that starts transfers. It changes when the node rejoins the group. */
     ReleaseSender sender();
 
     /** Creates an unnamed temporary file. */
     FileChannel temporaryFile(String name);
 
-    /** This member's savings in the last transfer of this name; empty if none is listed. */
+    /** This member's savings in the last transfer of this name; empty if the node remembers no such transfer. */
     Optional<SavedBytes> saved(String transferName);
 }

@@ -28,7 +28,7 @@ import java.util.stream.Stream;
 
 /** The queries between members, and their codecs. Any member can send them, so every text is bounded and every field validated. */
 public final class DeployMessages {
-    /** Deployments in one query, so that the response fits into {@code banyan.state.value-limit}. */
+    /** The maximum number of deployments in one query, so that the response fits into {@code banyan.state.value-limit}. */
     public static final int PROBES_MAX = 8;
 
     private static final int LIST_MAX = 16;
@@ -38,7 +38,7 @@ public final class DeployMessages {
      * Asks for a member's report on a deployment.
      *
      * @param author the node whose record the member must follow
-     * @param verify whether the member is to read its files
+     * @param verify whether the member must verify its files
      * @param scope if the head is an abort or a rollback, the selector of the members that it applies to
      * @param position if the survey is about an unfinished rollout, its state on the sender
      */
@@ -53,7 +53,7 @@ public final class DeployMessages {
             this(key, author, selector, verify, scope, Optional.empty());
         }
 
-        /** A copy for another author. */
+        /** Returns a copy with another author. */
         public Probe from(String other) {
             return new Probe(key, other, selector, verify, scope, position);
         }
@@ -75,7 +75,7 @@ public final class DeployMessages {
         /** Sent as the generation of an image, because an empty generation denotes a lookup. */
         private static final String IMAGE = "image";
 
-        /** A supply concerns only the files. */
+        /** Drops the hooks and images from the content, because a supply transfers only files. */
         public Want {
             content = content.files();
         }
@@ -96,7 +96,7 @@ public final class DeployMessages {
             return DeployedName.supplyName(name, content);
         }
 
-        private String onWire() {
+        private String generationOnWire() {
             return purpose == Purpose.IMAGE ? IMAGE : generation;
         }
 
@@ -108,7 +108,7 @@ public final class DeployMessages {
         }
     }
 
-    /** Tells a holder to send a version. The recipients are salted with the version ID. */
+    /** Tells a holder to send a version. The hashes of the recipients' names are salted with the version ID. */
     record SendRequest(String name, Content content, MemberHashes recipients) {}
 
     static final TopicCodec<List<Probe>> PROBES = codec(DeployMessages::writeProbes, DeployMessages::probes);
@@ -120,7 +120,7 @@ public final class DeployMessages {
     static final TopicCodec<Want> WANT = codec(
             (out, want) -> {
                 LedgerCodec.write(out.text(want.name()), want.content());
-                out.text(want.onWire());
+                out.text(want.generationOnWire());
             },
             in -> Want.fromWire(LedgerCodec.requireName(in.text()), LedgerCodec.content(in), in.text()));
 

@@ -49,7 +49,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 
-/** A file or directory that is to be deployed, scanned and open. Blocking; one thread. */
+/** A scanned and open file or directory that is to be deployed. Blocking; not thread-safe. */
 public final class DeploySource implements Closeable {
     private static final int CHUNK_BYTES = 1 << 20;
     private static final int FINGERPRINT_DIGITS = 32;
@@ -60,7 +60,9 @@ public final class DeploySource implements Closeable {
     }
 
     private final SentDirectory scanned;
+    /** The name of the single file; empty for a directory. */
     private final String file;
+
     private final List<String> shared;
 
     /** The scanned path; empty for an upload. */
@@ -81,7 +83,7 @@ public final class DeploySource implements Closeable {
     /**
      * Scans a file or directory.
      *
-     * @param manifest an empty file, which is closed with this object or if this fails
+     * @param manifest an empty file for the manifest; it is closed with this object, or if this method fails
      */
     public static DeploySource open(Path path, DirectoryOptions options, List<String> shared, FileChannel manifest)
             throws IOException {
@@ -194,7 +196,7 @@ public final class DeploySource implements Closeable {
         fingerprinted = scanned.header().manifestBytes();
     }
 
-    /** Returns a digest that ignores the times of the files, and the name of a single file. Call once. */
+    /** Returns a digest of the content that ignores modification times and, for a single file, its name. Call once. */
     public String fingerprint() throws IOException {
         if (fingerprinted < 0) {
             startFingerprint();
@@ -204,7 +206,7 @@ public final class DeploySource implements Closeable {
         return fingerprint.finish().substring(0, FINGERPRINT_DIGITS);
     }
 
-    /** Adds a chunk to the fingerprint on another thread, if it continues the fingerprint. */
+    /** Adds a chunk to the fingerprint on another thread, if the chunk contains the next bytes to be hashed. */
     private CompletableFuture<Void> addToFingerprint(long position, ByteBuf chunk) {
         long known = fingerprinted - position;
         if (known < 0 || known >= chunk.readableBytes()) {
@@ -260,7 +262,7 @@ public final class DeploySource implements Closeable {
         return content(copy(directories, receiveDirectory.toAbsolutePath().normalize(), header));
     }
 
-    /** Whether a version is an intact copy of this layout. The blobs that are hard links to the layout's are not read. */
+    /** Whether a version is an intact copy of this source, an OCI image layout. Blobs that are hard links to the source's blobs are not read. */
     private boolean isCopy(StoredVersion version) {
         try {
             for (ManifestReader entries = scanned.entries(); entries.hasNext(); ) {
@@ -279,7 +281,10 @@ public final class DeploySource implements Closeable {
         }
     }
 
-    /** Returns the content ID. The temporary names are those of partial copies, so that they are cleaned up after a crash; the lock protects them until then. */
+    /**
+     * Copies the source into a version, and returns the content ID. The temporary files are named like partial copies, so that they are
+     * cleaned up after a crash. The file lock keeps them from being cleaned up while they are in use.
+     */
     private String copy(ReceivedDirectories directories, Path directory, TransferHeader header) throws IOException {
         AtomicReference<String> digest = new AtomicReference<>("");
         ReceivedDirectories reporting = directories.reportingTo(new Activation.Listener() {
@@ -298,13 +303,13 @@ public final class DeploySource implements Closeable {
         String stem =
                 "." + header.fileName() + "." + Digests.token(UUID.randomUUID().toString());
         Path part = directory.resolve(stem + ".part");
-        try (Claim room = directories.budget().claim(part, directories.describe(header));
+        try (Claim claim = directories.budget().claim(part, directories.describe(header));
                 LockedFile locked = LockedFile.open(part, FileOpener.SYSTEM).orElseThrow()) {
             FileChannel stream = locked.channel();
             DirectoryCopy copy =
                     reporting.receive(target, header, directory.resolve(stem + ".tree"), stream, new BitSet());
             try {
-                write(header, copy, room);
+                write(header, copy, claim);
                 copy.complete();
                 copy.appear(root -> {});
             } finally {
@@ -317,26 +322,26 @@ public final class DeploySource implements Closeable {
         return Objects.requireNonNull(digest.get());
     }
 
-    private void write(TransferHeader header, DirectoryCopy copy, Claim room) throws IOException {
+    private void write(TransferHeader header, DirectoryCopy copy, Claim claim) throws IOException {
         int manifestChunks = (int) ((scanned.header().manifestBytes() - 1) / header.chunkBytes()) + 1;
         BitSet chunks = new BitSet();
         chunks.set(0, manifestChunks);
-        write(header, copy, room, chunks);
+        write(header, copy, claim, chunks);
         chunks.flip(0, header.chunkCount());
-        // Only images adopt existing files, because a blob is verified by its digest.
+        // Only images reuse files that are already stored, because only a blob can be verified by its digest.
         if (StoredImages.isName(header.fileName().substring(0, header.fileName().lastIndexOf('@')))) {
-            chunks.andNot(copy.adoptFiles(room::require));
+            chunks.andNot(copy.adoptFiles(claim::require));
         }
-        room.require(copy.entryBytes()
+        claim.require(copy.entryBytes()
                 + chunks.stream().mapToLong(header::chunkLength).sum());
-        write(header, copy, room, chunks);
+        write(header, copy, claim, chunks);
     }
 
-    private void write(TransferHeader header, DirectoryCopy copy, Claim room, BitSet chunks) throws IOException {
+    private void write(TransferHeader header, DirectoryCopy copy, Claim claim, BitSet chunks) throws IOException {
         ByteBuf chunk = BufferPools.FILES.directBuffer(header.chunkBytes());
         try {
             for (int index = chunks.nextSetBit(0); index >= 0; index = chunks.nextSetBit(index + 1)) {
-                room.write(header.chunkLength(index));
+                claim.write(header.chunkLength(index));
                 scanned.content().read(header.chunkOffset(index), header.chunkLength(index), chunk.clear());
                 CompletableFuture<Void> hashed = addToFingerprint(header.chunkOffset(index), chunk);
                 try {

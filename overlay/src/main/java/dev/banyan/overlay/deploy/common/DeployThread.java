@@ -64,7 +64,7 @@ public final class DeployThread implements Executor {
                 .execute(task);
     }
 
-    /** Runs a task after a delay, which may be zero, unless one with an equal key is still waiting. */
+    /** Runs a task after a delay, which may be zero, unless a task with an equal key is still waiting. */
     public void coalesce(Object key, Duration delay, Runnable task) {
         if (scheduled.add(key)) {
             delayed(delay).execute(() -> {

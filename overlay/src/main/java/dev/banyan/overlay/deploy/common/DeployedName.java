@@ -43,7 +43,7 @@ import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The versions of one deployed name in a receive directory. Blocking; any thread. */
+/** The versions of one deployed name in a receive directory. Blocking; thread-safe. */
 public final class DeployedName {
 
     private static final Logger LOG = LoggerFactory.getLogger(DeployedName.class);
@@ -86,7 +86,7 @@ public final class DeployedName {
         return DeploymentFile.read(versions.layout());
     }
 
-    /** The state of a member without a readable {@link #state}, as far as the link and the ledgers show it. */
+    /** The state of a member without a readable {@link #state}, inferred from the symbolic link and the ledgers. */
     public Follower.Stored inferredState(String self, Environments followed) throws IOException {
         Optional<StoredVersion> current =
                 DeploymentFile.isUnreadable(versions.layout()) ? versions.current() : Optional.empty();
@@ -97,7 +97,7 @@ public final class DeployedName {
                 .orElse(Follower.Stored.NONE);
     }
 
-    /** Stores the member's state, unless it has neither versions nor an activation. */
+    /** Stores the member's state. Deletes the state file instead if nothing is installed and there is nothing else to record. */
     public void store(DeploymentFile state) throws IOException {
         synchronized (versions.lock()) {
             VersionLayout layout = versions.layout();
@@ -123,8 +123,8 @@ public final class DeployedName {
     }
 
     /**
-     * Reads the copies of a version until one proves intact, and records their modifications. Returns a modification whose record
-     * failed.
+     * Reads the copies of a version until one proves intact, and records their modifications. If a modification cannot be recorded on
+     * disk, returns its description.
      */
     public Optional<String> verify(VersionId id) throws IOException {
         Set<Integer> read = new HashSet<>();
@@ -143,9 +143,9 @@ public final class DeployedName {
     }
 
     /**
-     * Looks for a version.
+     * Reports whether a version is present, intact and current.
      *
-     * @param hasHook whether the member has a hook, without whose success a sent version is not trusted
+     * @param hasHook whether the member has a hook; if so, a sent version counts only if its hook has succeeded
      */
     public Inspection inspect(Content content, boolean verify, boolean hasHook) throws IOException {
         VersionId id = idOf(content);
@@ -180,7 +180,10 @@ public final class DeployedName {
                 sent);
     }
 
-    /** @param deployed supplies the owners flag if it is the same version, which this member may have stored without owners */
+    /**
+     * Describes a stored version. If it is the same as {@code deployed}, it takes that version's {@code withOwners} flag, because this
+     * member may have stored it without owners.
+     */
     private static Content contentOf(StoredVersion version, Content deployed) throws IOException {
         VersionMetadata metadata = version.metadata();
         Path linked = version.linkTarget();
@@ -206,12 +209,12 @@ public final class DeployedName {
         return activate(version, intent.strategy().keepVersions(), activation);
     }
 
-    /** Makes a version current whose shared paths, if it has any, are linked. */
+    /** Makes a version current. Its shared paths, if it has any, must already be linked. */
     public Path activate(StoredVersion version, int keepVersions, String activation) throws IOException {
         synchronized (versions.lock()) {
             History history = versions.history();
-            // Later than every release and rollback so far, so that none of them returns after the deployment has been
-            // removed.
+            // Stamp it later than every release and rollback so far, so that none of those is applied again after the
+            // deployment has been removed.
             VersionMetadata deployed =
                     version.metadata().deployed(keepVersions, history.applied().millis() + 1);
             History next = history.release(
@@ -252,7 +255,7 @@ public final class DeployedName {
         }
     }
 
-    /** A note on the changed files of the current version that its shared paths hide; empty if none. */
+    /** A note on the changed files of the current version that are hidden by its shared paths; empty if none. */
     public String hiddenNote(Optional<StoredVersion> replaced) {
         try {
             Optional<StoredVersion> current = versions.current();
@@ -299,21 +302,21 @@ public final class DeployedName {
                         "version " + idOf(content).shortText() + " of " + path() + " has been deleted"));
     }
 
-    /** The version's own shared paths, and those that are shared now, which an earlier version or another deployer may not know. */
+    /** The version's own shared paths, plus the paths that are currently shared, which an earlier version or another deployer may not list. */
     private List<String> sharedPaths(StoredVersion version, Content content, Intent intent) throws IOException {
         if (!content.file().isEmpty()) {
             return List.of();
         }
-        // By the link, because the running version's metadata may be damaged.
+        // Find the running version through the symbolic link, because its metadata may be damaged.
         Optional<Path> running = StoredName.linkedVersion(path());
         List<String> inherited = new ArrayList<>(Sharing.minus(
                 running.isEmpty() ? List.of() : new SharedPaths(running.get()).linked(),
                 intent.sharing().unshared()));
-        if (isReturn(content, intent)) {
+        if (isRevert(content, intent)) {
             inherited.addAll(new SharedPaths(version.directory()).linked());
             inherited.addAll(
                     intent.kind() == Intent.Kind.ROLLBACK ? intent.sharing().shared() : List.of());
-            inherited.removeIf(path -> !hasRoomFor(version, path));
+            inherited.removeIf(path -> !canLinkSharedPath(version, path));
         }
         Sharing all = Sharing.NONE.share(content.shared());
         for (String path : inherited) {
@@ -322,11 +325,11 @@ public final class DeployedName {
         return all.shared();
     }
 
-    private static boolean isReturn(Content content, Intent intent) {
+    private static boolean isRevert(Content content, Intent intent) {
         return intent.kind() != Intent.Kind.DEPLOY || !intent.desired().equals(content);
     }
 
-    private static boolean hasRoomFor(StoredVersion version, String path) {
+    private static boolean canLinkSharedPath(StoredVersion version, String path) {
         try {
             SharedPaths.requireParents(version.files(), List.of(path));
             return true;
@@ -345,7 +348,7 @@ public final class DeployedName {
         try {
             paths.link(storage, all, versions.current());
         } catch (IOException e) {
-            if (!isReturn(content, intent) || all.equals(own)) {
+            if (!isRevert(content, intent) || all.equals(own)) {
                 throw e;
             }
             // A rollback must work on a full disk. The next deployment links the paths again, and merges their data.
@@ -355,7 +358,7 @@ public final class DeployedName {
         version.exposeFile(content.file());
     }
 
-    /** Only logs a failure, because a rollback must work on a full disk. */
+    /** Rewrites the version's metadata. A failure is only logged, because a rollback must work on a full disk. */
     private void record(StoredVersion version, VersionMetadata metadata) {
         try {
             versions.rewrite(version, metadata);
@@ -364,7 +367,7 @@ public final class DeployedName {
         }
     }
 
-    /** Opens a version for members that verify it against its content ID; empty unless this member {@link #holds} it. The caller closes the content. */
+    /** Opens a version to send it. The recipients verify it against its content ID; empty unless this member {@link #holds} it. The caller closes the content. */
     public Optional<SentDirectory> open(VersionId id, boolean withOwners) throws IOException {
         StoredVersion version =
                 versions.best(id).filter(best -> best.modification().isEmpty()).orElse(null);

@@ -32,7 +32,7 @@ public record DeploymentFile(
         Lineage lineage,
         String environment,
         List<Migrator.Run> migrations) {
-    /** Not raised for new fields that earlier releases can ignore. */
+    /** The format version. It is not raised for new fields that earlier releases can ignore. */
     private static final int FORMAT = 1;
 
     private static final Logger LOG = LoggerFactory.getLogger(DeploymentFile.class);
@@ -63,7 +63,7 @@ public record DeploymentFile(
     /**
      * Reads the IDs of the versions that the deployment of a name needs; empty if the name is not deployed.
      *
-     * @throws IOException if the file is unreadable, so that nothing is pruned until it has been restored
+     * @throws IOException if the file is unreadable, so that nothing is pruned until the file has been restored
      */
     public static List<VersionId> pinnedIds(VersionLayout layout) throws IOException {
         if (isUnreadable(layout)) {
@@ -75,12 +75,12 @@ public record DeploymentFile(
                 .toList();
     }
 
-    /** Whether the file exists, but its state is lost. */
+    /** Whether the file exists, but cannot be read or is damaged. */
     static boolean isUnreadable(VersionLayout layout) throws IOException {
         return Files.exists(layout.deploymentFile()) && read(layout).isEmpty();
     }
 
-    /** Empty if the file is missing or damaged, in which case the deployment's record restores it. */
+    /** Empty if the file is missing or damaged, in which case the state is rebuilt from the deployment's records. */
     static Optional<DeploymentFile> read(VersionLayout layout) throws IOException {
         Path file = layout.deploymentFile();
         try {

@@ -9,7 +9,7 @@ import org.slf4j.LoggerFactory;
 public final class DownloadLog {
     private static final Logger LOG = LoggerFactory.getLogger(DownloadLog.class);
 
-    /** Equal to the number of failures after which the member reports to the rollout. */
+    /** Equal to the number of failures after which the member reports the failure to the rollout's driver. */
     private static final int FAILURES_BEFORE_WARNING = 3;
 
     private WarningBackoff warnings = new WarningBackoff();

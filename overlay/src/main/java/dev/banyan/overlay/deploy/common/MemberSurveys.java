@@ -26,7 +26,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Asks all members for their reports, and responds for this one. Thread-safe; no method blocks. */
+/** Asks all members for their reports, and responds to such queries on this member. Thread-safe; no method blocks. */
 public final class MemberSurveys {
     private static final Duration TIMEOUT_MIN = Duration.ofSeconds(2);
     private static final Duration TIMEOUT_MAX = Duration.ofSeconds(8);
@@ -36,7 +36,7 @@ public final class MemberSurveys {
     private final Function<DeployMessages.Probe, Report> responder;
     private final Questions<List<DeployMessages.Probe>, List<Report>> query;
 
-    /** The surveys in progress, which a driver, commands and consoles share. */
+    /** The surveys in progress, which concurrent callers with equal probes share. */
     private final Map<List<DeployMessages.Probe>, CompletableFuture<List<Survey>>> running = new ConcurrentHashMap<>();
 
     /** @param responder must not block */
@@ -49,7 +49,7 @@ public final class MemberSurveys {
                 CompletableFuture.completedStage(probes.stream().map(responder).toList()));
     }
 
-    /** The time that a query waits for members that do not respond. */
+    /** The timeout of a query to all members, which grows with the size of the group. */
     public static Duration timeout(DeployHost host) {
         return Collections.max(List.of(
                 TIMEOUT_MIN,
@@ -57,7 +57,7 @@ public final class MemberSurveys {
                         TIMEOUT_MAX, TIME_PER_MEMBER.multipliedBy(host.members().size())))));
     }
 
-    /** The pause between the surveys of a driver, or of a caller that waits. */
+    /** The pause between the surveys of a driver, or of a caller that polls for a result. */
     public static Duration interval(DeployHost host) {
         return Duration.ofMillis(150L + host.members().size());
     }
@@ -71,7 +71,7 @@ public final class MemberSurveys {
         return ask(List.of(probe)).thenApply(surveys -> surveys.get(0));
     }
 
-    /** Returns one survey for each probe, of which there may be {@link DeployMessages#PROBES_MAX}. */
+    /** Returns one survey for each probe. At most {@link DeployMessages#PROBES_MAX} probes are allowed. */
     public CompletableFuture<List<Survey>> ask(List<DeployMessages.Probe> probes) {
         CompletableFuture<List<Survey>> result = new CompletableFuture<>();
         CompletableFuture<List<Survey>> shared = running.putIfAbsent(probes, result);
@@ -90,7 +90,7 @@ public final class MemberSurveys {
     }
 
     /**
-     * Repeats a survey with the rest of the longest timeout if a silent target is still in the group, so that a final result
+     * If a silent target is still in the group, repeats a survey and waits for the rest of {@link #TIMEOUT_MAX}, so that a final result
      * does not report a busy member as offline.
      */
     public CompletableFuture<Survey> withLateMembers(DeployMessages.Probe probe, Survey survey) {
@@ -101,7 +101,7 @@ public final class MemberSurveys {
         return query(List.of(probe), rest, List.of()).thenApply(surveys -> survey.updatedBy(surveys.get(0)));
     }
 
-    /** Surveys these members and this one. Returns nothing if none of them is in the group. */
+    /** Surveys the given members and this member. The result is empty if none of the given members is in the group. */
     public CompletableFuture<Optional<Survey>> askOnly(List<String> members, DeployMessages.Probe probe) {
         List<String> known =
                 members.stream().filter(context.host().members()::contains).toList();
@@ -128,11 +128,11 @@ public final class MemberSurveys {
                 reports.put(member, all.get(index));
             }
         });
-        // This node's own response travels through the root too. If it is late, a driver must not appear to have
-        // stopped.
+        // This node's own response travels through the root too. If it is late, compute it locally, so that
+        // this node does not appear to have stopped driving.
         reports.computeIfAbsent(context.self(), self -> responder.apply(probe));
         Ledger ledger = context.displayed(probe.key());
-        ledger.head().ifPresent(head -> dropRevoked(head, reports));
+        ledger.head().ifPresent(head -> excludeRevoked(head, reports));
         // Without a selector, labels cannot distinguish an absent deployer from a target, so the authors are excluded.
         Set<String> deployers = probe.selector().isEmpty()
                 ? ledger.generations().stream()
@@ -165,10 +165,10 @@ public final class MemberSurveys {
     }
 
     /**
-     * Marks the revoked targets as {@code OTHER}. A target of a generation that began after its revocation has been
-     * enrolled again.
+     * Marks the revoked targets as {@code OTHER}. A revocation from before the generation began is ignored, because that member must
+     * have been enrolled again.
      */
-    private void dropRevoked(Generation head, SortedMap<String, Report> reports) {
+    private void excludeRevoked(Generation head, SortedMap<String, Report> reports) {
         for (String member : head.progress().targets().missed().keySet()) {
             if (!reports.containsKey(member)
                     && context.records()

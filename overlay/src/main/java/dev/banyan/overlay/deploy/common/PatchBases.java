@@ -18,14 +18,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Downloads the version that the members have, if this deployer lacks it, so that it can send the next one as a patch. A new build machine thus costs one
- * download instead of a whole copy for every member. Thread-safe; no method blocks.
+ * Downloads the version that the members have, if this deployer lacks it, so that the next version can be sent as a patch. A new build
+ * machine thus costs one download instead of a whole copy for every member. Thread-safe; no method blocks.
  */
 public record PatchBases(
         DeployContext context, RootRequests root, ContentSupply supply, VersionSupply transfers, boolean isEnabled) {
     private static final Logger LOG = LoggerFactory.getLogger(PatchBases.class);
 
-    /** A holder with a slow uplink must not delay a deployment for longer. */
+    /** A holder with a slow uplink delays a deployment by at most this long. */
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     /** Completes when this node has the base of a new version, or will do without it. Never fails. */
@@ -37,7 +37,7 @@ public record PatchBases(
                 || base.content().streamBytes() < TransferHeader.REUSE_BYTES_MIN) {
             return CompletableFuture.completedFuture(false);
         }
-        return CompletableFuture.supplyAsync(() -> lacks(base), Callbacks.POOL)
+        return CompletableFuture.supplyAsync(() -> shouldDownload(base), Callbacks.POOL)
                 .thenCompose(lacks -> lacks
                         ? supply.locate(base)
                                 .thenApply(members -> members.values().stream().anyMatch(SupplyPlan.Holding::holds))
@@ -49,8 +49,8 @@ public record PatchBases(
                 });
     }
 
-    /** False on a target, which downloads the base anyway, and if storing the base would evict other content. */
-    private boolean lacks(DeployMessages.Want base) {
+    /** Whether this node must download the base. False on a target, which downloads it anyway, or if storing the base would evict other content. */
+    private boolean shouldDownload(DeployMessages.Want base) {
         try {
             DeployedName versions = context.versionsOf(base.name()).orElseThrow();
             return !Set.of(SupplyPlan.Need.LACKING, SupplyPlan.Need.RECEIVING).contains(supply.need(base))
@@ -81,7 +81,7 @@ public record PatchBases(
                 .completeOnTimeout(false, TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
     }
 
-    /** Empty unless this node is downloading the version. */
+    /** Returns this node's demand for a version; empty unless it is downloading the version as a base. */
     public Optional<SupplyPlan.Demand> demand(DeployMessages.Want want) {
         return transfers
                 .hasStarted(want.supplyName())

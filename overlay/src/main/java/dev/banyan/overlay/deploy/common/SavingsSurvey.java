@@ -18,12 +18,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** Asks members what they saved when they received a version, and responds for this one. Thread-safe; no method blocks. */
+/** Asks members how many bytes they saved when they received a version, and responds to that query on this member. Thread-safe; no method blocks. */
 public final class SavingsSurvey {
     /** A response: the components of {@link SavedBytes}. It is empty if the member remembers no transfer. */
     private static final Pattern RESPONSE = Pattern.compile("(\\d{1,15}) (\\d{1,15}) (\\d{1,15}) (.*)");
 
-    /** More names would not fit into a query, which then goes to all members. */
+    /** The maximum number of member names that fit into a query. With more targets, the query goes to all members. */
     private static final int NAMES_MAX = 100;
 
     /** Each transfer takes one query. Above this limit, all members count as unreported. */
@@ -56,7 +56,7 @@ public final class SavingsSurvey {
                 current);
     }
 
-    /** Sums over the transfers with these names. A member counts once, with its first reason against a patch. */
+    /** Sums the savings of the named transfers. A member that used no patch counts once, under the first reason that it gave. */
     public CompletionStage<Savings> ask(List<String> transfers, List<String> members) {
         List<String> targets = members.stream().filter(host.members()::contains).toList();
         if (targets.isEmpty() || transfers.size() > TRANSFERS_MAX) {
@@ -73,7 +73,7 @@ public final class SavingsSurvey {
         return sums.thenApply(saved -> SavingsSum.of(saved.values(), targets.size() - saved.size()));
     }
 
-    /** Omits the members that have not responded. */
+    /** Adds the responses to the earlier sums, and drops the members that have not responded. */
     private static Map<String, SavedBytes> add(Map<String, SavedBytes> earlier, Map<String, String> responses) {
         Map<String, SavedBytes> sums = new TreeMap<>();
         earlier.forEach((member, saved) -> Optional.ofNullable(responses.get(member))

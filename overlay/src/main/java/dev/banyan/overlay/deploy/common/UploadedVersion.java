@@ -7,7 +7,7 @@ import java.util.List;
  * A version that another machine has scanned. Nothing in it is validated yet.
  *
  * @param stream the manifest, followed by the contents of all files; the caller closes it when the command has ended
- * @param singleFile whether the manifest wraps one file, which is deployed as a file
+ * @param singleFile whether the manifest wraps one file, which is deployed by itself rather than inside a directory
  * @param notes the warnings of the scan
  */
 public record UploadedVersion(SourceContent stream, long manifestBytes, boolean singleFile, List<String> notes) {}
