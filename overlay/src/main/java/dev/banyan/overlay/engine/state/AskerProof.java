@@ -11,10 +11,10 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * An asker's signature of an earlier query and of the challenges that it has received for it. It is the content of a query of its own, whose
- * responses are those of the challenging responders.
+ * An asker's signature of an earlier query and of the challenges that it has received for it. The proof is sent as a second query,
+ * the carrier, to which the challenging members send their responses to the earlier query.
  *
- * @param queryId of the earlier query
+ * @param queryId the ID of the earlier query
  * @param tokens one {@link #token} for each responder
  */
 record AskerProof(long queryId, String asker, List<Value> tokens, Value proof) {

@@ -14,7 +14,7 @@ import java.util.function.Function;
 
 /**
  * Signs one query of this node for the responders that challenge it. Each {@link AskerProof} travels over the whole tree, so challenges are
- * gathered, for twice as long each time. They do not wait for the end of the query, which one silent member delays until the timeout. Thread-safe.
+ * batched, with a doubling delay. Waiting for the end of the query instead would let one silent member delay all replies. Thread-safe.
  */
 final class ChallengeReplies {
     private static final long FIRST_PAUSE_MILLIS = 10;
@@ -51,7 +51,7 @@ final class ChallengeReplies {
                     Math.max(
                             FIRST_PAUSE_MILLIS,
                             Math.min(query.atMostMillis(), PermittedAskers.CHALLENGE_LIFETIME.toMillis()) / 8));
-            batches.add(due.thenComposeAsync(any -> reply(take()), executor));
+            batches.add(due.thenComposeAsync(any -> reply(takeTokens()), executor));
         }
     }
 
@@ -61,7 +61,7 @@ final class ChallengeReplies {
         return CompletableFuture.allOf(batches.toArray(CompletableFuture<?>[]::new));
     }
 
-    private synchronized Map<String, Value> take() {
+    private synchronized Map<String, Value> takeTokens() {
         SortedMap<String, Value> taken = tokens;
         tokens = new TreeMap<>();
         return taken;

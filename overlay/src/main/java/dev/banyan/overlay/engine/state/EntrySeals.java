@@ -28,7 +28,7 @@ public final class EntrySeals {
     private final String group;
     private final MessageSignatures signatures;
 
-    /** @param signatures of a node with certificates */
+    /** @param signatures this node's signer and verifier, which must have a certificate */
     public EntrySeals(String group, MessageSignatures signatures) {
         this.group = group;
         this.signatures = signatures;
@@ -50,13 +50,13 @@ public final class EntrySeals {
                 : sign(entries);
     }
 
-    /** Returns the verdict on each of some signed entries. A seal that several of them share is verified once. */
+    /** Returns the verdict on each entry, which must have a seal. A seal that several entries share is verified once. */
     public List<Verdict> verify(List<Entry> entries) {
         Map<Signed, Verdict> verdicts = new HashMap<>();
         return entries.stream()
                 .map(entry -> {
                     Seal seal = entry.seal().orElseThrow();
-                    return lists(seal, entry)
+                    return containsDigestOf(seal, entry)
                             ? verdicts.computeIfAbsent(new Signed(entry.owner(), seal), this::verify)
                             : Verdict.FORGED;
                 })
@@ -77,7 +77,7 @@ public final class EntrySeals {
     /**
      * Whether a chain that has passed verification is no longer accepted.
      *
-     * @param hasLostAuthority whether a CA has been removed since, which makes the check expensive
+     * @param hasLostAuthority whether a CA has been removed since the verification; only then is every chain checked, which is expensive
      */
     public boolean isDistrusted(Author author, boolean hasLostAuthority) {
         PeerTrust trust = signatures.tls().trust();
@@ -103,7 +103,7 @@ public final class EntrySeals {
                 .toBytes();
     }
 
-    private static boolean lists(Seal seal, Entry entry) {
+    private static boolean containsDigestOf(Seal seal, Entry entry) {
         byte[] digest = digestOf(entry);
         byte[] all = seal.digests().bytes();
         for (int at = 0; at + DIGEST_BYTES <= all.length; at += DIGEST_BYTES) {

@@ -16,7 +16,7 @@ record Outcome(Type type, Value content) {
         VALUE,
         /** The content is the reason. */
         FAILURE,
-        /** The responder runs only once the asker has signed the content; see {@link PermittedAskers}. */
+        /** The content is a challenge, which the asker must sign before the responder runs; see {@link PermittedAskers}. */
         CHALLENGE
     }
 

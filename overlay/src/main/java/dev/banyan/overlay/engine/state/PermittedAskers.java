@@ -12,14 +12,14 @@ import java.util.Map;
 import java.util.function.LongSupplier;
 
 /**
- * Holds back the queries for responders that list their askers, until a listed node has signed the query and a challenge. A challenge is random,
+ * Holds back queries to responders that permit only certain askers, until such an asker has signed the query and a challenge. A challenge is random,
  * exists only in memory and is valid once, so replays fail without a synchronized clock or a file. Thread-safe.
  */
 final class PermittedAskers {
     /** Bounds how long a relay can delay an authentic query. */
     static final Duration CHALLENGE_LIFETIME = Duration.ofMinutes(1);
 
-    /** A further query displaces the oldest. */
+    /** The maximum number of held queries. One more evicts the oldest. */
     static final int HELD_MAX = 1000;
 
     /** A refusal whose message is sent to the asker. */

@@ -89,7 +89,7 @@ public final class QueryService {
     /** The prefix of the topics of Banyan's own queries. */
     public static final String RESERVED = Tables.RESERVED;
 
-    /** The topic of the members' reports on deployments, which are signed and counted as a kind of their own. */
+    /** The topic of the members' reports on deployments, whose signatures have the kind {@code REPORT} instead of {@code RESPONSE}. */
     public static final String DEPLOYMENT_REPORT = RESERVED + "deploy-report";
 
     private static final Logger LOG = LoggerFactory.getLogger(QueryService.class);
@@ -97,9 +97,9 @@ public final class QueryService {
     /** Added to the timeout for a fallback timer, which ends a query if the group has failed. */
     private static final Duration FALLBACK_DELAY = Duration.ofSeconds(2);
 
-    /** The total length of the recipient names in one message. A longer list is split into several queries. */
+    /** The maximum total length of the recipient names in one message. A longer list is split into several queries. */
     private static final int NAMES_CHARS_MAX = 10_000;
-    /** Each part of a split query travels over the whole tree. */
+    /** The maximum number of parts of a split query. It is small because each part travels over the whole tree. */
     private static final int PARTS_MAX = 16;
 
     private static final int FAILURE_CHARS_MAX = 300;
@@ -130,7 +130,7 @@ public final class QueryService {
             CompletableFuture<Boolean> over,
             Optional<ResponseVerifier> verifier) {}
 
-    /** A responder that runs only for these nodes. */
+    /** A responder that runs only for queries that one of {@code askers} has signed. */
     private record Restricted(NodeNames askers, Responder responder) implements Responder {
         @Override
         public CompletableFuture<Optional<Value>> answer(Value question) {
@@ -141,16 +141,16 @@ public final class QueryService {
     private final Group group;
     private final int questionBytesMax;
     private final Map<String, Responder> responders = new ConcurrentHashMap<>();
-    /** By the prefix of their queries. */
+    /** Features that start on their first query, by the prefix of their query topics. */
     private final Map<String, Lazy<?>> features = new ConcurrentHashMap<>();
 
     private final Map<Long, OpenQuery> open = new ConcurrentHashMap<>();
 
-    private final Set<String> unsigned = ConcurrentHashMap.newKeySet();
+    private final Set<String> unsignedTopics = ConcurrentHashMap.newKeySet();
     private final QuerySignatures signatures;
     private final PermittedAskers permitted;
 
-    /** The queries of a node without certificates. */
+    /** Creates the service for a node without certificates. */
     public QueryService(int questionBytesMax, Group group) {
         this(questionBytesMax, group, QuerySignatures.none());
     }
@@ -163,9 +163,9 @@ public final class QueryService {
         this.permitted = new PermittedAskers(signatures, System::nanoTime);
     }
 
-    /** Requests no signatures for a frequent reserved query whose responses decide nothing. */
+    /** Stops requesting signed responses for a reserved topic. Meant for frequent queries whose responses are only informative. */
     public void leaveUnsigned(String topic) {
-        unsigned.add(topic);
+        unsignedTopics.add(topic);
     }
 
     /** Returns the queries of a topic, or throws {@link OverlayException} if the name is invalid or reserved. */
@@ -263,7 +263,7 @@ public final class QueryService {
         return poll(topic, bytesMax -> new byte[0], atMost, to, listener);
     }
 
-    /** As {@link #poll(String, Duration, Optional, Consumer)}, with content of at most the given number of bytes. */
+    /** As {@link #poll(String, Duration, Optional, Consumer)}, with content. The function {@code content} receives the size limit in bytes. */
     public CompletionStage<?> poll(
             String topic,
             IntFunction<byte[]> content,
@@ -298,7 +298,7 @@ public final class QueryService {
 
     @Nullable
     Responder responder(String topic) {
-        // Also if there is a responder, because another thread may still be starting its feature.
+        // Call start() even if a responder is registered, because another thread may still be starting the feature.
         for (Map.Entry<String, Lazy<?>> feature : features.entrySet()) {
             if (topic.startsWith(feature.getKey())) {
                 feature.getValue().start();
@@ -308,7 +308,7 @@ public final class QueryService {
     }
 
     private StateMessage.Asked newQuery(String topic, Value content, Duration atMost, List<String> to) {
-        return signatures.node().canSign() && !unsigned.contains(topic)
+        return signatures.node().canSign() && !unsignedTopics.contains(topic)
                 ? StateMessage.Asked.signed(QuerySignatures.nonce(), topic, content, atMost.toMillis(), to)
                 : new StateMessage.Asked(ThreadLocalRandom.current().nextLong(), topic, content, atMost.toMillis(), to);
     }
@@ -359,7 +359,7 @@ public final class QueryService {
     }
 
     /**
-     * Returns a responder that runs only for queries that one of these nodes has signed.
+     * Returns a responder that runs only for queries that one of {@code askers} has signed.
      *
      * @throws OverlayException if the list is empty or invalid, or this node has no certificate
      */
@@ -383,7 +383,7 @@ public final class QueryService {
         return new Restricted(names, responder);
     }
 
-    /** Returns a responder that runs only for this node and its deployers, if it has any. Reserved queries are open to all members. */
+    /** Returns a responder that runs only for this node and the deployers, if deployers are configured. Reserved queries are open to all members. */
     Responder restrictedByDefault(String topic, Responder responder) {
         Optional<NodeNames> deployers = signatures.node().deployers();
         if (deployers.isEmpty() || topic.startsWith(RESERVED)) {
@@ -406,7 +406,7 @@ public final class QueryService {
             if (query.topic().equals(AskerProof.TOPIC) && signatures.node().canSign()) {
                 PermittedAskers.Held held = permitted.admit(query);
                 Responder responder = responders.get(held.query().topic());
-                // The responder may have been replaced by one with another list.
+                // The responder may have been replaced by one with other permitted askers.
                 boolean isSame = responder instanceof Restricted restricted
                         && restricted.askers().equals(held.askers());
                 run(query, held.query(), () -> isSame ? responder : null);
@@ -474,7 +474,7 @@ public final class QueryService {
                         answers, group.callbacks(), authentic -> group.verified(id, authentic, waveOver)));
     }
 
-    /** One short line, safe for messages and terminals. */
+    /** Converts text to one short line that is safe for messages and terminals. */
     static String printable(String reason) {
         return reason.codePoints()
                 .limit(FAILURE_CHARS_MAX)

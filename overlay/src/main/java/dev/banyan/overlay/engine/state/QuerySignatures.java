@@ -15,7 +15,7 @@ import java.util.Arrays;
 /**
  * Signs and verifies the queries and responses of one member of a group. Thread-safe.
  *
- * <p>A signed response travels as an ordinary value. It is sent only on request, so no application sees its encoding.
+ * <p>A signed response travels as an ordinary value. It is sent only to askers that request signatures and unwrap it, so no application sees its encoding.
  */
 public record QuerySignatures(MessageSignatures node, String group, String self) {
     static final String TAG = "banyan signed response 1";
@@ -53,7 +53,7 @@ public record QuerySignatures(MessageSignatures node, String group, String self)
         return topic.equals(QueryService.DEPLOYMENT_REPORT) ? Kind.REPORT : Kind.RESPONSE;
     }
 
-    /** @param isOwn whether this node has asked, so that the response passes no relay */
+    /** @param isOwn whether this node is the asker; the response then passes no relay and needs no signature */
     Value seal(StateMessage.Asked query, Outcome outcome, boolean isOwn) {
         byte[] proof = isOwn ? new byte[0] : sign(responseKind(query.topic()), statement(digest(query), outcome));
         return new Value(outcome.write(new FieldWriter().text(TAG)).bytes(proof).toBytes());

@@ -19,11 +19,11 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Verifies the responses to one query of this node, in their order and off the event loop. A rejected response leaves its member missing. */
+/** Verifies the responses to one query of this node, in their order and off the event loop. A member whose response is rejected counts as silent. */
 final class ResponseVerifier {
     private static final Logger LOG = LoggerFactory.getLogger(ResponseVerifier.class);
 
-    /** Further responses are dropped, and their members are asked again. */
+    /** Limits the responses that await verification. The excess is dropped, and a later wave asks those members again. */
     private static final long QUEUED_BYTES_MAX = 64L << 20;
 
     private final QuerySignatures signatures;
@@ -33,7 +33,7 @@ final class ResponseVerifier {
     private final Set<String> recipients;
     private final Set<String> accepted = new HashSet<>();
 
-    /** Certificates ignore case, so a member could otherwise respond under many spellings of its name. */
+    /** The normalized names of the signers. Certificates ignore case, so a member could otherwise respond under many spellings. */
     private final Set<String> signers = new HashSet<>();
 
     private final Map<String, Value> challenges = new ConcurrentHashMap<>();
@@ -76,7 +76,7 @@ final class ResponseVerifier {
         return Optional.ofNullable(challenges.get(member));
     }
 
-    /** Returns the authentic responses, without their signatures, of the members that had none yet. One thread at a time. */
+    /** Returns the authentic responses, without their signatures, at most one per member over all calls. One thread at a time. */
     List<StateMessage.Answer> verify(List<StateMessage.Answer> responses) {
         List<StateMessage.Answer> authentic = new ArrayList<>();
         for (StateMessage.Answer response : responses) {

@@ -20,18 +20,18 @@ final class TableWatch {
         return table;
     }
 
-    /** The next member; empty at the end. One call at a time. */
+    /** Returns the next changed member, or empty once the watch has ended. The previous call must have completed. */
     synchronized CompletableFuture<Optional<String>> next() {
         CompletableFuture<Optional<String>> answer = new CompletableFuture<>();
         if (changedMembers.isEmpty() && !ended) {
             waiting = answer;
         } else {
-            answer.complete(take());
+            answer.complete(takeFirstChanged());
         }
         return answer;
     }
 
-    private Optional<String> take() {
+    private Optional<String> takeFirstChanged() {
         Optional<String> first = changedMembers.stream().findFirst();
         first.ifPresent(changedMembers::remove);
         return first;

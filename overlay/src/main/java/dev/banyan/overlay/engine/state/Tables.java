@@ -39,7 +39,7 @@ public final class Tables {
         CompletionStage<Done> put(String table, Optional<Value> value);
     }
 
-    /** An entry, and whether its owner is a member. */
+    /** An entry, and whether its owner is still a member. */
     record Row(Entry entry, boolean alive) {}
 
     /** The prefix of the names of Banyan's own tables. */
@@ -105,7 +105,7 @@ public final class Tables {
         return revisions.computeIfAbsent(table, name -> new AtomicLong())::get;
     }
 
-    /** Visits the entries of a table by owner, with whether the owner is a member. */
+    /** Visits the entries of a table in the order of their owners. The flag tells whether the owner is still a member. */
     public void forEach(String table, BiConsumer<Entry, Boolean> visitor) {
         of(table).values().forEach(row -> visitor.accept(row.entry(), row.alive()));
     }
@@ -155,7 +155,7 @@ public final class Tables {
         watches.remove(watch);
     }
 
-    /** Starts a feature when any member has a value in its table. Call it before the group starts. */
+    /** Starts a feature when any member has a value in {@code table}. Call it before the group starts. */
     public void startOnValue(String table, Lazy<?> feature) {
         features.put(table, feature);
     }

@@ -47,24 +47,24 @@ final class TypedQuestions<Q, A> implements Questions<Q, A> {
 
     private QueryResult<A> read(QueryService.Gathered gathered) {
         SortedMap<String, A> byMember = new TreeMap<>();
-        List<String> without = new ArrayList<>();
+        List<String> withoutValue = new ArrayList<>();
         SortedMap<String, String> failures = new TreeMap<>();
         gathered.byMember().forEach((member, answer) -> {
             answer.failure().ifPresent(reason -> failures.put(member, QueryService.printable(reason)));
             Optional<Value> value = answer.value();
             if (value.isEmpty()) {
-                without.add(member);
+                withoutValue.add(member);
             } else {
                 try {
                     byMember.put(member, answers.decode(value.get(), "the response of " + member + " to " + label()));
                 } catch (OverlayException e) {
                     LOG.warn("{}", e.getMessage());
                     failures.put(member, String.valueOf(e.getMessage()));
-                    without.add(member);
+                    withoutValue.add(member);
                 }
             }
         });
-        return new QueryResult<>(new GatheredAnswers<>(byMember, without, gathered.silent()), failures);
+        return new QueryResult<>(new GatheredAnswers<>(byMember, withoutValue, gathered.silent()), failures);
     }
 
     private String label() {

@@ -15,6 +15,7 @@
  *   <dt>Query</dt><dd>A request from one member, the asker, to the responders on all or some members. The wire format and
  *       the API call it a question, and a response an answer.</dd>
  *   <dt>Wave</dt><dd>One broadcast of a query. Later waves address the members that have not responded.</dd>
+ *   <dt>Host</dt><dd>The code that runs the state machine and executes its effects: a node's event loop, or the simulator.</dd>
  * </dl>
  */
 @NullMarked

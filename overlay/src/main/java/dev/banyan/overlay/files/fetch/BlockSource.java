@@ -9,7 +9,7 @@ interface BlockSource extends AutoCloseable {
      * The identity of a block that no validator covers.
      *
      * @param digest its SHA-256
-     * @param copy equal for blocks of the same file or response
+     * @param copy identifies the file or response from which the block was read
      */
     @SuppressWarnings("ArrayRecordComponent") // Never compared as a whole.
     record Unproven(byte[] digest, Object copy) {}

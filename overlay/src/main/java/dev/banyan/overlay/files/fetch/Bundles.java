@@ -27,7 +27,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The shell of a node's {@link BundleJob}s. A job caches verified blobs, but authorizes no client. Any thread, except
+ * The shell of a node's {@link BundleJob}s. A job only caches blobs; each client still needs its own check. Any thread, except
  * where noted.
  */
 public final class Bundles {
@@ -69,7 +69,7 @@ public final class Bundles {
         this.resumeNanos = wiring.nowNanos();
     }
 
-    /** Starts a job for the blobs that this node lacks, if that is worthwhile. Takes up to {@link Bundle#PARTS_MAX}. Reads the disk. */
+    /** Starts a job for the blobs that this node lacks, if that is worthwhile. Accepts up to {@link Bundle#PARTS_MAX} blobs. Reads the disk. */
     public synchronized void expect(List<Bundle.Part> blobs) {
         if (resources.store().isEmpty() || wiring.nowNanos() - resumeNanos < 0) {
             return;
@@ -97,7 +97,7 @@ public final class Bundles {
         return job.parts.stream()
                 .filter(part -> part.key().equals(key))
                 .findFirst()
-                .filter(part -> job.ask(state -> state.beginDownload(key)))
+                .filter(part -> job.applyInput(state -> state.beginDownload(key)))
                 .map(part -> new PartDownload(job, part));
     }
 
@@ -148,7 +148,7 @@ public final class Bundles {
         }
     }
 
-    /** Returns the source of a cached blob. Its first reader is given the source from which the bundle came. */
+    /** Returns the source to report for a cached blob: the source of its bundle on the first call, and the cache afterwards. */
     From takeSource(String key) {
         synchronized (unread) {
             return Objects.requireNonNullElse(unread.remove(key), From.STORE);
@@ -238,7 +238,7 @@ public final class Bundles {
         final AtomicBoolean hasProgressed = new AtomicBoolean();
         private final BundleJob state;
 
-        /** Set on the event loop, which knows the site. */
+        /** The bundle's cache key. Set on the event loop, because it includes the coordinator's bundle scope. */
         private String key = "";
 
         Job(List<Bundle.Part> parts) {
@@ -246,7 +246,7 @@ public final class Bundles {
             this.state = new BundleJob(parts, wiring.nowNanos());
         }
 
-        synchronized boolean ask(Predicate<BundleJob> input) {
+        synchronized boolean applyInput(Predicate<BundleJob> input) {
             boolean wasOver = state.isOver();
             boolean answer = input.test(state);
             if (!wasOver && state.isOver()) {
@@ -265,7 +265,7 @@ public final class Bundles {
         }
 
         synchronized void change(Consumer<BundleJob> input) {
-            ask(current -> {
+            applyInput(current -> {
                 input.accept(current);
                 return true;
             });
@@ -274,7 +274,7 @@ public final class Bundles {
 
         synchronized void awaitWhile(Predicate<BundleJob> condition) throws InterruptedIOException {
             try {
-                while (ask(condition)) {
+                while (applyInput(condition)) {
                     wait();
                 }
             } catch (InterruptedException e) {
@@ -292,7 +292,7 @@ public final class Bundles {
                 change(BundleJob::end);
                 return;
             }
-            // A transfer in which this node has already taken part would not start again.
+            // Forget any earlier transfer of this bundle; otherwise it would not start again on this node.
             fetches.withdraw(key);
             wiring.tell((coordinator, now) -> coordinator.want(now, key, true));
             wiring.group().later(TICK, this::tick);
@@ -302,7 +302,7 @@ public final class Bundles {
             if (hasProgressed.getAndSet(false)) {
                 wiring.tell((coordinator, now) -> coordinator.fetching(now, key));
             }
-            boolean isOver = ask(current -> {
+            boolean isOver = applyInput(current -> {
                 current.tick(wiring.nowNanos());
                 return current.isOver();
             });

@@ -9,7 +9,7 @@ import java.util.Optional;
 
 /** Direct access to this node's cache, for the mirrors. Never contacts an origin or another member. Blocking; any thread. */
 public record CacheEntries(FetchRequests requests) {
-    /** Returns whether the content is cached or arriving, or is a blob that the node has elsewhere. */
+    /** Returns whether the content is cached or arriving, or is a blob that the node stores outside the cache. */
     public boolean holds(String key) {
         return requests.isInUse(key) || requests.store().has(key) || requests.isStoredElsewhere(key);
     }

@@ -5,7 +5,7 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * The cache lookups of clients that have not reached the group's event loop yet. Content can be committed, and its transfer forgotten, between a
- * client's miss and its turn on the loop; such a client must look again instead of starting a download. Any thread.
+ * client's cache miss and its turn on the loop; such a client must look again instead of starting a download. Any thread.
  */
 final class CacheLookups {
     /** At most one for each client thread, and one for each query of the group that this node has yet to answer. */

@@ -37,7 +37,7 @@ final class CacheQueries {
     private final TransferWiring wiring;
     private final Map<String, CompletableFuture<Optional<SharedCopy>>> open = new HashMap<>();
 
-    /** For the open queries that allow a download which has not started. */
+    /** By key, the downloads that open queries will start if this node gets the lease. */
     private final Map<String, UnsizedDownload> downloads = new HashMap<>();
 
     /** The keys of the open queries whose downloads have started. */
@@ -50,12 +50,12 @@ final class CacheQueries {
     /**
      * Queries the group.
      *
-     * @param download runs if this node gets the lease; without it, the response fails if no member offers the content in time
+     * @param download runs if this node gets the lease; if null, {@code answer} fails if no member offers the content in time
      */
     void ask(String key, @Nullable UnsizedDownload download, CompletableFuture<Optional<SharedCopy>> answer) {
         CompletableFuture<Optional<SharedCopy>> first = open.get(key);
         if (first != null) {
-            pass(first, answer);
+            forwardResult(first, answer);
             return;
         }
         if (wiring.group().isOver() || open.size() >= OPEN_MAX) {
@@ -67,7 +67,7 @@ final class CacheQueries {
         }
         open.put(key, answer);
         if (download == null) {
-            // If no member has it cached, the root grants this node a lease, which lapses.
+            // If no member has it cached, the root grants this node a lease, which expires unused.
             wiring.group().later(TIMEOUT, () -> giveUp(key, answer));
         } else {
             downloads.put(key, download);
@@ -121,7 +121,7 @@ final class CacheQueries {
         return true;
     }
 
-    /** Ends a running download for an operator. Its clients fail with a {@link Cancelled}; another member that waits takes over. */
+    /** Ends a running download at an operator's request. Its clients fail with a {@link Cancelled}; another member that waits takes over. */
     void cancel(TransferId id, String reason) {
         Optional.ofNullable(running.get(id))
                 .ifPresent(key -> fail(key, Objects.requireNonNull(open.get(key)), new Cancelled(reason)));
@@ -148,7 +148,8 @@ final class CacheQueries {
                 }));
     }
 
-    private static void pass(CompletableFuture<Optional<SharedCopy>> from, CompletableFuture<Optional<SharedCopy>> to) {
+    private static void forwardResult(
+            CompletableFuture<Optional<SharedCopy>> from, CompletableFuture<Optional<SharedCopy>> to) {
         var unused = from.whenComplete((content, failure) -> {
             if (failure == null) {
                 to.complete(content);

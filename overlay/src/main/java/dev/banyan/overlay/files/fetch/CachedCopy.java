@@ -32,7 +32,7 @@ record CachedCopy(Opener opener, long bytes, LongSupplier verifiedBytes, Supplie
         this(() -> store.open(key, () -> {}), bytes, () -> bytes, () -> From.STORE, lost);
     }
 
-    /** Takes the source from a bundle's job. That happens on first use, because read-ahead never reads its result. */
+    /** Returns a copy that reports the source that {@code takeSource} gives. The call is lazy, so that read-ahead does not use it up. */
     CachedCopy attributedTo(Supplier<From> takeSource) {
         return new CachedCopy(opener, bytes, verifiedBytes, new Lazy<>(takeSource), lost);
     }
@@ -47,7 +47,7 @@ record CachedCopy(Opener opener, long bytes, LongSupplier verifiedBytes, Supplie
         }
     }
 
-    /** The content, if it is in the cache and has the length that its digests describe. It counts as used now. Blocking. */
+    /** The content, if it is in the cache and has the length that its digests describe. Updates its time of last use. Blocking. */
     static Optional<CachedCopy> find(ContentCache store, String key, Runnable lost) {
         if (store.find(key).isEmpty()) {
             return Optional.empty();

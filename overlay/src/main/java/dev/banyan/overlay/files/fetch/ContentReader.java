@@ -90,7 +90,7 @@ final class ContentReader extends BlockInputStream {
     private void readBlock(long start, byte[] into, int offset) throws IOException {
         int index = (int) (start / blockBytes);
         if (comparedCopy == null && source instanceof OriginBlocks) {
-            // A response is read forwards, so compare before reading on.
+            // An origin's response cannot be rewound, so compare the earlier blocks before reading this one.
             compareDelivered(index);
         }
         BlockSource.Unproven block = source.read(start, sizeAt(start), into, offset);
@@ -108,10 +108,10 @@ final class ContentReader extends BlockInputStream {
     }
 
     /**
-     * Reads the delivered blocks before this one again. {@link #comparedCopy} is then the copy that had them all, or null if the copy changed
+     * Reads and compares the delivered blocks before {@code endIndex}. {@link #comparedCopy} is then the copy that had them all, or null if the copy changed
      * meanwhile.
      *
-     * @return whether there were any
+     * @return whether any block was compared
      */
     private boolean compareDelivered(int endIndex) throws IOException {
         byte[] scratch = new byte[0];

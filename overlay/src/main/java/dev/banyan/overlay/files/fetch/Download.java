@@ -35,7 +35,7 @@ final class Download {
     /**
      * The callbacks run on any thread, and not after {@link #abandon}.
      *
-     * @param alive receives the offset while the download is working
+     * @param alive receives the download's position at each heartbeat
      */
     Download(
             TransferHeader header,
@@ -93,7 +93,7 @@ final class Download {
 
     private void fail(DownloadWriter copy, DownloadFailure failure, IOException cause) {
         if (!abandoned) {
-            // First, because the transfer ends with its copy.
+            // Report the failure first, because failing the copy ends the transfer.
             failed.accept(failure, cause);
             copy.fail(String.valueOf(cause.getMessage()));
         }

@@ -57,7 +57,7 @@ final class FetchPool implements Executor {
         threads.execute(task);
     }
 
-    /** Runs a task, unless the pool is full or closed. Returns whether it does. */
+    /** Runs a task, unless the pool is full or closed. Returns whether the task was accepted. */
     boolean offer(Runnable task) {
         try {
             threads.execute(task);

@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The blocking part of a client's request: checks it at the origin, looks in the cache, and joins the group's transfer. Any thread. */
 public final class FetchRequests {
-    /** Content can enter and leave the cache between the lookup and the event loop's turn. */
+    /** The most lookups per request. One is repeated if the content enters the cache before the event loop handles the miss. */
     private static final int LOOKUPS_MAX = 4;
 
     @FunctionalInterface
@@ -80,8 +80,8 @@ public final class FetchRequests {
     /**
      * Like {@link #fetch(URI, FetchOptions)}, for a client that may be writing a file.
      *
-     * @param output the file on this machine. Segments are also served from it. Since such a client needs no early bytes, content of unknown
-     *     length is shared too
+     * @param output the client's output file on this machine, from which segments are also served. Such a client can wait for the
+     *     complete content, so content of unknown length is shared too
      */
     public CompletionStage<FetchedContent> fetch(URI uri, FetchOptions options, Optional<Path> output) {
         if (options.onlyFromGroup() && options.digest().isPresent()) {
@@ -183,7 +183,7 @@ public final class FetchRequests {
             }
             FetchResult result = FetchResult.ofGroup(resources.wiring(), key, () -> inquire(key));
             if (result.bytes() != copy.bytes()) {
-                // The empty entry of a failed download has replaced it.
+                // The empty entry of a failed download has replaced the content.
                 throw new NotSharedException(problem);
             }
             result.comesFrom(download.hasSucceeded() ? FetchedContent.From.ORIGIN : copy.from());
@@ -195,7 +195,7 @@ public final class FetchRequests {
         }
     }
 
-    /** Content that this node or another member has cached, without contacting its origin. Fails if none has. */
+    /** Content that this node or another member has cached, without contacting its origin. Fails if no member has it. */
     public CompletionStage<FetchedContent> cached(String key) {
         FetchResult.Sharing sharing = () -> cachedOr(key, lookup -> {
             Optional<SharedCopy> stored = storedElsewhere(key, false);
@@ -269,7 +269,7 @@ public final class FetchRequests {
     /**
      * The cached copy of shareable content, or the one that the group is about to supply. Blocks.
      *
-     * @param preload starts with this node's download, if there is one
+     * @param preload the preload to start if this node downloads the content; null for an ordinary request
      */
     SharedCopy share(OriginContent content, FetchOptions options, PendingFetch.@Nullable Preload preload)
             throws SharedCopy.Failure {
@@ -339,7 +339,7 @@ public final class FetchRequests {
                 .filter(known -> content.segment().isEmpty() && !isInUse(known) && !isInUse(key));
         String name = content.request().name();
         if (former.isPresent() && content.representation().digest().isPresent()) {
-            // A validator proves less than a digest, so the entry is verified.
+            // A validator proves less than a digest, so adopt() verifies the old entry against the digest.
             if (store().has(former.get())
                     && !store().has(key)
                     && store().adopt(key, name, store().path(former.get()))) {
@@ -368,7 +368,7 @@ public final class FetchRequests {
                     return cached.get().attributedTo(() -> bundles().takeSource(key));
                 }
                 if (attempt > 0) {
-                    // It should have been in the cache, so the file has been removed.
+                    // The previous attempt reported the content as cached, so its file must have been removed since.
                     fetches.evicted(key);
                 }
                 Optional<SharedCopy> joined = miss.join(lookup);
@@ -402,7 +402,7 @@ public final class FetchRequests {
         return fetches.isInUse(store().path(key));
     }
 
-    /** Reserves room in the cache and labels the entry. Returns why that is impossible. Blocks. */
+    /** Reserves room in the cache and labels the entry. Returns the reason if there is no room. Blocks. */
     Optional<String> reserve(String key, String name, long bytes) {
         Optional<String> noRoom = store().space().reserve(key, name, bytes);
         if (noRoom.isEmpty()) {

@@ -20,7 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Predicate;
 
-/** A node's HTTP client, cache and download threads. The client is created on first use. Any thread. */
+/** A node's HTTP client, cache and download threads. The HTTP client is created on first use. Any thread. */
 public final class FetchResources implements AutoCloseable {
     /** A client occupies a thread while its request is checked at the origin, and while it waits for or reads a block. */
     private static final int CLIENT_THREADS_MAX = 1024;
@@ -41,7 +41,7 @@ public final class FetchResources implements AutoCloseable {
     private volatile TlsFiles.Source registryTls = server -> TlsFiles.NONE;
     private volatile Predicate<HttpUrl> isOfRegistry = url -> false;
 
-    /** @param name of the node, for its threads */
+    /** @param name the node's name, used in thread names */
     public FetchResources(OriginSettings settings, String name, DiskBudget budget) {
         this.settings = settings;
         this.store = settings.directory().map(directory -> new ContentCache(directory, settings.bytesMax(), budget));
@@ -94,7 +94,7 @@ public final class FetchResources implements AutoCloseable {
         registryTls = source;
     }
 
-    /** Sets the URLs of the registries whose permission for a blob also opens the {@link StoredBlobs} of the group. */
+    /** Sets the trusted registries. A client that one of them authorizes for a blob may also read it from {@link StoredBlobs}. */
     public void trustRegistries(Predicate<HttpUrl> urls) {
         isOfRegistry = urls;
     }
@@ -150,7 +150,7 @@ public final class FetchResources implements AutoCloseable {
     public void close() {
         blocking.close();
         downloads.close();
-        // Not a method reference, which would link the client even where its library is missing.
+        // A method reference would load the HTTP client's classes, which fails where that library is missing.
         origin.ifStarted().ifPresent(client -> client.close());
     }
 }

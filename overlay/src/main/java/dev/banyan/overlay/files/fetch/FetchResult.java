@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
 public final class FetchResult implements FetchedContent {
     private static final Logger LOG = LoggerFactory.getLogger(FetchResult.class);
 
-    /** A part costs a stream about the same whatever its size. With twice as much, a node's heap grew by 45 MB. */
+    /** The largest element of a stream. Larger elements save per-element overhead, but 1 MiB grew a node's heap by 45 MB. */
     private static final int PART_BYTES_MAX = 512 * 1024;
     /** How long the response that {@link Origin#check} opened waits for a reader. */
     private static final Duration UNREAD_MAX = Duration.ofMinutes(1);
@@ -50,7 +50,7 @@ public final class FetchResult implements FetchedContent {
         /**
          * The fallback if the cache has no room for the whole content; empty if segments would not help.
          *
-         * @throws IOException with the reason if they are ruled out
+         * @throws IOException with the reason if segments cannot be used
          */
         default Optional<Segments> segments() throws IOException {
             return Optional.empty();
@@ -66,7 +66,7 @@ public final class FetchResult implements FetchedContent {
     private final String name;
     private final long bytes;
     private final Sharing sharing;
-    /** Whether the cache key is a validator, not a digest. A key that no origin has confirmed may name an entry that is replaced. */
+    /** Whether the cache key has a validator that the origin confirmed for this request. An unconfirmed key's entry may be replaced. */
     private final boolean hasValidator;
 
     private final DeliveredBlocks delivered = new DeliveredBlocks();
@@ -109,7 +109,7 @@ public final class FetchResult implements FetchedContent {
      * The content that {@link Origin#check} found. Blocking.
      *
      * @param mayDownload whether the client allows a download from the origin
-     * @throws IOException if it is unavailable; a {@link NotSharedException} if the client can download it itself
+     * @throws IOException if the content is unavailable; a {@link NotSharedException} if the client can download it directly
      */
     static FetchResult of(FetchWiring wiring, Origin.Opened checked, boolean mayDownload, Sharing sharing)
             throws IOException {
@@ -121,7 +121,7 @@ public final class FetchResult implements FetchedContent {
             throw new NotSharedException(restriction.orElseThrow());
         }
         if (content.bytes() == 0 && found.digest().isPresent()) {
-            // No read would check it.
+            // Empty content is never read, so check its digest here.
             Digests.requireKey(found.digest().get(), Sha256.create());
         }
         FetchResult result = new FetchResult(
@@ -176,7 +176,7 @@ public final class FetchResult implements FetchedContent {
         }
     }
 
-    /** Replaces a shared copy that has failed, unless another reader has. Blocking. */
+    /** Replaces a shared copy that has failed, unless another reader has already replaced it. Blocking. */
     synchronized void recover(SharedCopy failed, SharedCopy.Failure failure) throws SharedCopy.Failure {
         if (!failed.equals(copy)) {
             return;
@@ -223,7 +223,7 @@ public final class FetchResult implements FetchedContent {
         from = source;
     }
 
-    /** Makes new sources read from the origin. */
+    /** Makes later results of {@link #source} read from the origin. */
     void bypass(String reason) {
         reportBypass(reason);
         segments = null;
@@ -369,12 +369,12 @@ public final class FetchResult implements FetchedContent {
         return parts(position, reader -> reader.readPart(PART_BYTES_MAX));
     }
 
-    /** Returns whether the content is read in segments, so that the cache does not keep it for a repeated request. */
+    /** Returns whether the content is read in segments, in which case the cache does not keep it whole for a repeated request. */
     public boolean isSegmented() {
         return segments != null;
     }
 
-    /** Declares that the client has the first part and verifies the digest of the whole, so that this part need not be downloaded again. */
+    /** Declares that the client verifies the digest itself, so that a resumed download need not fetch the earlier bytes again. */
     public void leaveDigestToClient() {
         clientVerifiesDigest = true;
     }

@@ -10,7 +10,7 @@ import java.util.function.Supplier;
 /**
  * The node's resources for downloads and readers.
  *
- * @param origin may create the client, so it is not called on an event loop
+ * @param origin may create the HTTP client, so it must not be called on an event loop
  * @param blocking runs reads for streams, and range requests
  * @param served counts the bytes that clients receive
  */

@@ -70,7 +70,7 @@ public final class Fetches implements FetchHandler, CacheSpace.User {
     private final Preloads preloads;
     private final Bundles bundles;
     private final PatchHandler.Offers patches;
-    private final OutputFiles outputs = new OutputFiles(this::leftOutput);
+    private final OutputFiles outputs = new OutputFiles(this::segmentLeftOutput);
     /** By the name of the cache entry; any thread may read it. */
     private final Map<String, PendingFetch> pendingByName = new ConcurrentHashMap<>();
     /** Cached content that is announced and whose transfer has not started. */
@@ -104,7 +104,7 @@ public final class Fetches implements FetchHandler, CacheSpace.User {
         return bundles;
     }
 
-    /** Announces cached content under a lease, or returns the lease if the content is missing. */
+    /** Announces cached content under a lease, or gives the lease back if the content is missing. */
     void offerCached(String key, long grant) {
         apply(List.of(new FetchEffect.ServeCached(key, grant)));
     }
@@ -120,7 +120,7 @@ public final class Fetches implements FetchHandler, CacheSpace.User {
      * Joins the transfer of content that was not in the cache. The caller has reserved room for it.
      *
      * @param isAuthorized see {@link TransferCoordinator#authorize}
-     * @param limit of a download, in bits per second
+     * @param limit each member's upload limit for the transfer, in bits per second
      * @return empty if the content has entered the cache meanwhile
      */
     Optional<SharedCopy> join(
@@ -162,7 +162,7 @@ public final class Fetches implements FetchHandler, CacheSpace.User {
         return Optional.of(pending.copy);
     }
 
-    /** Asks the group for content of unknown length. Completes with nothing if it has entered the cache meanwhile. */
+    /** Asks the group for content of unknown length. {@code answer} is empty if the content has entered the cache meanwhile. */
     void inquire(
             CacheLookups.Lookup lookup,
             @Nullable UnsizedDownload download,
@@ -208,11 +208,11 @@ public final class Fetches implements FetchHandler, CacheSpace.User {
     }
 
     /** An output file no longer has a segment. Any thread. */
-    private void leftOutput(String key) {
+    private void segmentLeftOutput(String key) {
         later(() -> core.isCached(key) ? List.of() : core.evicted(key));
     }
 
-    /** Ends a download of this node for an operator. Any thread. */
+    /** Ends a download of this node at an operator's request. Any thread. */
     public void cancel(TransferId id, String reason) {
         group.later(() -> downloadIn(id)
                 .ifPresentOrElse(
@@ -569,7 +569,7 @@ public final class Fetches implements FetchHandler, CacheSpace.User {
         }
     }
 
-    /** Blocks. */
+    /** Opens content that this node has, and announces it to the group. Blocks. */
     private void serve(ContentCache store, FetchEffect.ServeCached effect) {
         String key = effect.key();
         SourceContent file;

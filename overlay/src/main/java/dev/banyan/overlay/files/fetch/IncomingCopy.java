@@ -20,10 +20,10 @@ import java.util.List;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** Content while transfers write it into the cache, and its readers. Any thread. */
+/** Content that transfers are still writing into the cache. It can be read while it grows. Any thread. */
 final class IncomingCopy implements ContentSink, SharedCopy {
 
-    /** An event of this copy, which the owner applies to the core on the group's event loop. */
+    /** An event of this copy, which {@link Fetches} applies to the core on the group's event loop. */
     interface Input {
         List<FetchEffect> on(FetchCore core, long nowNanos);
     }
@@ -32,7 +32,7 @@ final class IncomingCopy implements ContentSink, SharedCopy {
     private final String key;
     private final long bytes;
     private final BiConsumer<IncomingCopy, Input> owner;
-    /** Shared by this node's downloads of the content, between which other members may have tried. */
+    /** One retry budget for all of this node's downloads of the content, even if another member held the lease in between. */
     private final Retries retries = Retries.ofNode();
 
     private volatile From from = From.UNDECIDED;
@@ -62,7 +62,7 @@ final class IncomingCopy implements ContentSink, SharedCopy {
         from = source;
     }
 
-    /** A new transfer starts with less than the previous one had: readers beyond that wait. */
+    /** A new transfer may have fewer readable bytes than the previous one had. Readers that are further ahead then wait. */
     @Override
     public synchronized void readable(VerifiedFile source, long count) {
         if (count > 0) {
@@ -121,7 +121,7 @@ final class IncomingCopy implements ContentSink, SharedCopy {
         return complete;
     }
 
-    /** Whether it is still being written, or read. */
+    /** Whether the content is still being written or read. */
     synchronized boolean isInUse() {
         return readers > 0 || (!settled && failure == null);
     }

@@ -6,7 +6,7 @@ import java.io.IOException;
 public final class NotSharedException extends IOException {
     private static final long serialVersionUID = 1;
 
-    /** @param reason as in "the origin does not state its length" */
+    /** @param reason a clause such as "the origin does not state its length" */
     public NotSharedException(String reason) {
         super(reason);
     }

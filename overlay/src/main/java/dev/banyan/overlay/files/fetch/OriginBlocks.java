@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 final class OriginBlocks implements BlockSource {
     private static final int BLOCK_BYTES_MIN = 64 * 1024;
     private static final int BLOCK_BYTES_MAX = 1024 * 1024;
-    /** Blocks grow with the content, so that few digests are remembered. */
+    /** The target number of blocks. Larger content gets larger blocks, so that few digests are remembered. */
     private static final int BLOCKS = 16_384;
 
     private final FetchResult result;

@@ -24,7 +24,7 @@ final class OriginProbe {
             OriginContent content,
             FetchResources resources,
             TransferWiring wiring) {
-        // The limit applies only to links, so a download from the origin would evade it.
+        // This node's down-limit applies only to links, so a download from the origin would evade it.
         if (wiring.group().host().links().downLimitBitsPerSecond() > 0) {
             return;
         }
@@ -41,7 +41,7 @@ final class OriginProbe {
         });
     }
 
-    /** The time to the response is excluded, because a download spends it only once. */
+    /** Whether that many bytes arrive within {@link #DURATION}. The wait for the response headers is a one-time cost, and is excluded. */
     private static boolean delivers(InputStream body, long bytes, TransferWiring wiring) throws IOException {
         long deadlineNanos = wiring.nowNanos() + DURATION.toNanos();
         byte[] part = new byte[PART_BYTES];

@@ -11,7 +11,7 @@ final class PendingFetch {
     final String name;
     /** Any thread. */
     final IncomingCopy copy;
-    /** The request that a download uses, with its client's credentials; null if no client allows one. */
+    /** The request that a download uses, with its client's credentials; null if no client allows a download. */
     @Nullable
     OriginContent content;
     /** Each member's upload limit for the download, in bits per second; 0 for no limit. */

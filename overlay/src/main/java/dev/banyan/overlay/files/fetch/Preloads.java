@@ -44,18 +44,18 @@ public final class Preloads {
     /** A damaged copy is evicted and downloaded again, once. */
     private static final int ATTEMPTS_MAX = 2;
 
-    /** The number of concurrent checks at the origins of a set. */
+    /** The most checks at origins that one call of {@link #identify(List)} runs concurrently. */
     private static final int CHECKS_MAX = 4;
 
     /**
-     * A file of a set.
+     * One of several files that are preloaded together.
      *
      * @param bytes empty if it is not known
      */
     public record Item(URI uri, FetchOptions options, Optional<Long> bytes) {}
 
     /**
-     * The cache entries of a set.
+     * The cache entries of files that are preloaded together.
      *
      * @param lengths in bytes, by the name of the entry
      * @param skipped the number of files that their origin refuses, or that cannot be shared
@@ -174,7 +174,8 @@ public final class Preloads {
                 return true;
             }
             try {
-                // Damage that the transfer finds would fail the preload; found now, it only costs a download.
+                // Verify first: damage that is found now costs only a download, but during the transfer it would fail
+                // the preload.
                 CachedFile file = fetches.requests().openVerified(key);
                 TransferHeader draft =
                         fetches.header(name, file.sizeBytes(), preload.recipients(), new OriginFetch(key, 1, true));
@@ -189,7 +190,7 @@ public final class Preloads {
         }
     }
 
-    /** Waits for an earlier preload of the content: a second transfer would supersede it, and its recipients would not get the content. */
+    /** Waits for an earlier preload of the content: a second transfer would supersede the first, whose recipients would not get the content. */
     private void afterOthers(String key, Runnable next) {
         Transfer before = running.get(key);
         if (before == null || before.completion().toCompletableFuture().isDone()) {

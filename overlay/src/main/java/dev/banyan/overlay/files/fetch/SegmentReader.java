@@ -37,7 +37,7 @@ final class SegmentReader extends BlockInputStream {
 
     private static final Duration DELIVERY_POLL = Duration.ofMillis(20);
 
-    /** A requested segment. Its cursor keeps it in the cache. */
+    /** A requested segment. The open cursor prevents its eviction. */
     private record Requested(String key, SharedCopy copy, SharedCopy.Cursor cursor) {}
 
     private final Segments segments;
@@ -95,7 +95,7 @@ final class SegmentReader extends BlockInputStream {
         return count;
     }
 
-    /** Origins check credentials when a request starts, so one response outlives them. */
+    /** Returns one response for all remaining bytes. Origins check credentials only when a request starts, so it survives their expiry. */
     private InputStream rest() throws IOException {
         InputStream body = rest;
         if (body == null) {
@@ -113,7 +113,8 @@ final class SegmentReader extends BlockInputStream {
 
     private void recover(SharedCopy.Failure failure) throws IOException {
         if (failure.fallback() == Fallback.NONE) {
-            // A download gives up early if it has no byte yet, but this one is in the middle of a file.
+            // A segment's download gives up early if it has received nothing. This reader is in the middle of a file,
+            // so it retries longer.
             Duration wait = OriginException.in(failure)
                     .flatMap(outage -> retries.after(
                             outage, position, result.wiring().nanoClock().getAsLong()))
@@ -163,7 +164,7 @@ final class SegmentReader extends BlockInputStream {
         if (key.isEmpty()) {
             return;
         }
-        // An output file supplies the members that are further behind.
+        // With an output file there is no need to wait: slower members are served from that file.
         while (output.isEmpty()
                 && !closed.get()
                 && pace.mustWait(

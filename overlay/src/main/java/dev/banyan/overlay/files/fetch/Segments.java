@@ -10,8 +10,8 @@ import java.util.function.Supplier;
 /**
  * Content that does not fit into the cache, as a series of byte ranges that are each shared like a file.
  *
- * @param whole as its strong validator identifies it
- * @param options of the client's request
+ * @param whole the whole content, identified by a strong validator
+ * @param options the options of the client's request
  * @param output opens the client's output file, if there is one that the node can read
  */
 record Segments(
@@ -34,7 +34,7 @@ record Segments(
         return requests.share(segment, options, null);
     }
 
-    /** Returns the key of the segment that is half a cache before this one. It is evicted, so that one file does not displace all other entries. */
+    /** Returns the key of the segment half the cache's limit before {@code offset}. The reader evicts it, so that one file cannot fill the cache. */
     Optional<String> keyBehind(long offset) {
         long old = offset - requests.store().space().limitBytes() / 2 / segmentBytes * segmentBytes;
         return old < 0 ? Optional.empty() : Optional.of(keyAt(old));

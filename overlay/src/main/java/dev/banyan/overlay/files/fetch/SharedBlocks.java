@@ -14,7 +14,7 @@ final class SharedBlocks implements BlockSource {
     private final SharedCopy.Cursor cursor;
     private final boolean hasValidator;
 
-    /** @param hasValidator whether the key is a validator. A digest proves nothing until the last byte has arrived */
+    /** @param hasValidator whether the cache key has a validator. Otherwise blocks are unproven, because a digest proves nothing until the last byte has arrived */
     SharedBlocks(SharedCopy copy, boolean hasValidator) {
         this.copy = copy;
         this.cursor = copy.open();

@@ -52,7 +52,7 @@ final class UnsizedDownload {
         this.requests = requests;
     }
 
-    /** Stores the entry unless it is cancelled. Blocking. */
+    /** Stores the entry unless the download is cancelled. Blocking. */
     void run() throws IOException {
         lastDataNanos = System.nanoTime();
         ContentCache store = requests.store();
@@ -122,7 +122,7 @@ final class UnsizedDownload {
                 && store.find(key).filter(entry -> entry.bytes() == 0).isPresent();
     }
 
-    /** Returns whether the entry records a failure that is older than {@link #FAILURE_KEPT}, as it can after a restart. Blocking. */
+    /** Returns whether the entry records a failure that is older than {@link #FAILURE_KEPT}, which can happen after a restart. Blocking. */
     static boolean hasExpiredFailure(ContentCache store, String key) {
         return hasFailed(store, key)
                 && System.currentTimeMillis() - store.path(key).toFile().lastModified() > FAILURE_KEPT.toMillis();
@@ -138,7 +138,7 @@ final class UnsizedDownload {
         return succeeded;
     }
 
-    /** Returns its entry in the list of transfers. Any thread. */
+    /** Returns this download's entry in the list of transfers. Any thread. */
     TransferStatus status(TransferId id) {
         long bytes = receivedBytes;
         return new TransferStatus(

@@ -19,6 +19,9 @@
  *   <dt>Blob<dd>Content that is named by its digest, such as a layer of an image.
  *   <dt>Bundle<dd>Several small blobs, its parts, that share one lease and one transfer.
  *   <dt>Hub<dd>A server with the API of the Hugging Face Hub.
+ *   <dt>Stored blob<dd>A blob that the node has outside the cache, such as a layer of a pushed image.
+ *   <dt>Preload<dd>A transfer of content to members' caches before their clients request it.
+ *   <dt>Output file<dd>The file to which a local client writes a download. The node serves past segments from it.
  * </dl>
  */
 @org.jspecify.annotations.NullMarked

@@ -28,7 +28,7 @@ public final class DeploymentPrograms {
         runBriefly(HookProcess.Role.HEALTH_CHECK, invocation, listener);
     }
 
-    /** Runs the program whose output accompanies a failure, with the time limit of a health check. The result is reported as for {@link #check}. */
+    /** Runs the program whose output is attached to the report of a failure, with the time limit of a health check. The result is reported as for {@link #check}. */
     public void explain(Invocation invocation, Consumer<HookRun> listener) {
         runBriefly(HookProcess.Role.FAILURE_OUTPUT, invocation, listener);
     }
@@ -39,7 +39,7 @@ public final class DeploymentPrograms {
                         runOnce(role, invocation, UUID.randomUUID().toString()).ifPresent(listener));
     }
 
-    /** Runs a lifecycle hook. If the node dies, its next start ends the hook. The result is reported as for {@link #check}. */
+    /** Runs a lifecycle hook. If the node dies, it terminates the hook at its next start. The result is reported as for {@link #check}. */
     public void runLifecycle(Invocation invocation, Consumer<HookRun> listener) {
         String run = UUID.randomUUID().toString();
         HookRecord record = new HookRecord(
@@ -52,7 +52,7 @@ public final class DeploymentPrograms {
                 false,
                 run,
                 Optional.empty());
-        // Through the scheduler, which ends the hooks of the previous start first.
+        // Go through the scheduler thread, so that hooks left over from the node's previous run are terminated first.
         threads.schedule(() -> threads.forDeployments().execute(() -> {
             records.writeIfPossible(record);
             runOnce(HookProcess.Role.HOOK, invocation, run).ifPresent(result -> {

@@ -135,14 +135,14 @@ final class HookProcess {
         }
     }
 
-    /** The JVM starts programs through a helper in its installation, which refuses to work for another version of Java. */
+    /** The JVM starts programs through jspawnhelper, which fails if Java has been updated on disk since the JVM started. */
     private static String advice(IOException failure) {
         return String.valueOf(failure.getMessage()).contains("spawn")
                 ? "; if Java was updated while the node was running, restart the node"
                 : "";
     }
 
-    /** Never waits: a program that the hook has left behind may hold the other end open. */
+    /** Never waits: a program that the hook has left behind may hold the pipe open. */
     private boolean read(InputStream stdout) throws IOException {
         int available = Math.min(PART_BYTES, stdout.available());
         if (available > 0) {

@@ -11,7 +11,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Terminates the processes of one run: the hook and all that it has started. They share an environment variable, by
+ * Terminates the processes of one run: the hook and all processes that it has started. They share an environment variable, by
  * which a later incarnation of the node finds them too. Without {@code /proc}, only the hook's process and its
  * descendants are found, and only while that process lives. Blocking.
  */
@@ -24,7 +24,7 @@ final class HookProcesses {
     /** The time between SIGTERM and SIGKILL. */
     private static final Duration GRACE = Duration.ofSeconds(5);
 
-    /** The shorter time for a hook that delays a rollback. */
+    /** Replaces {@link #GRACE} for a cancelled hook, because a rollback may be waiting for it. */
     private static final Duration CANCEL_GRACE = Duration.ofSeconds(1);
 
     private static final long POLL_MILLIS = 20;
@@ -53,17 +53,17 @@ final class HookProcesses {
     }
 
     private static void end(String run, Set<ProcessHandle> started, Duration grace) {
-        if (endsAfter(ProcessHandle::destroy, run, started, grace, false)) {
+        if (signalAndAwaitExit(ProcessHandle::destroy, run, started, grace, false)) {
             return;
         }
-        if (!endsAfter(ProcessHandle::destroyForcibly, run, started, KILL_TIME, true)) {
+        if (!signalAndAwaitExit(ProcessHandle::destroyForcibly, run, started, KILL_TIME, true)) {
             LOG.warn(
                     "cannot terminate processes started by a hook; they may belong to another user: {}",
                     living(run, started));
         }
     }
 
-    private static boolean endsAfter(
+    private static boolean signalAndAwaitExit(
             Consumer<ProcessHandle> signal,
             String run,
             Set<ProcessHandle> started,
@@ -91,8 +91,9 @@ final class HookProcesses {
     }
 
     private static Set<ProcessHandle> living(String run, Set<ProcessHandle> started) {
-        Stream<ProcessHandle> marked =
-                SHOWS_ENVIRONMENTS ? ProcessHandle.allProcesses().filter(process -> isOf(run, process)) : Stream.of();
+        Stream<ProcessHandle> marked = SHOWS_ENVIRONMENTS
+                ? ProcessHandle.allProcesses().filter(process -> belongsToRun(run, process))
+                : Stream.of();
         return Stream.concat(started.stream(), marked)
                 .filter(process -> process.isAlive() && !isZombie(process))
                 .collect(Collectors.toSet());
@@ -105,7 +106,7 @@ final class HookProcesses {
                 .isPresent();
     }
 
-    private static boolean isOf(String run, ProcessHandle process) {
+    private static boolean belongsToRun(String run, ProcessHandle process) {
         return ProcFiles.read(process.pid() + "/environ")
                 .filter(environment -> ("\0" + environment).contains("\0" + VARIABLE + "=" + run + "\0"))
                 .isPresent();

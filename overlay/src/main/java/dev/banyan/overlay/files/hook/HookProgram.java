@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 /** Checks that the hooks and the health check are executable, without starting them. */
 public final class HookProgram {
 
-    /** Linux reads no more of a script's first line. */
+    /** Linux reads at most this many bytes of a script's first line. */
     private static final int FIRST_LINE_MAX = 255;
 
     private HookProgram() {}

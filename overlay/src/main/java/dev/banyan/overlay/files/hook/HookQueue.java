@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
  */
 final class HookQueue {
     private static final Logger LOG = LoggerFactory.getLogger(HookQueue.class);
-    /** Names with a running or waiting job. */
+    /** The maximum number of names with a running or waiting job. */
     private static final int NAMES_MAX = 1000;
     /** The number of runs between sweeps of the records of deleted files. */
     static final int SWEEP_EVERY = 64;
@@ -80,7 +80,7 @@ final class HookQueue {
                 if (!Files.exists(record.path(), LinkOption.NOFOLLOW_LINKS)) {
                     records.remove(record);
                 }
-                // Older nodes recorded the success nowhere else.
+                // Earlier releases kept a success only in this record, so report it again.
                 recordSuccess(record, record.result().get());
                 continue;
             }
@@ -252,7 +252,7 @@ final class HookQueue {
         }
     }
 
-    /** Removes the finished records whose files were gone at the previous sweep too, when their results were long reported. */
+    /** Removes the finished records whose files were gone at the previous sweep too. The delay leaves time to report their results. */
     private void sweep() {
         Map<Boolean, Set<HookRecord>> byAge = records.all().stream()
                 .filter(record ->

@@ -9,15 +9,15 @@ import java.util.Optional;
 /**
  * The durable record of a hook run, written before the content is committed. The components are JSON fields on disk.
  *
- * @param format of this record
+ * @param format the version of this record's format
  * @param target path of the received file or directory
  * @param transfer ID of the transfer that delivered it
  * @param source name of the node that sent it
- * @param version of a directory; empty for a file
+ * @param version the ID of a directory's version; empty for a file
  * @param inode shows whether the target has since been replaced; 0 if the file system has no inodes
  * @param wasThere whether the target already had this content
  * @param run identifies the processes of the last run that started; empty before the first
- * @param result of the hook; empty while it is pending
+ * @param result the result of the hook; empty while it is pending
  */
 record HookRecord(
         int format,
@@ -62,7 +62,7 @@ record HookRecord(
         return Path.of(target);
     }
 
-    /** Whether this is a version of a directory that another one has replaced since. */
+    /** Whether this is a version of a directory that another version has replaced since. */
     boolean isReplacedVersion() {
         return !version.isEmpty() && !hasSameInode();
     }

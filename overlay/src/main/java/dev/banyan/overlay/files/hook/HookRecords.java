@@ -43,7 +43,7 @@ final class HookRecords {
         JsonFile.write(fileOf(record.target(), record.transfer()), record);
     }
 
-    /** Only logs a failure. A deployment repeats an unfinished run on its own, and its rollback must work on a full disk. */
+    /** Like {@link #write}, but only logs a failure. A deployment repeats an unfinished run on its own, and its rollback must work on a full disk. */
     void writeIfPossible(HookRecord record) {
         try {
             write(record);

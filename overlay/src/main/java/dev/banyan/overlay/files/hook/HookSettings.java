@@ -9,7 +9,7 @@ import java.util.List;
  * Settings of {@code banyan.receive}.
  *
  * @param command program and arguments; empty for none
- * @param from names of the nodes whose files start it
+ * @param from names of the nodes whose files start the hook
  * @param timeout the time limit of one run
  */
 public record HookSettings(List<String> command, List<String> from, Duration timeout) {
@@ -33,7 +33,7 @@ public record HookSettings(List<String> command, List<String> from, Duration tim
         return new HookSettings(command, from, receive.positiveDuration("hook-timeout"));
     }
 
-    /** Whether the transfers of this node start the hook. */
+    /** Whether transfers from the node {@code source} start the hook. */
     public boolean isStartedBy(String source) {
         return !command.isEmpty() && from.contains(source);
     }

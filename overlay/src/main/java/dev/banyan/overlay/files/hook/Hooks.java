@@ -26,13 +26,13 @@ public final class Hooks implements AutoCloseable {
     private final HookLauncher launcher;
     private final HookQueue queue;
     private final DeploymentPrograms programs;
-    /** The commits whose transfers have yet to report, oldest first; one per running transfer. Confined to the scheduler thread. */
+    /** Prepared runs that await {@link #run} or {@link #forget}, oldest first; one per running transfer. Confined to the scheduler thread. */
     private final List<PendingRun> unreported = new ArrayList<>();
 
     /** A pending run for content that is about to be committed; see {@link Hooks#prepare}. */
     public static final class PendingRun {
         private final HookRecord record;
-        /** Whether a later send of the name has reported first. Confined to the scheduler thread. */
+        /** Whether a later transfer of the same name was queued first. Confined to the scheduler thread. */
         private boolean overtaken;
 
         private PendingRun(HookRecord record) {
@@ -62,7 +62,8 @@ public final class Hooks implements AutoCloseable {
 
     /** Resumes the runs that were pending when the node last stopped. Blocking. Call once, before any content arrives. */
     public void resume() {
-        // A later listing could include the record of content that is being committed, and run or drop its hook.
+        // List now: a listing on the scheduler thread could include the record of content that is being committed, and
+        // run or drop its hook.
         List<HookRecord> stored = records.all();
         threads.schedule(() -> queue.resume(stored));
     }
@@ -158,7 +159,7 @@ public final class Hooks implements AutoCloseable {
         });
     }
 
-    /** The inode does not show every later send: one with the same content keeps it, and the file system reuses it. */
+    /** Queues a run, unless a later transfer has overtaken it. Inodes cannot show that: equal content keeps its inode, and inodes are reused. */
     private void committed(PendingRun pending, Consumer<HookRun> listener) {
         unreported.subList(0, Math.max(0, unreported.indexOf(pending))).stream()
                 .filter(earlier -> earlier.record.target().equals(pending.record.target()))

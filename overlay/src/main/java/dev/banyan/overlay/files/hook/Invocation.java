@@ -18,7 +18,7 @@ public final class Invocation {
     /** The name of the deployer. */
     final String source;
 
-    /** The deployed name. */
+    /** The path under which the file or directory is deployed. */
     final Path target;
 
     final String version;
@@ -51,7 +51,7 @@ public final class Invocation {
         this.variables = Map.copyOf(variables);
     }
 
-    /** A run of a program with these variables. Cancelling either invocation cancels both. */
+    /** Returns a copy that runs {@code program}. Cancelling either invocation cancels both. */
     public Invocation of(Program program) {
         return new Invocation(source, target, version, variables, program, cancelled);
     }

@@ -4,7 +4,7 @@ import dev.banyan.tree.protocol.TreeProtocol;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** The memory limit of a class of entries. Neighbours still have the entries that did not fit, so they are compared again when memory is free. */
+/** The memory limit of a class of entries. Neighbours still have the entries that did not fit, so digests are compared again when memory is free. */
 final class Budget {
     /** Limits the comparisons that a value of fluctuating size causes. */
     private static final long COMPARE_EVERY_NANOS = 10_000_000_000L;
@@ -16,14 +16,14 @@ final class Budget {
     /** The size of the smallest entry that was refused since the last comparison. */
     private int leastRefusedBytes = NONE;
 
-    private long nextNanos;
+    private long nextRetryNanos;
 
     Budget(long limitBytes, LongSupplier usedBytes) {
         this.limitBytes = limitBytes;
         this.usedBytes = usedBytes;
     }
 
-    /** @param before the entry that it would replace */
+    /** @param before the version that {@code entry} would replace, if any */
     boolean hasRoomFor(Entry entry, @Nullable Entry before) {
         long more = (long) entry.bytes() - (before == null ? 0 : before.bytes());
         return more <= 0 || more <= freeBytes();
@@ -43,11 +43,11 @@ final class Budget {
             return false;
         }
         leastRefusedBytes = NONE;
-        nextNanos = nowNanos + COMPARE_EVERY_NANOS;
+        nextRetryNanos = nowNanos + COMPARE_EVERY_NANOS;
         return true;
     }
 
     long nextWakeNanos() {
-        return leastRefusedBytes != NONE && leastRefusedBytes <= freeBytes() ? nextNanos : TreeProtocol.NEVER;
+        return leastRefusedBytes != NONE && leastRefusedBytes <= freeBytes() ? nextRetryNanos : TreeProtocol.NEVER;
     }
 }

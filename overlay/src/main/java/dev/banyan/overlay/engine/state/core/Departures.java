@@ -5,9 +5,9 @@ import dev.banyan.tree.protocol.TreeProtocol;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Announces the departures and returns of owners on the root, applies them on every member, and refutes this node's own. */
+/** Announces the departures and returns of owners on the root, applies them on every member, and refutes a false departure of this node. */
 final class Departures {
-    /** With less grace time left on the root, other members may have forgotten the entries already. */
+    /** If less than this remains of a grace period on the root, other members may have forgotten the entries already. */
     private static final long GRACE_MARGIN_MILLIS = 5_000;
 
     /** How long an owner waits for the root to retract a wrong announcement of its departure. */
@@ -102,11 +102,12 @@ final class Departures {
         if (presence.gone()) {
             retractDeparture(nowNanos, presence.owner());
         }
-        // The root of another partition may have announced that the owner is a member, although this root misses it.
+        // The root of another partition may have announced that the owner is a member, although the owner is not in
+        // this root's tree.
         remaining.forEach(entry -> expectOwner(nowNanos, entry));
     }
 
-    /** Presences are not signed, so the root itself may have forged this node's departure and never retract it. */
+    /** Presences are not signed, so the root itself may have forged this node's departure and may never retract it. */
     void refuteIfDue(long nowNanos) {
         if (nowNanos >= refuteNanos) {
             refuteNanos = TreeProtocol.NEVER;

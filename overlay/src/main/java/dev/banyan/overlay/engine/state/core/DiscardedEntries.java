@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Entries that this member has discarded, hidden from applications and neighbours. Grace periods end at different times on the sides of a partition,
- * so a neighbour can still offer an older version. The member then restores the discarded one, which keeps its reads monotonic.
+ * so a neighbour can still offer an older version. The member then restores the newer, discarded version, which keeps its reads monotonic.
  */
 final class DiscardedEntries {
     private static final long KEPT_NANOS = TimeUnit.HOURS.toNanos(1);

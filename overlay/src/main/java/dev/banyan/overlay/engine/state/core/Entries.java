@@ -17,7 +17,7 @@ final class Entries {
 
     private static final int BUCKET_SHIFT = Integer.SIZE - 8;
     private static final int WITHIN_BUCKET = (1 << BUCKET_SHIFT) - 1;
-    /** The lowest bits of a hash depend on the owner alone, so that a search for an owner's entries reads few others. */
+    /** The lowest bits of a hash depend on the owner alone, so that a search for an owner's entries dereferences few other entries. */
     private static final int OWNER_TAG = 0xff;
 
     private static final int INITIAL_CAPACITY = 16;
@@ -81,9 +81,9 @@ final class Entries {
 
     /** Returns the entry's slot, or the free slot at which probing has ended. */
     private int find(int hash, String owner, String table) {
-        int slot = home(hash);
+        int slot = homeSlot(hash);
         while (hashes[slot] != FREE && !(hashes[slot] == hash && isOf(slots[slot], owner, table))) {
-            slot = after(slot);
+            slot = nextSlot(slot);
         }
         return slot;
     }
@@ -92,11 +92,11 @@ final class Entries {
         return entry != null && entry.owner().equals(owner) && entry.table().equals(table);
     }
 
-    private int home(int hash) {
+    private int homeSlot(int hash) {
         return hash >>> (Integer.numberOfLeadingZeros(hashes.length) + 1);
     }
 
-    private int after(int slot) {
+    private int nextSlot(int slot) {
         return slot + 1 & hashes.length - 1;
     }
 
@@ -105,7 +105,7 @@ final class Entries {
         return to - from & hashes.length - 1;
     }
 
-    /** Replaces the entry of that owner in that table. */
+    /** Replaces the entry that has the same owner and table, or adds the entry. */
     void put(Entry entry) {
         int hash = hash(entry.owner(), entry.table());
         int slot = find(hash, entry.owner(), entry.table());
@@ -139,9 +139,9 @@ final class Entries {
         slots = new Entry[2 * former.length];
         for (int i = 0; i < former.length; i++) {
             if (formerHashes[i] != FREE) {
-                int slot = home(formerHashes[i]);
+                int slot = homeSlot(formerHashes[i]);
                 while (hashes[slot] != FREE) {
-                    slot = after(slot);
+                    slot = nextSlot(slot);
                 }
                 hashes[slot] = formerHashes[i];
                 slots[slot] = former[i];
@@ -158,8 +158,8 @@ final class Entries {
         account(held, -1);
         count--;
         // Backward-shift deletion: later entries of the run move into the gap, unless that precedes their home slot.
-        for (int next = after(free); hashes[next] != FREE; next = after(next)) {
-            if (distance(home(hashes[next]), next) >= distance(free, next)) {
+        for (int next = nextSlot(free); hashes[next] != FREE; next = nextSlot(next)) {
+            if (distance(homeSlot(hashes[next]), next) >= distance(free, next)) {
                 hashes[free] = hashes[next];
                 slots[free] = slots[next];
                 free = next;
@@ -200,10 +200,10 @@ final class Entries {
         forEach(bucket, 0, 0, visitor);
     }
 
-    /** Visits the entries of a bucket whose hashes have {@code bits} under {@code mask}. */
+    /** Visits the entries of a bucket for which {@code (hash & mask) == bits}. */
     private void forEach(int bucket, int mask, int bits, Consumer<Entry> visitor) {
-        int first = home(bucket << BUCKET_SHIFT);
-        int last = home(bucket << BUCKET_SHIFT | WITHIN_BUCKET);
+        int first = homeSlot(bucket << BUCKET_SHIFT);
+        int last = homeSlot(bucket << BUCKET_SHIFT | WITHIN_BUCKET);
         int slot = first;
         for (int seen = 0; seen < hashes.length; seen++) {
             int hash = hashes[slot];
@@ -214,7 +214,7 @@ final class Entries {
             } else if (hash >>> BUCKET_SHIFT == bucket && (hash & mask) == bits) {
                 visitor.accept(Objects.requireNonNull(slots[slot]));
             }
-            slot = after(slot);
+            slot = nextSlot(slot);
         }
     }
 }

@@ -10,13 +10,13 @@ import org.jspecify.annotations.Nullable;
 
 /** On a node with certificates: holds back the entries of neighbours until the host has verified their seals. */
 final class EntryVerifier {
-    /** Entries that are verified together. Neighbours take turns, so that none can delay the others for long. */
+    /** The most entries that are verified together. Neighbours take turns, so that none can delay the others for long. */
     private static final int BATCH_MAX = 32;
 
     /** With more neighbours waiting than this, the entries of a closed link are dropped. */
     private static final int WAITING_MAX = 16;
 
-    /** Certificate chains per owner. The memory budgets do not include them. */
+    /** The most certificate chains per owner. They need this limit because the memory budgets do not count them. */
     private static final int CHAINS_MAX = 4;
 
     private final String self;

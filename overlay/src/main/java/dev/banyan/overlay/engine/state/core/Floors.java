@@ -9,7 +9,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The floors of this member. An older version of an entry stays validly signed, so a relay could otherwise replay it once a
+ * This member's floors: the last signed versions of entries that it no longer holds. An older version of an entry stays validly signed, so a relay could otherwise replay it once a
  * tombstone has expired, or after announcing the owner's departure.
  */
 final class Floors {
@@ -19,7 +19,7 @@ final class Floors {
     private static final int TOTAL_MAX = 50_000;
     private static final Optional<Value> DROPPED = Optional.of(new Value(new byte[0]));
 
-    /** By owner, oldest first. One certificate covers all spellings of a name, so they share its limit. */
+    /** By owner, oldest first. One certificate covers all spellings of a name, so all spellings share one limit. */
     private final LinkedHashMap<String, LinkedHashMap<Key, Entry>> owners = new LinkedHashMap<>();
 
     private int count;

@@ -10,7 +10,7 @@ final class Horizon {
     /** About 139 years. Lives start as times in milliseconds. */
     private static final long AHEAD_MILLIS = 1L << 42;
 
-    /** Clocks differ, but an owner must accept every presence that others accept, and they must accept its refutation. */
+    /** Clocks differ, but an owner must accept every presence that others accept, and the others must accept the owner's refutation. */
     private static final long SKEW_MILLIS = TimeUnit.HOURS.toMillis(1);
 
     private Horizon() {}

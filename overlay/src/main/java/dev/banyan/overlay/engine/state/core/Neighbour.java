@@ -21,7 +21,7 @@ final class Neighbour {
     final SealTable sentSeals = new SealTable();
     final SealTable receivedSeals = new SealTable();
     final Unverified unverified = new Unverified();
-    /** Received batches that are acknowledged once {@link #unverified} is empty. */
+    /** The number of received batches to acknowledge once {@link #unverified} is empty. */
     int acknowledgementsOwed;
     /** Whether the link has closed while its entries may still be waiting for verification. */
     boolean closed;

@@ -96,7 +96,7 @@ final class OwnEntries {
         unsignedTables.remove(own.table());
     }
 
-    /** Returns an entry in the form to send. Signing waits until now, so that a value replaced before then costs nothing. */
+    /** Returns an entry in the form to send. Signing is deferred to this call, so a value that is replaced unsent is never signed. */
     Entry sealed(long nowNanos, Entry entry) {
         if (signatures == null || entry.seal().isPresent() || !entry.owner().equals(self)) {
             return entry;

@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Retries this node's queries, because a member that changes its parent may miss a query or lose its response. The next
- * wave starts soon after the previous one has ended, and otherwise after half of the remaining time. A wave costs every
+ * wave starts soon after the previous one has ended or, if that wave does not end, after half of the remaining time. A wave costs every
  * member two messages, so none starts while responses keep arriving, and the pause after a wave is at least as long as the
  * wave took.
  */
@@ -22,7 +22,7 @@ final class PendingQueries {
     private static final long PROGRESS_NANOS = 200_000_000L;
     /** No wave starts with less time left than this. */
     private static final long RETRY_MARGIN_NANOS = 100_000_000L;
-    /** If the missing members' names are longer in total, a wave addresses all original recipients again. */
+    /** If the total length of the missing members' names exceeds this, a wave addresses all original recipients again. */
     private static final int NAMES_CHARS_MAX = 10_000;
 
     private static final class Pending {
@@ -68,7 +68,7 @@ final class PendingQueries {
         open.put(question.id(), new Pending(question, members, nowNanos));
     }
 
-    /** Counts responses, or has them verified first, so that a forged one leaves its member missing. */
+    /** Counts responses. Signed responses are verified first, so that a member whose response was forged is asked again. */
     void arrived(long nowNanos, long id, List<StateMessage.Answer> answers, boolean waveOver) {
         Pending query = open.get(id);
         if (query != null && query.question.wantsSignatures()) {

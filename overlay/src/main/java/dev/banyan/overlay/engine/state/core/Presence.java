@@ -1,10 +1,10 @@
 package dev.banyan.overlay.engine.state.core;
 
 /**
- * The root's latest announcement about an owner. An owner that has never been missed has none.
+ * The root's latest announcement about an owner. An owner that has never been announced as departed has no presence.
  *
  * @param stamp the version; the highest wins
- * @param root breaks a tie between stamps: the digest of the announcing root, or see {@link #canonical}
+ * @param root breaks a tie between stamps: the digest of the announcing root or, with certificates, a value set by {@link #canonical}
  * @param gone whether the owner has departed
  * @param graceMillis how much longer its entries are retained
  * @param life the owner's highest life to which this applies
@@ -29,7 +29,7 @@ public record Presence(String owner, long stamp, long root, boolean gone, long g
         return replaced.isVoid && !(isVoid && life >= replaced.life);
     }
 
-    /** Returns this with a {@code root} that encodes the content, so that two presences of one version cannot contradict each other. */
+    /** Returns a copy with a {@code root} that encodes the content, so that two presences of one version cannot contradict each other. */
     Presence canonical(long newStamp) {
         long content = life << 2 | (gone ? 2 : isVoid ? 1 : 0);
         return new Presence(owner, newStamp, content, gone, graceMillis, life, isVoid);

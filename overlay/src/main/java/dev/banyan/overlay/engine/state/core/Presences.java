@@ -21,9 +21,9 @@ final class Presences {
     private static final int FORGOTTEN_MAX = 10_000;
 
     private static final long FORGOTTEN_NANOS = TimeUnit.HOURS.toNanos(1);
-    /** Owners that are forgotten within this time share a period. */
+    /** Owners that are forgotten within this time of each other share one {@link Period}. */
     private static final long FORGOTTEN_TOGETHER_NANOS = TimeUnit.SECONDS.toNanos(1);
-    /** A presence that is passed on within this time is passed on unchanged. */
+    /** A presence is forwarded unchanged if no more than this much of its grace time has elapsed here. */
     private static final long GRACE_TOLERANCE_MILLIS = 250;
 
     /** A grace period, or the time for which forgotten owners are remembered. It may still list presences that have been replaced. */
@@ -129,8 +129,8 @@ final class Presences {
     }
 
     /** Visits the presences of one bucket that neighbours compare: all but the forgotten ones. */
-    void forEachCompared(int number, Consumer<Presence> visitor) {
-        Bucket bucket = buckets[number];
+    void forEachCompared(int bucketIndex, Consumer<Presence> visitor) {
+        Bucket bucket = buckets[bucketIndex];
         for (int i = 0; bucket != null && i < bucket.size; i++) {
             if (!bucket.isForgotten(i)) {
                 visitor.accept(bucket.presences[i]);
@@ -140,11 +140,11 @@ final class Presences {
 
     void put(Presence presence, long nowNanos) {
         highestStamp = Math.max(highestStamp, presence.stamp());
-        int number = Entries.bucketOf(presence.owner());
-        Bucket bucket = buckets[number];
+        int bucketIndex = Entries.bucketOf(presence.owner());
+        Bucket bucket = buckets[bucketIndex];
         if (bucket == null) {
             bucket = new Bucket();
-            buckets[number] = bucket;
+            buckets[bucketIndex] = bucket;
         }
         int index = bucket.indexOf(presence.owner());
         if (index < 0) {

@@ -15,9 +15,9 @@ import org.jspecify.annotations.Nullable;
  * query, however many waves arrive.
  */
 public final class QueryRouter {
-    /** Further waves get an empty response from this member. */
+    /** The maximum number of open waves. Further waves get an empty response from this member. */
     private static final int OPEN_MAX = 1000;
-    /** The number of recent queries whose responses by this member are kept. */
+    /** The number of recent queries for which this member keeps its response. */
     private static final int SEEN_MAX = 1000;
     /** The number of ended queries that are remembered, to recognise a copy that a lossy link has delayed. */
     private static final int ENDED_MAX = 4096;
@@ -73,7 +73,7 @@ public final class QueryRouter {
     private final StateActions actions;
     private final PendingQueries ownQueries;
     private final LinkedHashMap<Wave, OpenWave> open = new LinkedHashMap<>();
-    /** Also detects a wave that arrives twice, because a tree can have a transient cycle. */
+    /** By query ID. Also detects a wave that arrives twice, because a tree can have a transient cycle. */
     private final LinkedHashMap<Long, SeenQuery> seen = new LinkedHashMap<>();
 
     private final LinkedHashSet<Long> ended = new LinkedHashSet<>();
@@ -185,7 +185,8 @@ public final class QueryRouter {
     void responsesReceived(long nowNanos, int link, StateMessage.Answers message) {
         OpenWave state = open.get(new Wave(message.id(), message.wave()));
         if (state != null && state.waiting.contains(link)) {
-            // This node's own response never arrives over a link, so it needs no signature.
+            // This node's own response never arrives over a link, and is accepted unsigned, so drop forgeries of it
+            // here.
             message.answers().stream()
                     .filter(answer -> state.upstream != null || !answer.member().equals(self))
                     .forEach(state.gathered::add);

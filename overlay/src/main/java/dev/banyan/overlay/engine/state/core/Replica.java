@@ -71,7 +71,7 @@ final class Replica {
         }
     }
 
-    /** Stores an entry if its budget has room. Otherwise forgets {@code known}, because no value is better than a stale one. */
+    /** Stores an entry if its budget has room. Otherwise forgets {@code known}, because a missing value is better than a stale one. */
     void storeIfRoom(long nowNanos, Entry entry, @Nullable Entry known, @Nullable Neighbour from) {
         Budget budget = entry.isOfMemberTable() ? memberBudget : valueBudget;
         if (budget.hasRoomFor(entry, known)) {
@@ -181,7 +181,7 @@ final class Replica {
         return authors;
     }
 
-    /** Drops everything that these authors have signed. Returns whether that included an entry, visible or discarded. */
+    /** Drops everything that these authors have signed. Returns whether a visible or discarded entry was dropped. */
     boolean distrust(long nowNanos, Set<Author> authors) {
         List<Entry> invalid = new ArrayList<>();
         Consumer<Entry> collect =

@@ -14,17 +14,17 @@ import java.util.concurrent.TimeUnit;
  * because a member that changes its parent is briefly in no roster.
  *
  * <p>Every wrong verdict costs two updates on every member, usually when the group is already overloaded. The root therefore waits longer while
- * missing members are still returning, and while it misses half of a large group, since it is then probably the one that was cut off.
+ * missing members are still returning, and while half of a large group is missing, since the root itself has then probably been cut off.
  */
 final class RootWatch {
     private static final long MISSED_NANOS = TimeUnit.SECONDS.toNanos(3);
     private static final long LONG_MISSED_NANOS = TimeUnit.SECONDS.toNanos(15);
-    /** Applies from 2,000 members: reports take longer to climb a larger tree, and a wrong verdict costs more. */
+    /** Exceeds {@link #MISSED_NANOS} from 2,000 members on: reports take longer to climb a larger tree, and a wrong verdict costs more. */
     private static final long MISSED_NANOS_PER_MEMBER = TimeUnit.MICROSECONDS.toNanos(1_500);
     /** The longest that a verdict is postponed, and the time for which a root counts as new. */
     private static final long MISSED_MAX_NANOS = TimeUnit.SECONDS.toNanos(60);
     /** With fewer members, wrong verdicts are cheap. */
-    private static final int MANY = 32;
+    private static final int LARGE_GROUP_MEMBERS = 32;
 
     /** The incarnations by name: a new one may arrive before the previous one is evicted. */
     private final TreeMap<String, TreeSet<Long>> members = new TreeMap<>();
@@ -45,7 +45,7 @@ final class RootWatch {
         present.forEach(member -> attached(member, nowNanos));
     }
 
-    /** Members of a starved group take longer to find a new parent. */
+    /** When nodes are short of CPU time, members take longer to find a new parent. */
     void starved(boolean nowStarved) {
         starved = nowStarved;
     }
@@ -71,7 +71,7 @@ final class RootWatch {
         }
         members.computeIfAbsent(member.name(), name -> new TreeSet<>()).add(member.incarnation());
         boolean returned = missed.remove(member.name()) != null;
-        if (returned && (nowNanos < newUntilNanos || missed.size() >= MANY)) {
+        if (returned && (nowNanos < newUntilNanos || missed.size() >= LARGE_GROUP_MEMBERS)) {
             growingUntilNanos = nowNanos + missedNanos();
         }
     }
@@ -110,7 +110,7 @@ final class RootWatch {
         }
         long sinceNanos = missed.values().iterator().next();
         long latestNanos = sinceNanos + MISSED_MAX_NANOS;
-        boolean missesHalf = missed.size() >= members.size() && missed.size() + members.size() >= MANY;
+        boolean missesHalf = missed.size() >= members.size() && missed.size() + members.size() >= LARGE_GROUP_MEMBERS;
         return missesHalf
                 ? latestNanos
                 : Math.min(latestNanos, Math.max(sinceNanos + missedNanos(), growingUntilNanos));

@@ -1,7 +1,7 @@
 package dev.banyan.overlay.engine.state.core;
 
 /**
- * An owner's signature of up to {@value #ENTRIES_MAX} entries, each of which carries it. Opaque to the core.
+ * An owner's signature of up to {@value #ENTRIES_MAX} entries, each of which carries the seal. Opaque to the core.
  *
  * @param digests the SHA-256 of each entry
  */

@@ -3,7 +3,7 @@ package dev.banyan.overlay.engine.state.core;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The seals that one direction of a link has carried last, by a hash of their owners. Both ends keep the same table, so the sender omits a
+ * The seals that one direction of a link has carried most recently, indexed by a hash of their owners. Both ends keep the same table, so the sender omits a
  * certificate chain or a whole seal that the receiver has already.
  */
 final class SealTable {

@@ -10,7 +10,7 @@ public interface StateActions {
         return Optional.empty();
     }
 
-    /** Sends over a tree link: reliable and in order while it lives. */
+    /** Sends over a tree link: reliable and in order while the link is open. */
     void send(int link, StateMessage message);
 
     /** An entry has changed, or its owner has departed or returned. */

@@ -51,7 +51,7 @@ public final class StateCore {
         watch.starved(starved);
     }
 
-    /** Takes this node's queries and responses. */
+    /** Returns the router, through which the host sends this node's queries and responses. */
     public QueryRouter queries() {
         return queries;
     }

@@ -66,7 +66,7 @@ public sealed interface StateMessage {
         }
     }
 
-    /** A batch of updates. If {@code more} follow, the receiver acknowledges it with {@link Taken}. */
+    /** A batch of updates. If {@code more} follow, the receiver acknowledges the batch with {@link Taken}. */
     record Changes(List<Presence> presences, List<Entry> entries, boolean more) implements StateMessage {
         public Changes {
             presences = List.copyOf(presences);
@@ -156,7 +156,7 @@ public sealed interface StateMessage {
      * @param failure why its responder failed
      */
     record Answer(String member, Optional<Value> value, Optional<String> failure) {
-        /** A successful response. */
+        /** A response without a failure. */
         public Answer(String member, Optional<Value> value) {
             this(member, value, Optional.empty());
         }

@@ -6,7 +6,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Expires tombstones, so that unused tables do not occupy memory forever. A member that was partitioned for longer restores
+ * Expires tombstones after 10 minutes, so that unused tables free their memory. A member that was partitioned for longer than that restores
  * the removed value briefly, until its owner removes it again.
  */
 final class Tombstones {

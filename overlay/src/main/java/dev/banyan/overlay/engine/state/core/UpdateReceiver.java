@@ -64,7 +64,7 @@ final class UpdateReceiver {
         if (known == null || presence.isNewerThan(known)) {
             departures.apply(nowNanos, presence, presence.equals(sent) ? from : null);
         } else if (known.isForgotten() && known.isNewerThan(sent)) {
-            // Comparisons omit forgotten owners, so the sender would never learn of it.
+            // Comparisons omit forgotten owners, so the sender would otherwise never get the newer presence.
             from.pending.add(Key.presence(presence.owner()));
         }
     }
@@ -102,7 +102,7 @@ final class UpdateReceiver {
         } else if (floor.value().isEmpty()) {
             replica.storeIfRoom(nowNanos, floor, null, null);
         } else if (replica.entries.of(entry.owner()).stream().noneMatch(held -> held.life() == floor.life())) {
-            // The sender then drops its copy, and an owner whose clock was set back continues above the floor.
+            // Voiding makes the sender drop its copy, and an owner whose clock was set back rewrite it above the floor.
             departures.announceVoid(nowNanos, floor);
         }
     }

@@ -12,7 +12,7 @@ final class UpdateSender {
     /** The pause after a neighbour's queue has been emptied, during which changes of one value coalesce. */
     static final long INTERVAL_NANOS = 50_000_000L;
 
-    /** The pause on a starved node. When members join by the hundred, each join would otherwise cost every member a message. */
+    /** The pause while this node is short of CPU time. In a mass join, each join would otherwise cost every member a message. */
     private static final long STARVED_INTERVAL_NANOS = 1_000_000_000L;
     /** The flow-control window of a link, in messages. It leaves room for the link's other traffic. */
     private static final int UNACKNOWLEDGED_MAX = 4;

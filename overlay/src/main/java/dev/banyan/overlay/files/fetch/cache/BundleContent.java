@@ -35,7 +35,7 @@ public final class BundleContent implements SourceContent {
         this.lost = lost;
     }
 
-    /** Returns whether the cache has every part, with the stated length. They count as used now. */
+    /** Returns whether the cache has every part, with the stated length. Updates the parts' times of last use. */
     public static boolean isCached(ContentCache store, Bundle bundle) {
         return bundle.parts().stream()
                 .allMatch(part -> store.find(part.key())

@@ -34,7 +34,7 @@ final class CacheLabels {
     }
 
     static void write(Path content, Label label) throws IOException {
-        // The existing file may be on disk already, and its replacement would not be.
+        // Keep an identical label: it may already be durable, and its unsynced replacement would not be.
         if (Files.isRegularFile(of(content)) && read(content).equals(Optional.of(label))) {
             return;
         }

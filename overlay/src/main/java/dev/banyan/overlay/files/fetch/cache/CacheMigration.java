@@ -23,7 +23,7 @@ import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Upgrades cache entries of format 1, which have no chunk digests and hold queries in clear text. Blocking. */
+/** Upgrades cache entries of format 1, which have no chunk digests and whose keys contain URL query strings in clear text. Blocking. */
 public final class CacheMigration {
     private static final Logger LOG = LoggerFactory.getLogger(CacheMigration.class);
 
@@ -72,7 +72,7 @@ public final class CacheMigration {
     /**
      * Computes the chunk digests of an entry that has none. Content whose key is a digest is verified; other content is taken as it is.
      *
-     * @throws IOException if the content has another digest than its key
+     * @throws IOException if the content does not match the digest in its key
      */
     static void addDigests(Path content, String key) throws IOException {
         List<byte[]> chunks = new ArrayList<>();
@@ -98,7 +98,7 @@ public final class CacheMigration {
     /**
      * Verifies an entry without chunk digests whose key is a digest.
      *
-     * @throws StoreException if it has another one
+     * @throws StoreException if the content does not match that digest
      */
     static void requireDigest(Path content, String key) throws IOException {
         Digests.requireKey(key, hash(content, Sha256.create()));

@@ -37,7 +37,7 @@ public final class CacheSpace implements StorageArea {
     /** Metadata is written before its content, so only old metadata without content is left over from a failed download. */
     private static final Duration ORPHAN_AGE = Duration.ofHours(1);
 
-    /** Room for this many segments stays free, because their client may be writing its output file to it. */
+    /** Disk space for this many segments stays free, because the client may be writing its output file to the same disk. */
     private static final int SPARE_SEGMENTS = 8;
 
     /** Small content is admitted without listing the directory, whose cost grows with the number of entries. */
@@ -76,7 +76,7 @@ public final class CacheSpace implements StorageArea {
         this.bytesMax = bytesMax;
     }
 
-    /** Consults a group about evictions, until it is removed. */
+    /** Registers a user, which is asked before each eviction and notified afterwards. */
     public void add(User user) {
         users.add(user);
     }
@@ -131,7 +131,7 @@ public final class CacheSpace implements StorageArea {
         return refusal;
     }
 
-    /** Evicts until content that needs no disk space is within the size limit, and returns whether it is. Reserves nothing. */
+    /** Makes room within the size limit for content that will be hard-linked, and returns whether it fits. Reserves nothing. */
     synchronized boolean makeRoom(String key, long bytes) {
         String name = ContentCache.nameOf(store.path(key));
         return accepts(bytes)
@@ -148,7 +148,7 @@ public final class CacheSpace implements StorageArea {
             reservations.put(name, bytes);
             return Optional.empty();
         }
-        // Content that is released while the directory is read counts with its whole length.
+        // Take a snapshot, so that a reservation that ends during the listing still counts in full.
         Map<String, Long> reserved = new HashMap<>(reservations);
         reserved.put(name, bytes);
         List<StoredFile> others = contentFiles(reserved).stream()

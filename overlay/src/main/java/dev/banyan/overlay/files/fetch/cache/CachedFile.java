@@ -12,7 +12,7 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** An open cache entry. Every read is verified, and the entry is evicted when one fails. Blocking; several threads. */
+/** An open cache entry. Every read is verified, and the entry is evicted when a read fails. Blocking; several threads. */
 public final class CachedFile implements SourceContent, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(CachedFile.class);
 
@@ -31,7 +31,7 @@ public final class CachedFile implements SourceContent, AutoCloseable {
         return verified;
     }
 
-    /** Evicts the entry after a failed read, unless the read failed only because the file was closed. Returns whether it did. */
+    /** Evicts the entry after a failed read, unless the read failed only because the file was closed. Returns false in that case. */
     public boolean evictAfter(StoreException failure) {
         if (failure.getCause() instanceof ClosedChannelException) {
             return false;

@@ -81,7 +81,7 @@ public final class ContentCache {
 
     private record KeyPath(String key, Path path) {}
 
-    /** A request needs the path of its key some twenty times, and each computation is a SHA-256. */
+    /** Caches {@link #path}: a request needs the path of its key about twenty times, and computing it takes a SHA-256. */
     private final AtomicReferenceArray<@Nullable KeyPath> paths = new AtomicReferenceArray<>(PATHS_REMEMBERED);
 
     private final Path directory;
@@ -168,11 +168,11 @@ public final class ContentCache {
 
     public boolean has(String key) {
         Path path = path(key);
-        // A miss is common, and costs an exception in stat.
+        // Test isRegularFile first: a miss is common, and would cost an exception in stat().
         return Files.isRegularFile(path) && stat(path).isPresent();
     }
 
-    /** The entry, if it is complete; it counts as used now. */
+    /** The entry, if it is complete; updates its time of last use. */
     public Optional<Kept> find(String key) {
         Optional<StoredFile> file = stat(path(key));
         if (file.isPresent()) {
@@ -187,7 +187,7 @@ public final class ContentCache {
     }
 
     /**
-     * Opens a complete entry. One of an earlier release is read once, for its digests.
+     * Opens a complete entry. An entry that an earlier release stored without digests is first read whole, to compute them.
      *
      * @param evicted runs after the entry was evicted as damaged, now or during a later read
      * @throws StoreException if it is missing or damaged
@@ -306,7 +306,7 @@ public final class ContentCache {
         }
     }
 
-    /** Moves a complete entry to an unused key, and returns whether it has. After a crash, the entry may be evicted as damaged. */
+    /** Moves a complete entry to an unused key, and returns whether that succeeded. After a crash, the entry may be evicted as damaged. */
     public boolean rename(String key, String newKey, String name) {
         synchronized (replacing) {
             if (!has(key) || has(newKey)) {
@@ -344,7 +344,7 @@ public final class ContentCache {
     }
 
     /**
-     * Stores a blob of at most one maximal chunk. Its digest is also that of its only chunk, so it is hashed once.
+     * Stores a blob that fits into one chunk. Its digest is also that of its only chunk, so it is hashed once.
      *
      * @throws StoreException if the key is not its digest
      */
@@ -366,7 +366,7 @@ public final class ContentCache {
                 : List.of();
     }
 
-    /** Verifies such a file, and stores it as a hard link or, on another file system, as a copy. Returns whether it has. */
+    /** Verifies a file from {@link #storedElsewhere}, and stores it as a hard link or, on another file system, as a copy. Returns true on success. */
     public boolean adopt(String key, String name, Path file) {
         try {
             prepare();
@@ -428,7 +428,7 @@ public final class ContentCache {
         }
         try {
             if (item.key().startsWith(Digests.KEY) && !Files.exists(DigestFile.of(item.path()))) {
-                // Digests that another user writes here might be unreadable for the node.
+                // Write no digest file: this may run as another user, whose file the node could not read.
                 CacheMigration.requireDigest(item.path(), item.key());
                 return Check.RIGHT;
             }

@@ -21,9 +21,9 @@ import java.util.OptionalInt;
  * The chunk digests of a cache entry, in {@code .NAME.digests} beside it. Blocking; several threads.
  *
  * <p>Format 1, big-endian: the bytes {@code BNYD}, the format (4 bytes), the chunk size (4), the length of the content (8), then the SHA-256
- * of each chunk. Format 2 appends its number (4) and the CRC-32 of each chunk (4), which spares readers the SHA-256. Its header still says 1, so
- * that a release that knows only format 1 keeps the entry. The file of a new entry is not synced: at worst, damage to it has the effect of damage
- * to the content.
+ * of each chunk. Format 2 appends the number 2 (4) and the CRC-32 of each chunk (4), which spares readers the SHA-256. Its header still says 1, so
+ * that a release that knows only format 1 keeps the entry. The file of a new entry is not synced: at worst, a damaged digest file gets the entry
+ * evicted, as damaged content does.
  */
 final class DigestFile implements Closeable, VerifiedFile.ChunkDigests {
     static final String SUFFIX = ".digests";

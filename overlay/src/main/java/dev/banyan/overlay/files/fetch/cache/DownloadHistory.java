@@ -29,7 +29,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The image manifests and large files that this node's clients have requested, from which it infers the earlier versions of a layer or a file. It is a hint, and
+ * The image manifests and large files that this node's clients have requested, used to infer the earlier versions of a layer or a file. The history is a hint, and
  * is stored without a sync in {@code .history}: the line {@code format 1}, then one line for each request, newest first. Blocking; any thread.
  */
 public final class DownloadHistory {
@@ -42,7 +42,7 @@ public final class DownloadHistory {
     private static final int LAYERS_MAX = 128;
     private static final int MANIFEST_BYTES_MAX = 256 * 1024;
 
-    /** @param family a digest of the repository, or of the URL without versions; the URL itself may contain secrets */
+    /** @param family a digest of the repository, or of the URL without its version numbers; the URL itself may contain secrets */
     private record Request(String family, String key) {}
 
     /** A layer of an image, or a file. */
@@ -157,7 +157,7 @@ public final class DownloadHistory {
         return List.of();
     }
 
-    /** Chooses among the parts that the new version has dropped: in order if it has added as many, or else by size. */
+    /** Finds the predecessor of {@code wanted} among the parts that only {@code other} has: by position if their number is unchanged, else by size. */
     private Optional<Part> counterpart(Part wanted, List<Part> parts, Request other) {
         List<Part> candidates = other.family().startsWith(IMAGE)
                 ? layersOf(other)

@@ -33,7 +33,7 @@ public final class OutputFiles implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(OutputFiles.class);
     private static final int FILES_MAX = 64;
 
-    /** With the default size, 64 GiB of content and 8 MiB of digests. The oldest segment is dropped first. */
+    /** With the default segment size, 64 GiB of content and 8 MiB of digests. The oldest segment is dropped first. */
     private static final int SEGMENTS_MAX = 1024;
 
     /** An open file keeps its disk space after it is deleted, so it is closed when no member has requested a segment for this time. */
@@ -131,7 +131,7 @@ public final class OutputFiles implements AutoCloseable {
             this.channel = channel;
         }
 
-        /** Records that the client has received this cached segment, and writes it at the offset. */
+        /** Records that the client has received this cached segment, and will write it at {@code offset} of this file. */
         public void add(String key, long offset, VerifiedFile cached) throws StoreException {
             int width = Digests.DIGEST_BYTES;
             byte[] digests = new byte[cached.chunkCount() * width];

@@ -23,15 +23,15 @@ import org.slf4j.LoggerFactory;
  * Blocking; any thread.
  */
 public final class Pins {
-    /** The limit for all pins of a node together. */
+    /** The most distinct entries in all pins of a node together. */
     public static final int ENTRIES_MAX = 100_000;
 
-    /** These bound the memory that other members can occupy with pins, whose entries may all be the same. */
+    /** This and the next limit bound the memory of pins that list the same entries, which {@link #ENTRIES_MAX} counts only once. */
     private static final int PINS_MAX = 10_000;
 
     private static final int REFERENCES_MAX = 2 * ENTRIES_MAX;
 
-    /** The rest of the cache remains for other downloads. */
+    /** The share of the cache that pins may use. The rest remains for other downloads. */
     private static final int PERCENT_MAX = 90;
 
     private static final Logger LOG = LoggerFactory.getLogger(Pins.class);
@@ -67,7 +67,7 @@ public final class Pins {
     /**
      * The state of a pin. The components are fields of the admin API.
      *
-     * @param missingBytes of the entries that have not arrived, or were damaged
+     * @param missingBytes the total length of the entries that have not arrived, or were damaged
      */
     public record Summary(String name, String version, int files, long bytes, long missingBytes) {}
 
@@ -188,7 +188,7 @@ public final class Pins {
         return (int) (100.0 * next.bytes() / Math.max(1, cacheBytesMax));
     }
 
-    /** Makes the entries of a set evictable, except those of other sets. Returns whether it was pinned. */
+    /** Makes the entries of a set evictable, unless another set pins them too. Returns whether the set existed. */
     public synchronized boolean unpin(String name) throws IOException {
         boolean wasPinned = state.byName().containsKey(name);
         Files.deleteIfExists(fileOf(name));
@@ -196,7 +196,7 @@ public final class Pins {
         return wasPinned;
     }
 
-    /** Returns the pins whose names have a prefix, sorted by name. */
+    /** Returns the pins whose names start with {@code prefix}, sorted by name. */
     public List<Summary> list(String prefix) {
         return state.byName().values().stream()
                 .filter(pin -> pin.name().startsWith(prefix))
@@ -228,7 +228,7 @@ public final class Pins {
                 .anyMatch(pin -> pin.version().equals(version) && pin.entries().containsKey(entry));
     }
 
-    /** Does not block. */
+    /** Returns whether any set pins a file of the cache. Does not block. */
     boolean holds(Path file) {
         return state.entries().containsKey(ContentCache.nameOf(file));
     }

@@ -18,14 +18,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A file outside the cache that should have a certain digest. It is only read. It is hashed once, just ahead of its first reader, and its last
+ * A file outside the cache that should have a certain digest. The node never writes it. It is hashed once, just ahead of its first reader, and its last
  * chunk is withheld unless the digest matches. Later reads are compared with the checksums of that pass. Blocking; thread-safe.
  */
 public final class StoredBlob {
     private static final Logger LOG = LoggerFactory.getLogger(StoredBlob.class);
     private static final int CHUNK_BYTES = 256 * 1024;
 
-    /** Hashed before the first byte is returned, so that damage to all but large files is found while another source can still replace them. */
+    /** The chunks to hash before any byte is returned. Damage to a file of up to 32 MiB is thus found in time to use another source. */
     private static final int AHEAD_CHUNKS = 128;
 
     private final String key;
@@ -56,7 +56,7 @@ public final class StoredBlob {
     /**
      * Opens the file, which stays readable if its owner deletes it.
      *
-     * @param lost runs when it turns out to be damaged or unreadable, now or during a read
+     * @param lost runs when the file turns out to be damaged or unreadable, now or during a read
      */
     public CachedFile open(Runnable lost) throws StoreException {
         FileRegion file;

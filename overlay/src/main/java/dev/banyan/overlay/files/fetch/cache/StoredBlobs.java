@@ -15,7 +15,8 @@ import java.util.regex.Pattern;
 
 /**
  * Finds blobs outside the cache, such as the layers of pushed images and of containerd. Anyone who knows a digest can get cached content, so a
- * blob is hidden until an authorized client has requested it; a download would have put it into the cache at that point. Blocking; thread-safe.
+ * blob is hidden until an authorized client has requested it. This exposes no more than caching that client's download would.
+ * Blocking; thread-safe.
  */
 public final class StoredBlobs {
     /** The least recently used blob is forgotten first, and is hashed again at its next use. */
@@ -33,8 +34,10 @@ public final class StoredBlobs {
         this.index = index;
     }
 
-    /** Returns a blob that is not known to be damaged. Without authorization, it finds only what an authorized call has found, and the
-     * pushed blob of a {@link CacheKeys#PUSHED} key. */
+    /**
+     * Returns a blob that is not known to be damaged. Unless {@code isAuthorized}, an earlier authorized call must have found the
+     * blob, or the key must start with {@link CacheKeys#PUSHED}.
+     */
     public Optional<StoredBlob> find(String key, boolean isAuthorized) {
         String digest = CacheKeys.withoutImage(key);
         boolean isVisible = isAuthorized || key.startsWith(CacheKeys.PUSHED) || isKnown(key);

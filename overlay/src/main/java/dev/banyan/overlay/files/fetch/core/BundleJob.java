@@ -15,10 +15,10 @@ public final class BundleJob {
     /** The longest wait for a lease or a transfer, and then for the end of that transfer. */
     static final Duration TIMEOUT = Duration.ofSeconds(4);
 
-    /** An unused lease is returned after this time, because other members may be waiting for its parts. */
+    /** An unused lease is given back after this time, because other members may be waiting for its parts. */
     static final Duration LEASE_IDLE_MAX = Duration.ofMillis(1500);
 
-    /** No download starts this long after the grant. Other members wait {@link #TIMEOUT} for the bundle, and get no part until the lease ends. */
+    /** No download starts later than this after the grant. Other members wait {@link #TIMEOUT} for the bundle, and get no part until the lease ends. */
     static final Duration LEASE_MAX = Duration.ofSeconds(3);
 
     public enum Phase {
@@ -55,7 +55,7 @@ public final class BundleJob {
         return grant;
     }
 
-    /** Returns whether nothing more will arrive, so that the lease can be returned. */
+    /** Returns whether nothing more will arrive, so that the lease can be given back. */
     public boolean isOver() {
         return (phase == Phase.ENDED || phase == Phase.TIMED_OUT) && downloading.isEmpty();
     }
@@ -64,7 +64,7 @@ public final class BundleJob {
         return missing.isEmpty();
     }
 
-    /** The group has granted the lease. It is returned at the end even if it came too late to be used. */
+    /** The group has granted the lease. It is given back at the end even if it came too late to be used. */
     public void leased(long epoch, long nowNanos) {
         grant = epoch;
         if (phase == Phase.CLAIMING) {
@@ -89,7 +89,7 @@ public final class BundleJob {
         return phase == Phase.LEASED && missing.contains(part) && downloading.add(part);
     }
 
-    /** A part was downloaded or unpacked, or that has failed. */
+    /** The download or unpacking of a part has ended, successfully if {@code isStored}. */
     public void settled(String part, boolean isStored, long nowNanos) {
         downloading.remove(part);
         if (isStored) {
@@ -102,7 +102,7 @@ public final class BundleJob {
         }
     }
 
-    /** A client needs the part without downloading it under the lease. Returns whether it must wait before it reads the cache. */
+    /** A client needs the part without downloading it under the lease. Returns whether the client must wait before reading the cache. */
     public boolean needed(String part) {
         if (phase == Phase.LEASED && missing.contains(part) && !downloading.contains(part)) {
             // The lease would block this client's own claim.

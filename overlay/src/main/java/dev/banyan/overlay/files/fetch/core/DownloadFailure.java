@@ -3,9 +3,9 @@ package dev.banyan.overlay.files.fetch.core;
 public enum DownloadFailure {
     /** The origin stayed unreachable or overloaded through all retries. */
     OUTAGE,
-    /** The content has another digest than its key. */
+    /** The content does not match the digest in its key. */
     WRONG_CONTENT,
-    /** The content has another digest than its key, but its first part came from another download. */
+    /** The content does not match the digest in its key, but its first part came from another download. */
     WRONG_AFTER_RESUMING,
     /** The origin rejected the credentials that the download used, or served another version than it had announced. */
     REJECTED,

@@ -26,7 +26,7 @@ public final class FetchCore {
     /** How long content that this node must not download waits for a member to offer it. */
     private static final Duration GROUP_ONLY_TIMEOUT = Duration.ofSeconds(2);
 
-    /** How long a file is not read in segments after they failed its digest check. Its client may take a while to retry. */
+    /** How long a file is not read in segments after its segments failed the digest check. Its client may take a while to retry. */
     private static final Duration WRONG_SEGMENTS_REMEMBERED = Duration.ofHours(1);
 
     /** This node's role in a transfer of downloaded content. */
@@ -44,10 +44,10 @@ public final class FetchCore {
 
     private static final class Entry {
         final long bytes;
-        /** The URL that this node would download from; null while no client allows that. */
+        /** The URL that this node would download from; null while no client allows a download. */
         @Nullable
         String origin;
-        /** Whether a client has requested it. Content that arrives unrequested must not lock clients out. */
+        /** Whether a client has requested it. Only requested content counts towards {@link #INCOMPLETE_MAX}. */
         boolean requested;
         /** Whether a preload waits for this node's download. */
         boolean preloads;
@@ -64,7 +64,7 @@ public final class FetchCore {
         boolean cached;
         /** Whether the group's lookup waits for that rename. */
         boolean sought;
-        /** When and why it fails unless a transfer starts; only without {@link #origin}. */
+        /** When and why the request fails unless a transfer starts. Set only while {@link #origin} is null. */
         @Nullable
         Deadline deadline;
 
@@ -172,7 +172,7 @@ public final class FetchCore {
 
     // ---- the cache
 
-    /** The cache was searched for the group's lookup. Content that is about to be renamed into the cache is reported after that. */
+    /** The cache was searched for the group's lookup. Content that is about to be renamed into the cache is reported after the rename. */
     public List<FetchEffect> lookedUp(String key, boolean found) {
         Entry entry = entries.get(key);
         if (entry == null || !entry.complete || entry.bytes == 0) {
@@ -300,7 +300,8 @@ public final class FetchCore {
         }
         Fallback fallback = switch (failure) {
             case WRONG_CONTENT, WRONG_AFTER_RESUMING -> Fallback.RETRY_ONCE;
-            // The download used one client's credentials and this node's disk; neither need fail the others.
+            // The download used one client's credentials and this node's disk; the other clients may succeed without
+            // either.
             case REJECTED, CACHE -> Fallback.BYPASS;
             case OUTAGE -> Fallback.NONE;
         };
@@ -323,14 +324,14 @@ public final class FetchCore {
         return effects.take();
     }
 
-    /** The group supplied content that has another digest than its key. It would do so again, so clients go to the origin for a while. */
+    /** The group supplied content that does not match the digest in its key. The group would do so again, so clients go to the origin for a while. */
     public List<FetchEffect> receivedWrongContent(long nowNanos, String key, String reason) {
         rejections.add(key, Optional.empty(), new Rejection(reason, Fallback.BYPASS), nowNanos);
         fail(key, reason, Fallback.BYPASS);
         return effects.take();
     }
 
-    /** A file did not match its digest. Other members may still offer the wrong segment, so requests for the first are rejected for a while. */
+    /** A file did not match its digest. Other members may still offer the wrong segment, so requests for its first segment are rejected for a while. */
     public List<FetchEffect> receivedWrongSegments(long nowNanos, String firstKey) {
         rejections.addUntil(
                 firstKey,

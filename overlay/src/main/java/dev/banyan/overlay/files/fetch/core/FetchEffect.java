@@ -33,7 +33,7 @@ public sealed interface FetchEffect {
         }
     }
 
-    /** Announces a transfer of the cached copy under this lease, if there is one. */
+    /** Announces a transfer of the cached copy under this lease, or gives the lease back if there is no copy. */
     record ServeCached(String key, long grant) implements FetchEffect {
         @Override
         public void accept(Visitor visitor) {

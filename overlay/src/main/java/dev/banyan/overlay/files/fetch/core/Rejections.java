@@ -9,7 +9,7 @@ final class Rejections {
     private static final Duration REMEMBERED = Duration.ofSeconds(10);
     private static final int COUNT_MAX = 100;
 
-    /** @param origin the only URL that it applies to; empty for all */
+    /** @param origin the only URL to which the rejection applies; empty for all */
     private record Entry(FetchCore.Rejection rejection, Optional<String> origin, long untilNanos) {}
 
     private final LinkedHashMap<String, Entry> byKey = new LinkedHashMap<>();

@@ -5,17 +5,17 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 
 /**
- * Holds back the fastest reader of a file that exceeds the cache, so that the members behind it need no download of their own. Before it evicts a
- * segment, it waits until as many members have received that as received the previous one. Times are monotonic; one reader.
+ * Holds back the fastest reader of a file that exceeds the cache, so that the members behind it need no download of their own. The reader evicts a
+ * segment only once it has reached as many members as the previous segment did. Times are monotonic. Not thread-safe.
  */
 public final class SegmentPace {
-    /** For one segment; below the read timeouts of clients. A slower member is left behind. */
+    /** The longest wait for one segment, which is below the read timeouts of clients. A slower member is left behind. */
     static final long WAIT_MAX_NANOS = Duration.ofSeconds(5).toNanos();
 
     private int followerCount = 1;
     private OptionalLong deadlineNanos;
 
-    /** No follower is known yet, so the first wait counts from the start. It has usually passed by the first eviction. */
+    /** No follower is known yet, so the first wait counts from the start. That wait has usually ended by the first eviction. */
     public SegmentPace(long startNanos) {
         this.deadlineNanos = OptionalLong.of(startNanos + WAIT_MAX_NANOS);
     }
@@ -23,11 +23,11 @@ public final class SegmentPace {
     /**
      * Returns whether the oldest segment must be kept. After a result of false, the next call concerns the next segment.
      *
-     * @param deliveries the members that have received it; empty if another node is its source
+     * @param deliveries the number of members that have received the segment; empty if another node is its source
      */
     public boolean mustWait(long nowNanos, OptionalInt deliveries) {
         if (deliveries.isEmpty()) {
-            // That node reads the file too, so it is worth a full wait if it falls behind.
+            // The source reads the file too. Reset the deadline, so that it gets a full wait if it falls behind later.
             deadlineNanos = OptionalLong.empty();
             return false;
         }

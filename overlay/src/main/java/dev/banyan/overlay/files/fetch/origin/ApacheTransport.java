@@ -71,7 +71,7 @@ import org.apache.hc.core5.util.TimeValue;
 import org.apache.hc.core5.util.Timeout;
 import org.jspecify.annotations.Nullable;
 
-/** Sends requests with Apache HttpClient, over a pool of connections. Redirects, cookies and retries are the caller's. */
+/** Sends requests with Apache HttpClient, over a pool of connections. The caller handles redirects, cookies and retries. */
 final class ApacheTransport implements HttpTransport {
     /** For each address of a host. */
     private static final Timeout CONNECT_TIMEOUT = Timeout.ofSeconds(10);
@@ -87,7 +87,7 @@ final class ApacheTransport implements HttpTransport {
     private static final int HEADER_LINE_BYTES_MAX = 24 * 1024;
     private static final int HEADER_COUNT_MAX = 100;
 
-    /** One request, on the thread that sends it. The library's resolver has no other way to learn the checked addresses. */
+    /** The current request. It is thread-local, because HttpClient's resolver has no other way to learn the route's addresses. */
     private static final class Exchange {
         final HttpUrl url;
         final Routes.Route route;
@@ -100,7 +100,7 @@ final class ApacheTransport implements HttpTransport {
             this.route = route;
         }
 
-        /** An HTTPS proxy must neither receive the origin's client certificate nor be verified with its CAs. */
+        /** An HTTPS proxy must neither receive the origin's client certificate nor be verified with the origin's CAs. */
         HttpUrl tlsPeer(String host, int port) {
             return route.httpProxy()
                     .filter(proxy -> proxy.bareHost().equalsIgnoreCase(host) && proxy.port() == port)

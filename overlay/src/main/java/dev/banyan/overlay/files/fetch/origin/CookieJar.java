@@ -42,7 +42,7 @@ final class CookieJar {
                     cookies.addCookie(cookie);
                 }
             } catch (MalformedCookieException e) {
-                // Without the exception, which quotes the cookie.
+                // Do not log the exception, because it quotes the cookie.
                 LOG.debug("ignoring an invalid cookie of {}", url);
             }
         }

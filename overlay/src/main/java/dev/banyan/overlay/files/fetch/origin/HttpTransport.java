@@ -11,7 +11,7 @@ import java.util.Optional;
 public interface HttpTransport extends AutoCloseable {
     /** The body of a response. Reads fail with an {@link OriginException}. */
     abstract class Body extends BlockInputStream {
-        /** Declares that the caller resumes the download if it stalls after the first byte. */
+        /** Declares that the caller resumes the download if it stalls after the first byte, which allows a shorter read timeout. */
         void resumable() {}
 
         /** Any thread; a blocked read fails. */
@@ -23,7 +23,7 @@ public interface HttpTransport extends AutoCloseable {
     record Response(int status, Map<String, List<String>> headers, Body body) {}
 
     /**
-     * Sends a request and waits for the response headers. It must be idempotent, because it is repeated on a stale connection.
+     * Sends a request and waits for the response headers. The request must be idempotent, because it is repeated on a stale connection.
      *
      * @param route the only addresses that may be connected to
      * @param timeout for the headers, and for the first byte of the body

@@ -27,10 +27,10 @@ import org.apache.hc.core5.http.NoHttpResponseException;
 
 /** The HTTP client for origin servers. {@link SharingRules} decides what their responses prove. Blocking; any thread. */
 public final class Origin implements AutoCloseable {
-    /** Some servers never answer HEAD. A slow one gets its full time with the GET that follows. */
+    /** Some servers never answer HEAD. A server that is merely slow gets the full timeout on the GET that follows. */
     private static final Duration HEAD_TIMEOUT = Duration.ofSeconds(5);
 
-    /** A slower origin gets its full time on the single connection that replaces the ranges. */
+    /** The timeout of a parallel range. After it expires, the download continues on one connection, with the full timeout. */
     private static final Duration RANGE_TIMEOUT = Duration.ofSeconds(10);
 
     /** Buffered ranges occupy at most the maximum heap divided by this. */
@@ -87,8 +87,8 @@ public final class Origin implements AutoCloseable {
     }
 
     /**
-     * Selects the content that is identified by the digest that its hub states. Not every server qualifies, because one that names the digest
-     * of cached content would obtain that content for its client.
+     * Sets the content for which the digest that a hub states is trusted as its cache key. An untrusted server could state the digest
+     * of any cached content, and its client would then receive that content.
      */
     public void trustLinkedDigests(Predicate<OriginContent> selection) {
         hasTrustedDigest = selection;
@@ -167,7 +167,7 @@ public final class Origin implements AutoCloseable {
                         || head.header("Docker-RateLimit-Source").isPresent());
     }
 
-    /** The successful response to HEAD, closed. Other outcomes prove nothing about GET, except that the origin is unreachable or asks to wait. */
+    /** Returns the closed response to HEAD; empty if HEAD fails, since GET may still work. Throws if the origin is unreachable or asks to wait. */
     private Optional<OriginAnswer> head(OriginRequest request) throws OriginException {
         boolean isShortened = HEAD_TIMEOUT.compareTo(timeout) < 0;
         try (OriginAnswer answer =
@@ -189,7 +189,8 @@ public final class Origin implements AutoCloseable {
     private Opened probe(OriginRequest request, Optional<ResponseHead> head) throws OriginException {
         OriginAnswer answer = send(request, "GET", SharingRules.probeHeaders(head));
         ResponseHead response = answer.head();
-        // A single byte may be the requested range, sent without saying so.
+        // A 200 with a single byte may be the probed range under the wrong status, so it is not taken as the whole
+        // content.
         if (response.isWhole() && response.contentLength().orElse(Long.MAX_VALUE) > 1) {
             return keepIfUnshared(opened(request, answer));
         }
@@ -227,7 +228,7 @@ public final class Origin implements AutoCloseable {
                 : new Opened(opened.discardBody(), Optional.empty());
     }
 
-    /** Closes a body of a download, which never fails. */
+    /** Closes the body of a response without a checked exception. Such bodies do not throw on close. */
     public static void close(InputStream body) {
         try {
             body.close();
@@ -278,7 +279,7 @@ public final class Origin implements AutoCloseable {
     }
 
     /**
-     * Returns the content that a successful response to the request offers. If it is a part without a total, further requests find the length.
+     * Returns the content that a successful response to the request offers. If the response is a range without a total length, further requests find the length.
      *
      * @param answer may be closed
      */
@@ -346,7 +347,7 @@ public final class Origin implements AutoCloseable {
     /**
      * Checks that content can be downloaded in segments, and returns it as its validator identifies it. A digest cannot identify a segment.
      *
-     * @throws OriginException with the reason if it cannot
+     * @throws OriginException with the reason if segments cannot be used
      */
     public OriginContent checkSegments(OriginContent content) throws OriginException {
         if (ranges.connections() == 1) {
@@ -381,9 +382,9 @@ public final class Origin implements AutoCloseable {
     }
 
     /**
-     * As {@link #ask} with GET, for a URL that a response named, such as a token service. Its address is guarded like a redirect.
+     * As {@link #ask} with GET, for a URL that a response named, such as a token service. Its address is checked like a redirect's.
      *
-     * @param naming may be closed
+     * @param naming the response that named the URL; may be closed
      */
     public OriginAnswer askNamedBy(OriginAnswer naming, URI uri, FetchOptions options) throws OriginException {
         OriginRequest request = request(uri, options);
@@ -404,7 +405,7 @@ public final class Origin implements AutoCloseable {
         return chain(request, timeout).follow(method, extra);
     }
 
-    /** Like {@link #send} with HEAD, but returns a redirect that already has what the caller needs. */
+    /** Like {@link #send} with HEAD, but stops at a redirect that satisfies {@code suffices}, and returns it. */
     public OriginAnswer headUntil(OriginRequest request, Map<String, String> extra, Predicate<ResponseHead> suffices)
             throws OriginException {
         return chain(request, timeout).stoppingAt(suffices).follow("HEAD", extra);

@@ -97,7 +97,7 @@ public final class OriginAnswer implements AutoCloseable {
         return body;
     }
 
-    /** The body of a download that can be resumed, so that a stalled connection is given up sooner. */
+    /** Returns the body with a shorter stall timeout, for a caller that can resume the download. */
     InputStream resumableBody() {
         body.resumable();
         return body;

@@ -10,7 +10,7 @@ import java.util.Optional;
  * Content that an origin has offered to one client.
  *
  * @param request holds the client's credentials
- * @param representation as the response described it
+ * @param representation the content as the response described it
  * @param segment the part that is downloaded and cached on its own; empty for the whole content
  * @param target the server that offered it, if the request was redirected
  */
@@ -22,7 +22,7 @@ public record OriginContent(
     /**
      * A byte range of content that has a strong validator.
      *
-     * @param digest that the client requires of the whole content; a replaced file may have kept its validator
+     * @param digest the digest that the client requires of the whole content; part of the cache key, because a replaced file may have kept its validator
      * @param delay how long a download waits before it contacts the origin, so that a member that has the segment can take over
      */
     public record Segment(long offset, int bytes, Optional<String> digest, Duration delay) {}

@@ -96,7 +96,7 @@ public final class OriginException extends IOException {
         return new OriginException(kind, getMessage(), getCause(), response, target);
     }
 
-    /** The first of these exceptions in a chain of causes. */
+    /** Returns the first {@code OriginException} in a chain of causes. */
     public static Optional<OriginException> in(Throwable failure) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             if (cause instanceof OriginException found) {
@@ -134,7 +134,7 @@ public final class OriginException extends IOException {
         return kind == Kind.TIMEOUT;
     }
 
-    /** Whether this is an outage that a prompt retry may outlast. Retrying a timeout would multiply it. */
+    /** Whether this is an outage that a prompt retry may outlast. Timeouts are excluded, because each retry would wait as long again. */
     public boolean isWorthRetrying() {
         return isOutage() && !isTimeout();
     }

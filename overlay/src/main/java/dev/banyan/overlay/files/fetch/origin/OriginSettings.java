@@ -9,11 +9,11 @@ import java.util.Optional;
 /**
  * Settings of {@code banyan.origin}.
  *
- * @param directory of the cache; empty if there is none
+ * @param directory the directory of the cache; empty if there is none
  * @param bytesMax size limit of the cache
  * @param segmentBytes the unit in which content that does not fit into the cache is shared; 1 MiB to 1 GiB
  * @param reuseAuthorization how long the registry mirror reuses the check of a blob request; zero to 60 s
- * @param tls the CAs and client certificates of single servers
+ * @param tls the CAs and client certificates of individual servers
  */
 public record OriginSettings(
         Optional<Path> directory,
@@ -39,7 +39,7 @@ public record OriginSettings(
                 new TlsFiles.Directory(section.optionalPath("certificates-directory", "")));
     }
 
-    /** Returns these settings with further certificates of single servers. */
+    /** Returns these settings with further certificates of individual servers. */
     public OriginSettings withTls(TlsFiles.Source more) {
         return new OriginSettings(
                 directory,

@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
 final class OriginTrust {
     private static final Logger LOG = LoggerFactory.getLogger(OriginTrust.class);
 
-    /** Debian and Alpine, Red Hat, SUSE. A bundled Java runtime does not see the CAs that an administrator installs there. */
+    /** The CA bundles of Debian and Alpine, Red Hat, and SUSE. A bundled Java runtime does not see the CAs that an administrator installs there. */
     private static final List<Path> SYSTEM_BUNDLES = List.of(
             Path.of("/etc/ssl/certs/ca-certificates.crt"),
             Path.of("/etc/pki/tls/certs/ca-bundle.crt"),
@@ -74,7 +74,7 @@ final class OriginTrust {
     }
 
     /**
-     * Restricts the caching of a response for which the server requested a client certificate, which no request header shows. It is never
+     * Restricts the caching of a response for which the server requested a client certificate, a fact that no request header shows. The response is never
      * served without a check, and only a digest or a strong ETag proves that all clients get the same bytes.
      */
     static void markIfAuthenticated(@Nullable SSLSession session, Map<String, List<String>> headers) {

@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Requests parts of one version of some content. It reuses the target of a redirect until that fails, because hubs limit the rate of
- * requests and their signed URLs expire. If the redirect no longer leads to that version, it uses the server that offered it. Blocking;
+ * requests and their signed URLs expire. If the redirect no longer leads to that version, it asks the server that first offered the content. Blocking;
  * thread-safe.
  */
 final class RangeRequests {
@@ -26,7 +26,7 @@ final class RangeRequests {
     /** Servers behind one name can have different validators for one file; another attempt may reach the expected one. */
     private static final int MATCH_ATTEMPTS = 3;
 
-    /** @param bytes empty for all that follow; a complete response is then accepted too */
+    /** @param bytes the length, or empty for the rest of the content; a complete response is then accepted too */
     private record Span(long offset, OptionalInt bytes) {}
 
     private final OriginContent content;
@@ -75,7 +75,7 @@ final class RangeRequests {
     }
 
     private OriginAnswer rest(long offset) throws OriginException {
-        // Without a length, a part that ends early could not be told from the rest.
+        // Without a length, a part that ends early could not be distinguished from the complete remainder.
         boolean isProvable =
                 expected.identity().isPresent() && offset <= expected.length().orElse(0);
         for (int attempt = 0; attempt < MATCH_ATTEMPTS && isProvable; attempt++) {
@@ -153,7 +153,8 @@ final class RangeRequests {
 
     private boolean covers(ResponseHead head, Span span) {
         if (head.isWhole()) {
-            // Only its length shows that a 200 ignores the range, and does not serve it.
+            // A 200 may hold the whole content, or only the range under the wrong status. Only Content-Length tells
+            // which.
             return span.bytes().isEmpty()
                     && (span.offset() == 0 || head.contentLength().isPresent());
         }
@@ -164,7 +165,7 @@ final class RangeRequests {
     }
 
     /**
-     * A chunked part could be the whole file under the label of a range, and a part without a total could belong to a longer file. Either
+     * A chunked 206 could hold the whole file, and a 206 without a total length could belong to a longer file. Either
      * would show only after wrong bytes were delivered, so one request for the last byte rules out both. Closes the part if it throws.
      */
     private boolean isDelimited(OriginAnswer part, Representation found) throws OriginException {

@@ -45,7 +45,7 @@ final class RedirectChain {
 
     private final List<ResponseHead> responses = new ArrayList<>();
 
-    /** Makes the next request a POST. */
+    /** If present, the next request is a POST with this body. */
     private Optional<byte[]> body = Optional.empty();
 
     /**
@@ -67,7 +67,7 @@ final class RedirectChain {
         this.timeout = timeout;
     }
 
-    /** Makes {@link #follow} return a matching redirect. */
+    /** Makes {@link #follow} return a matching redirect instead of following it. */
     RedirectChain stoppingAt(Predicate<ResponseHead> redirect) {
         isFinal = redirect;
         return this;
@@ -160,7 +160,7 @@ final class RedirectChain {
         Map<String, String> headers = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
         headers.put("User-Agent", "banyan");
         headers.put("Accept", "*/*");
-        // Content that is compressed on the way has other bytes than its digest and its ranges refer to.
+        // Content that is compressed on the way would not match its digest or its byte ranges.
         headers.put("Accept-Encoding", "identity");
         headers.putAll(ofClient);
         headers.putAll(extra);

@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
 public final class Retries {
     /** Before the first byte, a server that cannot be reached is more likely a mistyped URL than an outage. */
     private static final Duration UNREACHABLE_MAX = Duration.ofSeconds(2);
-    /** Before the first byte, for a server that answers 429 or 5xx without Retry-After. */
+    /** The time limit before the first byte, for a server that answers 429 or 5xx without Retry-After. */
     private static final Duration OVERLOADED_MAX = Duration.ofSeconds(10);
 
     private static final Duration INTERRUPTED_MAX = Duration.ofMinutes(1);
@@ -33,12 +33,12 @@ public final class Retries {
         this.reportsEarly = reportsEarly;
     }
 
-    /** For a node. Before the first byte it reports an outage soon, with its {@code Retry-After}: the client knows how long it can wait. */
+    /** Returns a node's policy. Before the first byte it gives up soon, so that the client sees the outage and decides how long to wait. */
     public static Retries ofNode() {
         return new Retries(INTERRUPTED_MAX, true);
     }
 
-    /** For a client, which obeys {@code Retry-After} for up to this time without progress. */
+    /** Returns a client's policy, which obeys {@code Retry-After} for up to this time without progress. */
     public static Retries upTo(Duration retryAfterMax) {
         return new Retries(retryAfterMax, false);
     }
@@ -59,7 +59,7 @@ public final class Retries {
     /**
      * The wait before the next attempt; empty to give up.
      *
-     * @param bytes that have arrived
+     * @param bytes the number of bytes that have arrived
      * @param nowNanos monotonic time
      */
     public Optional<Duration> after(OriginException failure, long bytes, long nowNanos) {

@@ -13,8 +13,8 @@ import java.util.Optional;
  * Chooses the proxy or the addresses for a request, and guards against server-side request forgery.
  *
  * <p>No request goes to a link-local address or another cloud metadata address, and a public server cannot redirect to a private address. The
- * connection uses the addresses that were checked, so a second DNS lookup cannot change them. A proxy resolves host names itself: through
- * one, only IP addresses and {@code localhost} are checked.
+ * connection uses the addresses that were checked, so a second DNS lookup cannot change them. A proxy resolves host names itself, so with
+ * a proxy only IP addresses and {@code localhost} are checked.
  */
 public final class Routes {
     /** Metadata services outside the link-local ranges: AWS and Google Cloud over IPv6, and Alibaba Cloud. */
@@ -31,7 +31,7 @@ public final class Routes {
     /**
      * The proxy and addresses through which a server is reached.
      *
-     * @param addresses of the proxy if there is one, else of the server; tried in order
+     * @param addresses those of the proxy if there is one, else of the server; tried in order
      * @param isPrivate whether the server is known to have private addresses only
      */
     public record Route(Optional<HttpUrl> proxy, List<InetAddress> addresses, boolean isPrivate) {
@@ -80,7 +80,7 @@ public final class Routes {
         return new Route(proxy, proxy.isPresent() ? resolve(proxy.get(), "the proxy ") : addresses, isPrivate);
     }
 
-    /** Behind a proxy, lookups of outside names often fail only after a long timeout. */
+    /** Returns the addresses that need no DNS lookup. Behind a proxy, lookups of outside names often fail only after a long timeout. */
     private List<InetAddress> knownWithoutDns(HttpUrl url) throws OriginException {
         if (url.hasLiteralHost()) {
             return resolve(url, "the host ");

@@ -17,7 +17,7 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * A connection through a SOCKS5 proxy (RFC 1928 and RFC 1929), which resolves the host name. The JDK's client takes its password only from the
+ * A connection through a SOCKS5 proxy (RFC 1928 and RFC 1929), which resolves the host name. The JDK's client is not used: it takes its password only from the
  * JVM-wide authenticator, which belongs to the application.
  */
 final class SocksSocket extends Socket {

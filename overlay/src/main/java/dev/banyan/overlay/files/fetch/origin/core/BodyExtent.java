@@ -9,7 +9,7 @@ import java.util.OptionalLong;
  * @param end the offset after the last byte
  */
 public record BodyExtent(long start, long end) {
-    /** Returns empty if the response has no content, does not delimit it, or is longer than its {@code Content-Range}. */
+    /** Returns empty if the response has no content, does not state its length or range, or is longer than its {@code Content-Range}. */
     public static Optional<BodyExtent> of(ResponseHead response) {
         OptionalLong length = response.contentLength();
         if (response.isWhole() && length.isPresent()) {

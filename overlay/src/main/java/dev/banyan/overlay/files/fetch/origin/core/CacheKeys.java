@@ -4,10 +4,10 @@ import dev.banyan.overlay.base.digest.Sha256;
 import java.util.regex.Pattern;
 
 /**
- * The text of cache keys: {@code ADDRESS LENGTH VALIDATOR [variant HASH]}. Keys are stored on disk and sent to all members, so queries and
+ * The text of cache keys: {@code ADDRESS LENGTH VALIDATOR [variant HASH]}. Keys are stored on disk and sent to all members, so query strings and
  * request headers enter them only as hashes.
  *
- * <p>For a URL without query, redirect or variant the key is the one that earlier releases compute, so they share such content with this one.
+ * <p>For a URL without query, redirect or variant the key is the one that earlier releases compute, so old and new nodes share such content.
  */
 public final class CacheKeys {
     /** A longer key ends in a hash of the excess. In UTF-8 the result stays below the 1,024 bytes that members accept. */
@@ -17,7 +17,7 @@ public final class CacheKeys {
     public static final String UNSIZED = "unsized ";
 
     /**
-     * The prefix of the digests of a pushed image and of one of its blobs. No client can request such a key, so a digest alone does not open a
+     * The prefix of keys that consist of the digests of a pushed image and of one of its blobs. No client can request such a key, so a digest alone cannot read a
      * pushed image. The key names the image because a manifest can list blobs that its author does not have, such as foreign layers.
      */
     public static final String PUSHED = "pushed ";

@@ -15,6 +15,7 @@ public final class HubFiles {
 
     private HubFiles() {}
 
+    /** Returns whether the URL has the path of a hub's file. */
     public static boolean isAt(HttpUrl url) {
         return PATH.matcher(url.path()).matches();
     }
@@ -63,7 +64,7 @@ public final class HubFiles {
         return new HttpUrl(url.scheme(), url.userInfo(), url.host(), url.port(), path, url.query());
     }
 
-    /** {@code private} is no obstacle: all clients get the same bytes, and the hub authorizes each of them. */
+    /** Whether the response may be cached. {@code Cache-Control: private} does not prevent it: all clients get the same bytes, and the hub authorizes each of them. */
     private static boolean mayBeStored(ResponseHead response) {
         return response.header("Location").isPresent()
                 || !response.elements("Cache-Control").contains("no-store");

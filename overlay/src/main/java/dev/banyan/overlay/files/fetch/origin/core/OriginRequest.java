@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
  * A client's request for content.
  *
  * @param headers set by the client; sorted, and looked up without regard to case
- * @param digest that the content must have: {@code sha256:} and 64 hexadecimal digits
+ * @param digest the digest that the content must have: {@code sha256:} and 64 hexadecimal digits
  */
 public record OriginRequest(HttpUrl url, Map<String, String> headers, Optional<String> digest) {
     private static final Pattern UNSAFE = Pattern.compile("[\\p{Cc}\\\\]");

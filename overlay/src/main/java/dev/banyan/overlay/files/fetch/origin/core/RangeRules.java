@@ -8,7 +8,7 @@ package dev.banyan.overlay.files.fetch.origin.core;
  * @param thresholdBytes smaller downloads use one connection; positive
  */
 public record RangeRules(int connections, boolean withCredentials, long thresholdBytes) {
-    /** For one download, and for all parallel downloads of a node. */
+    /** The connection limit for one download, and also for all parallel downloads of a node. */
     public static final int CONNECTIONS_MAX = 16;
 
     /** Each connection buffers one range on the heap. */
@@ -17,14 +17,15 @@ public record RangeRules(int connections, boolean withCredentials, long threshol
     /** Members receive the content in order, so ranges that are buffered delay them. This limits the delay to 1/16 of the download. */
     private static final int RANGES_PER_CONNECTION_MIN = 16;
 
-    /** Each segment allocates its own buffers, so each of them should serve several ranges. */
+    /** Each segment allocates its own buffers, so each buffer should serve several ranges. */
     private static final int SEGMENT_RANGES_PER_CONNECTION = 4;
 
     private static final int SEGMENT_RANGE_BYTES_MIN = 256 << 10;
 
     /** Returns whether to download the last {@code remainingBytes} of the content in parallel. */
     public boolean applyTo(OriginRequest request, Representation content, long remainingBytes) {
-        // Origins check credentials when a request starts. One long response outlives a token; a series may not.
+        // Origins check credentials when a request starts. One long response survives a token's expiry, but later range
+        // requests would fail.
         return remainingBytes >= thresholdBytes
                 && content.identity().isPresent()
                 && connections > 1

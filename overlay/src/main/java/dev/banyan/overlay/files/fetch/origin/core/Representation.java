@@ -8,7 +8,7 @@ import java.util.OptionalLong;
  *
  * @param length of the whole content in bytes; empty if the origin does not state it
  * @param identity identifies the bytes; empty if nothing in the response does
- * @param restriction why the content must not be cached or given to other clients; empty if it may. Always present if length or identity is
+ * @param restriction why the content must not be cached or given to other clients; empty if it may be. Always present if length or identity is
  *     empty
  * @param formerKey the cache key that earlier releases derive from the same response; empty if it is the same
  */
@@ -17,7 +17,7 @@ public record Representation(
     /** The restriction of content that lacks only a length. */
     static final String UNKNOWN_LENGTH = "the origin does not state its length";
 
-    /** Identifies bytes, together with their length. */
+    /** Identifies content, in combination with its length. */
     public sealed interface Identity {}
 
     /** The digest that the client requires: {@code sha256:} and 64 hexadecimal digits */
@@ -35,7 +35,7 @@ public record Representation(
         this(length, identity, restriction, Optional.empty());
     }
 
-    /** The same content, of known length, under an identity that more requests share. */
+    /** Returns the same content, whose length must be known, under another identity. The current key becomes the former key. */
     public Representation renamed(Identity other) {
         return new Representation(length, Optional.of(other), Optional.empty(), cacheKey());
     }

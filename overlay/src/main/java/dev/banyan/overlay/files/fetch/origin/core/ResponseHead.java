@@ -20,7 +20,7 @@ import java.util.regex.Pattern;
 /**
  * The status and headers of a response.
  *
- * @param url that answered, after redirects
+ * @param url the URL that answered, after redirects
  * @param headers all lines of each header; looked up without regard to case
  * @param sent the client's headers, credentials and cookies that were sent to {@code url}; looked up without regard to case
  */
@@ -42,7 +42,7 @@ public record ResponseHead(HttpUrl url, int status, Map<String, List<String>> he
     private static final Pattern RFC_850_DATE = Pattern.compile("^(\\d\\d)-(\\w{3})-(\\d\\d) ");
     private static final Pattern ASCTIME_DATE = Pattern.compile("^\\w{3} (\\w{3}) +(\\d\\d?) (\\S+) (\\d{4})$");
 
-    /** Earlier two-digit years are in the 21st century. */
+    /** Two-digit years below this are in the 21st century. */
     private static final int EPOCH_YEAR = 70;
 
     public ResponseHead {
@@ -157,7 +157,7 @@ public record ResponseHead(HttpUrl url, int status, Map<String, List<String>> he
         return new ResponseHead(url, other, headers, sent);
     }
 
-    /** This response as one to a request with {@code Range}: some servers send the range with status 200. */
+    /** Interprets this as the response to a range request: a 200 with {@code Content-Range}, which some servers send, becomes a 206. */
     public ResponseHead toRangeRequest() {
         return isWhole() && header("Content-Range").isPresent() ? withStatus(PARTIAL_CONTENT) : this;
     }

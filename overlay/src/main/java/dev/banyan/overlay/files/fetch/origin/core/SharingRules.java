@@ -49,7 +49,8 @@ public record SharingRules(SignatureParameters signatures) {
             return unidentified(length, "the request has a Range header or a precondition");
         }
         if (request.digest().isPresent()) {
-            // The client could not know the digest of content that was made for somebody else.
+            // Cache-Control is ignored here: a client that knows the digest is not asking for content made for somebody
+            // else.
             Optional<String> encoded = encodings(response).isEmpty()
                     ? Optional.empty()
                     : Optional.of("the origin sends it with a Content-Encoding, to which the digest may not refer");
@@ -85,7 +86,7 @@ public record SharingRules(SignatureParameters signatures) {
                 formerKey(request, response, validator.get(), selectors));
     }
 
-    /** Earlier releases have one key for each server of a redirector. */
+    /** Returns the key of earlier releases, if it differs. They had a separate key for each server to which a URL redirects. */
     private Optional<String> formerKey(
             OriginRequest request, ResponseHead response, Validator validator, TreeMap<String, String> selectors) {
         TreeMap<String, String> former = new TreeMap<>(selectors);
@@ -114,7 +115,7 @@ public record SharingRules(SignatureParameters signatures) {
         return new Representation(length, Optional.empty(), Optional.of(reason));
     }
 
-    /** RFC 9111, 5.2.2.5 and 5.2.2.7. A {@code private} that lists header fields does not concern the body, but few caches rely on that. */
+    /** RFC 9111, 5.2.2.5 and 5.2.2.7. A {@code private} that lists header fields does not concern the body, but is treated like a plain one, as in most caches. */
     private static Optional<String> forbiddingDirective(ResponseHead response) {
         if (isPrivateByDefault(response)) {
             return Optional.empty();
@@ -127,7 +128,7 @@ public record SharingRules(SignatureParameters signatures) {
     }
 
     /**
-     * Google Cloud Storage marks every object that is not public in this way. All authorized clients get the same bytes, as from other object
+     * Google Cloud Storage marks every object that is not public as {@code private, max-age=0}. All authorized clients get the same bytes, as from other object
      * stores, and each one is checked at the origin.
      */
     private static boolean isPrivateByDefault(ResponseHead response) {
@@ -173,8 +174,8 @@ public record SharingRules(SignatureParameters signatures) {
     }
 
     /**
-     * The part of a redirect's target that selects the bytes. The public servers of a redirector count as servers behind one name if they also
-     * agree on path and date. With credentials, the host could stand for a tenant.
+     * The part of a redirect's target that selects the bytes. The host is omitted for public mirrors, so that those with the same
+     * path and date share a key. It is kept for a request with credentials, because the host could then identify a tenant.
      */
     private String target(OriginRequest request, ResponseHead response, Validator validator) {
         HttpUrl target = response.url();

@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * A strong validator (RFC 9110, 8.8.1): two responses for one resource that have the same one have the same bytes.
+ * A strong validator (RFC 9110, 8.8.1): two responses for one resource that have the same validator have the same bytes.
  *
  * @param entityTag the {@code ETag}, strong or weak
  * @param modified {@code Last-Modified}; present only if there is no strong entity tag, and the date is strong
@@ -52,7 +52,7 @@ public record Validator(Optional<String> entityTag, Optional<String> modified) {
         return !isDate() && entityTag.filter(CONTENT_HASH.asMatchPredicate()).isPresent();
     }
 
-    /** The value for {@code If-Range}. Empty beside a weak entity tag, which rules out both (RFC 9110, 13.1.5). */
+    /** The value for {@code If-Range}. Empty if the entity tag is weak, because neither that tag nor the date may then be used (RFC 9110, 13.1.5). */
     Optional<String> ifRange() {
         if (isDate()) {
             return entityTag.isPresent() ? Optional.empty() : modified;
