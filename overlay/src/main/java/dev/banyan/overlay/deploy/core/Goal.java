@@ -85,7 +85,14 @@ record Goal(
         boolean isUnstable = own.filter(one -> one.phase() != Progress.Phase.COMPLETE
                         && one.intent().desired().equals(last.content()))
                 .isPresent();
-        return (head.reverts() || fallback.isPresent())
+        // Once a deployment has succeeded without the member, rollbacks of other members no longer report it as
+        // stranded.
+        boolean isLeftOut = !matches.test(head.intent().scope())
+                && ledger.generations().stream()
+                        .anyMatch(one -> one.intent().number() > number
+                                && !one.reverts()
+                                && one.phase() == Progress.Phase.COMPLETE);
+        return (fallback.isPresent() || (head.reverts() && !isLeftOut))
                 && fallback.filter(content -> last.is(content, Installed.Outcome.HEALTHY))
                         .isEmpty()
                 && ledger.generations().stream()

@@ -134,6 +134,18 @@ class RollbackSimulationTest extends FleetScenario {
     }
 
     @Test
+    void aStrandedMemberThatLaterDeploymentsLeftOutDoesNotHoldUpTheirRollbacks() {
+        start("bad", "zone=a", Fleet.batches(0));
+        await(Progress.Phase.ABORTED);
+        List.of("good1", "good2", "good3").forEach(version -> deploy(version, "zone=b"));
+
+        rollback(Rollback.Request.PREVIOUS, 30);
+        assertThat(fleet.status().targets()).containsOnlyKeys(second.name, third.name);
+        rollback(Rollback.Request.PREVIOUS, 30);
+        assertThat(running()).containsExactly("bad", "good1", "good1");
+    }
+
+    @Test
     void refusesMorePartialRollbacksThanItCanRecord() {
         deploy("good1", LIVE);
         deploy("good2", LIVE);
