@@ -25,7 +25,7 @@ public final class ApplicationLoader {
      */
     public static ClassLoader find() {
         ClassLoader ofThread = Thread.currentThread().getContextClassLoader();
-        return ofThread != null && ofThread != OWN.getParent() && seesUs(ofThread) ? ofThread : OWN;
+        return ofThread != null && ofThread != OWN.getParent() && seesThisClass(ofThread) ? ofThread : OWN;
     }
 
     /** Returns a class loader for this library's class path, regardless of the calling thread. */
@@ -33,7 +33,7 @@ public final class ApplicationLoader {
         return OWN;
     }
 
-    private static boolean seesUs(ClassLoader loader) {
+    private static boolean seesThisClass(ClassLoader loader) {
         try {
             return Class.forName(ApplicationLoader.class.getName(), false, loader) == ApplicationLoader.class;
         } catch (ClassNotFoundException e) {

@@ -6,7 +6,7 @@ import java.util.regex.Pattern;
 
 /**
  * A bit rate in human-readable form: {@code 400mbit}, {@code 1.5gbit}, {@code 64kbit}, or a plain number of bits per
- * second. Units are decimal and case-insensitive, as in {@code tc}.
+ * second. Units are decimal and case-insensitive, as in the Linux command {@code tc}.
  *
  * @param bitsPerSecond 0 or more
  */

@@ -44,7 +44,7 @@ public final class Durations {
 
     /**
      * Returns a measured time at a precision that suits its size, such as {@code 0.4 ms}, {@code 41 ms}, {@code 11.3
-     * s}, {@code 5 min 7 s} or {@code 2 h 3 min}. Further digits are cut off.
+     * s}, {@code 5 min 7 s} or {@code 2 h 3 min}. The value is rounded toward zero.
      */
     public static String rounded(Duration duration) {
         if (duration.isNegative()) {

@@ -19,7 +19,7 @@ import java.util.TreeSet;
  */
 public final class KnownKeys {
     /** The maximum edit distance of a suggestion. Most typos add, omit or swap letters. */
-    private static final int NEAR = 2;
+    private static final int EDIT_DISTANCE_MAX = 2;
 
     private final String root;
     private final ConfigObject defaults;
@@ -40,7 +40,7 @@ public final class KnownKeys {
 
     private void collect(ConfigObject object, String path, SortedSet<String> known) {
         object.forEach((name, value) -> {
-            String key = below(path, name);
+            String key = childKey(path, name);
             known.add(key);
             if (value instanceof ConfigObject inner && !freeForm.contains(key)) {
                 collect(inner, key, known);
@@ -60,7 +60,7 @@ public final class KnownKeys {
 
     private void check(ConfigObject own, ConfigObject allowed, String path) {
         for (Map.Entry<String, ConfigValue> entry : inOrderOfTheFile(own)) {
-            String key = below(path, entry.getKey());
+            String key = childKey(path, entry.getKey());
             ConfigValue value = entry.getValue();
             ConfigValue example = allowed.get(entry.getKey());
             if (example == null) {
@@ -92,7 +92,7 @@ public final class KnownKeys {
     private ConfigException unknown(String key, ConfigValue value) {
         boolean isOutside = !key.startsWith(root + ".");
         Optional<String> meant =
-                isOutside && freeForm.contains(below(root, key)) ? Optional.of(below(root, key)) : nearest(key);
+                isOutside && freeForm.contains(childKey(root, key)) ? Optional.of(childKey(root, key)) : nearest(key);
         String hint = meant.map(likely -> "; did you mean " + likely + "?").orElse("");
         String reason = isOutside
                 ? "must be inside the " + root + " section" + hint
@@ -101,19 +101,19 @@ public final class KnownKeys {
     }
 
     /**
-     * Returns the most similar of the known keys that are within edit distance {@link #NEAR} of the key, or that have
+     * Returns the most similar of the known keys that are within edit distance {@link #EDIT_DISTANCE_MAX} of the key, or that have
      * the same last path element.
      */
     private Optional<String> nearest(String key) {
         SortedSet<String> known = new TreeSet<>();
         collect(defaults, "", known);
         return known.stream()
-                .filter(candidate ->
-                        distance(key, candidate) <= NEAR || lastName(key).equals(lastName(candidate)))
+                .filter(candidate -> distance(key, candidate) <= EDIT_DISTANCE_MAX
+                        || lastElement(key).equals(lastElement(candidate)))
                 .min(Comparator.comparingInt(candidate -> distance(key, candidate)));
     }
 
-    private static String lastName(String key) {
+    private static String lastElement(String key) {
         List<String> names = ConfigUtil.splitPath(key);
         return names.get(names.size() - 1);
     }
@@ -136,7 +136,7 @@ public final class KnownKeys {
         return previous[b.length()];
     }
 
-    private static String below(String path, String name) {
+    private static String childKey(String path, String name) {
         String quoted = ConfigUtil.joinPath(name);
         return path.isEmpty() ? quoted : path + "." + quoted;
     }

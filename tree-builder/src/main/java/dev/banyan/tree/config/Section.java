@@ -81,7 +81,7 @@ public final class Section {
 
     /** Reads a positive duration as an advanced setting, whose default is {@code otherwise}. */
     public Duration positiveDuration(String key, Duration otherwise) {
-        return or(key, otherwise).positiveDuration(key);
+        return withDefault(key, otherwise).positiveDuration(key);
     }
 
     /** Reads a non-negative duration. A value other than 0 must have a unit. */
@@ -95,10 +95,10 @@ public final class Section {
 
     /** Reads a non-negative duration as an advanced setting, whose default is {@code otherwise}. */
     public Duration duration(String key, Duration otherwise) {
-        return or(key, otherwise).duration(key);
+        return withDefault(key, otherwise).duration(key);
     }
 
-    /** Reads a duration within inclusive bounds of whole milliseconds. A value other than 0 must have a unit. */
+    /** Reads a duration within inclusive bounds. A value other than 0 must have a unit. */
     public Duration durationBetween(Duration min, Duration max, String key) {
         return read(
                 key,
@@ -109,7 +109,7 @@ public final class Section {
 
     /** Reads a bounded duration as an advanced setting, whose default is {@code otherwise}. */
     public Duration durationBetween(Duration min, Duration max, String key, Duration otherwise) {
-        return or(key, otherwise).durationBetween(min, max, key);
+        return withDefault(key, otherwise).durationBetween(min, max, key);
     }
 
     /** Reads an integer within inclusive bounds. */
@@ -123,7 +123,7 @@ public final class Section {
 
     /** Reads a bounded integer as an advanced setting, whose default is {@code otherwise}. */
     public int intBetween(int min, int max, String key, int otherwise) {
-        return or(key, otherwise).intBetween(min, max, key);
+        return withDefault(key, otherwise).intBetween(min, max, key);
     }
 
     /** Reads a size in bytes within inclusive bounds. The value may have a unit, as in {@code 4 MiB}. */
@@ -137,7 +137,7 @@ public final class Section {
 
     /** Reads a bounded size as an advanced setting, whose default is {@code otherwise}. */
     public long bytesBetween(long min, long max, String key, long otherwise) {
-        return or(key, otherwise).bytesBetween(min, max, key);
+        return withDefault(key, otherwise).bytesBetween(min, max, key);
     }
 
     /**
@@ -167,7 +167,7 @@ public final class Section {
 
     /** Reads a bounded number as an advanced setting, whose default is {@code otherwise}. */
     public double doubleBetween(double min, double max, String key, double otherwise) {
-        return or(key, otherwise).doubleBetween(min, max, key);
+        return withDefault(key, otherwise).doubleBetween(min, max, key);
     }
 
     /** Reads a non-blank string. */
@@ -177,7 +177,7 @@ public final class Section {
 
     /** Reads a non-blank string as an advanced setting, whose default is {@code otherwise}. */
     public String text(String key, String otherwise) {
-        return or(key, otherwise).text(key);
+        return withDefault(key, otherwise).text(key);
     }
 
     /** Reads a string that may be empty. */
@@ -198,7 +198,7 @@ public final class Section {
 
     /** As {@link #optionalPath(String)}, for an advanced setting. */
     public Optional<Path> optionalPath(String key, String otherwise) {
-        return or(key, otherwise).optionalPath(key);
+        return withDefault(key, otherwise).optionalPath(key);
     }
 
     /** Reads a list of strings, which may be empty. */
@@ -212,7 +212,7 @@ public final class Section {
 
     /** Reads a list of strings as an advanced setting, whose default is {@code otherwise}. */
     public List<String> texts(String key, List<String> otherwise) {
-        return or(key, otherwise).texts(key);
+        return withDefault(key, otherwise).texts(key);
     }
 
     /**
@@ -263,7 +263,7 @@ public final class Section {
 
     /** Reads a boolean as an advanced setting, whose default is {@code otherwise}. */
     public boolean flag(String key, boolean otherwise) {
-        return or(key, otherwise).flag(key);
+        return withDefault(key, otherwise).flag(key);
     }
 
     /**
@@ -282,12 +282,12 @@ public final class Section {
         return new UnavailableSettingException(String.valueOf(bad(key, reason).getMessage()));
     }
 
-    private <T> T read(String key, String allowed, Function<Config, T> as, Predicate<T> isAllowed) {
+    private <T> T read(String key, String allowed, Function<Config, T> parser, Predicate<T> isAllowed) {
         ConfigValue value = value(key, allowed);
 
         T read;
         try {
-            read = as.apply(value.atKey(VALUE));
+            read = parser.apply(value.atKey(VALUE));
         } catch (ConfigException | ArithmeticException | IllegalArgumentException e) {
             throw Refusal.of(value.origin(), full(key), reason(allowed, value), e);
         }
@@ -314,7 +314,7 @@ public final class Section {
     }
 
     /** Returns this section if the key is set, and otherwise a section that contains only the given default. */
-    private Section or(String key, Object value) {
+    private Section withDefault(String key, Object value) {
         String fullKey = full(key);
         advancedDefaults.accept(fullKey, value);
         Object configured = value instanceof Duration duration ? duration.toNanos() + "ns" : value;

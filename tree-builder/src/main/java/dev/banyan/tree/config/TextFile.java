@@ -21,10 +21,10 @@ import java.util.regex.Pattern;
  * mark. Other encodings are rejected, because 8-bit encodings cannot be distinguished from each other.
  *
  * <p>A {@link CharConversionException} means that the content is not such text. Its message gives the cause and the
- * remedy, to follow the name of the file.
+ * remedy, and is worded so that the caller can prefix it with the name of the file.
  */
 public final class TextFile {
-    /** Byte order marks, which concatenated files have in the middle too, and the Ctrl-Z that {@code copy} appends. */
+    /** Matches byte order marks, also in the middle of concatenated files, and the Ctrl-Z that Windows {@code copy} appends. */
     private static final Pattern MARKS = Pattern.compile("^[\uFEFF\\x1A]+|\\x1A$", Pattern.MULTILINE);
 
     /** The CRLF or LF of an ASCII line, decoded as UTF-16LE. Real text has neither sequence. */
@@ -42,7 +42,7 @@ public final class TextFile {
         }
     }
 
-    /** As {@link #readVerbatim}, but converts all line ends to LF. Converting a file to CRLF twice gives CR CR LF. */
+    /** As {@link #readVerbatim}, but converts all line ends to LF. That includes CR CR LF, which results from converting a file to CRLF twice. */
     public static String read(InputStream in, int bytesMax) throws IOException {
         return readVerbatim(in, bytesMax).replaceAll("\r(\r?\n)?", "\n");
     }
@@ -51,7 +51,7 @@ public final class TextFile {
      * Reads a stream to its end, and leaves it open. Blocking.
      *
      * @param bytesMax longer content is rejected without being read to its end
-     * @return the text with its own line ends, and without byte order marks
+     * @return the text with its original line ends, and without byte order marks
      */
     public static String readVerbatim(InputStream in, int bytesMax) throws IOException {
         byte[] bytes = in.readNBytes(bytesMax);
@@ -69,7 +69,7 @@ public final class TextFile {
         return text;
     }
 
-    /** Replaces malformed input instead of rejecting it. Only for PEM, which is ASCII amid comments in any encoding. */
+    /** Replaces malformed input instead of rejecting it. Use this only for PEM files, whose data is ASCII but whose comments may have any encoding. */
     public static String decodeLeniently(byte[] bytes) throws IOException {
         Charset charset = charset(bytes);
         String text = new String(bytes, charset);
@@ -77,8 +77,8 @@ public final class TextFile {
             throw new CharConversionException(
                     "is an office document or an archive, not a text file; save it as plain text or CSV");
         }
-        // UTF-16 that a shell has appended to UTF-8 decodes as NULs. UTF-8 that it has appended to UTF-16 decodes as
-        // valid nonsense, but loses its line feeds.
+        // Detect mixed encodings. UTF-16 text appended to a UTF-8 file yields NUL characters. UTF-8 text appended to a
+        // UTF-16 file yields valid but meaningless characters, which absorb its line feeds.
         if (text.indexOf(0) >= 0
                 || (bytes.length > 0 && bytes[bytes.length - 1] == '\n' && !text.endsWith("\n"))
                 || (charset.equals(StandardCharsets.UTF_16LE)

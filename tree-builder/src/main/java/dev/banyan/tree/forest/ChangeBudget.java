@@ -5,11 +5,11 @@ final class ChangeBudget {
     private static final int UNLIMITED = Integer.MAX_VALUE;
 
     private final int[] parentsBefore;
-    private int left;
+    private int remaining;
 
-    private ChangeBudget(int[] parentsBefore, int left) {
+    private ChangeBudget(int[] parentsBefore, int remaining) {
         this.parentsBefore = parentsBefore;
-        this.left = left;
+        this.remaining = remaining;
     }
 
     static ChangeBudget unlimited() {
@@ -34,21 +34,21 @@ final class ChangeBudget {
     }
 
     boolean isLimited() {
-        return left != UNLIMITED;
+        return remaining != UNLIMITED;
     }
 
     boolean allows(int price) {
-        return price <= left;
+        return price <= remaining;
     }
 
     void pay(int price) {
         if (isLimited()) {
-            left -= price;
+            remaining -= price;
         }
     }
 
     private int changed(int member, int parent) {
-        boolean was = member < parentsBefore.length && parentsBefore[member] != Forest.NONE;
-        return was && parentsBefore[member] != parent ? 1 : 0;
+        boolean hadParent = member < parentsBefore.length && parentsBefore[member] != Forest.NONE;
+        return hadParent && parentsBefore[member] != parent ? 1 : 0;
     }
 }

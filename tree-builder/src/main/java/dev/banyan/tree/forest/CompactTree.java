@@ -79,7 +79,7 @@ public final class CompactTree {
         return sum / Math.max(1, size() - 1);
     }
 
-    /** The longest delay from the source, in nanoseconds; 0 if it is alone. */
+    /** The longest delay from the source, in nanoseconds; 0 if the source is the only node. */
     public long maxDelayNanos() {
         long max = 0;
         for (long delay : delayNanos) {

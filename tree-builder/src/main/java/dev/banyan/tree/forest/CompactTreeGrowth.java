@@ -59,25 +59,25 @@ final class CompactTreeGrowth {
     CompactTree grow() {
         offer(source);
         while (outsideCount > 0) {
-            int slot = firstSlot();
-            int node = outside[slot];
+            int index = soonestIndex();
+            int node = outside[index];
             if (isFull(via[node])) {
-                choose(node);
+                chooseParentAgain(node);
             } else {
-                outside[slot] = outside[--outsideCount];
+                outside[index] = outside[--outsideCount];
                 attach(node, via[node]);
             }
         }
         return new CompactTree(source, parents, delayNanos);
     }
 
-    private int firstSlot() {
+    private int soonestIndex() {
         int first = 0;
-        for (int slot = 1; slot < outsideCount; slot++) {
-            long soonest = soonestNanos[outside[slot]];
+        for (int index = 1; index < outsideCount; index++) {
+            long soonest = soonestNanos[outside[index]];
             long least = soonestNanos[outside[first]];
-            if (soonest < least || (soonest == least && outside[slot] < outside[first])) {
-                first = slot;
+            if (soonest < least || (soonest == least && outside[index] < outside[first])) {
+                first = index;
             }
         }
         return first;
@@ -87,11 +87,11 @@ final class CompactTreeGrowth {
         parents[node] = parent;
         delayNanos[node] = soonestNanos[node];
         if (++childCounts[parent] == fanOut) {
-            int slot = 0;
-            while (withRoom[slot] != parent) {
-                slot++;
+            int index = 0;
+            while (withRoom[index] != parent) {
+                index++;
             }
-            withRoom[slot] = withRoom[--withRoomCount];
+            withRoom[index] = withRoom[--withRoomCount];
         }
         offer(node);
     }
@@ -99,17 +99,17 @@ final class CompactTreeGrowth {
     /** Offers a newly attached node as a parent to all unattached nodes. */
     private void offer(int parent) {
         withRoom[withRoomCount++] = parent;
-        for (int slot = 0; slot < outsideCount; slot++) {
-            consider(outside[slot], parent);
+        for (int index = 0; index < outsideCount; index++) {
+            consider(outside[index], parent);
         }
     }
 
     /** Recomputes the node's best parent. */
-    private void choose(int node) {
+    private void chooseParentAgain(int node) {
         soonestNanos[node] = Long.MAX_VALUE;
         via[node] = NONE;
-        for (int slot = 0; slot < withRoomCount; slot++) {
-            consider(node, withRoom[slot]);
+        for (int index = 0; index < withRoomCount; index++) {
+            consider(node, withRoom[index]);
         }
     }
 

@@ -85,13 +85,14 @@ public final class Forest {
         }
         int[] newHomes = kept.get();
         int edges = settings.stripes() * (changed.size() - 1);
-        int spare = (int) (settings.changeShare() * edges) / settings.stripes();
+        int changesPerStripe = (int) (settings.changeShare() * edges) / settings.stripes();
         List<Stripe> planned = new ArrayList<>();
         for (int s = 0; s < settings.stripes(); s++) {
             Stripe before = stripes.get(s);
             Stripe stripe = new Stripe(delays, changed, rooms(changed, settings.stripes(), newHomes, s));
-            stripe.attachAll(stripe.takeOver(before));
-            new StripeImprovement(stripe, ChangeBudget.since(before, spare)).run(settings.improvementRounds());
+            stripe.attachAll(stripe.copyEdgesFrom(before));
+            new StripeImprovement(stripe, ChangeBudget.since(before, changesPerStripe))
+                    .run(settings.improvementRounds());
             planned.add(stripe);
         }
         return Optional.of(new Forest(changed, newHomes, planned));
@@ -148,7 +149,7 @@ public final class Forest {
         return stripes.get(stripe).childCount(member);
     }
 
-    /** Returns the member's child limit in its home stripe, and 0 elsewhere. The source's is divided among all. */
+    /** Returns the member's child limit in its home stripe, and 0 elsewhere. The source's limit is divided among all stripes. */
     public int room(int stripe, int member) {
         requireMember(member);
         return stripes.get(stripe).room(member);

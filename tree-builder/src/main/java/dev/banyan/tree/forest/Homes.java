@@ -13,7 +13,7 @@ import java.util.Optional;
 final class Homes {
     private final ForestRoster roster;
     private final int stripes;
-    private final int needed;
+    private final int slotsNeeded;
     private final int[] homes;
     private final long[] rooms;
 
@@ -25,7 +25,7 @@ final class Homes {
     Homes(ForestRoster roster, int stripes) {
         this.roster = roster;
         this.stripes = stripes;
-        needed = roster.size() - 1;
+        slotsNeeded = roster.size() - 1;
         homes = new int[roster.indexBound()];
         rooms = new long[stripes];
         requireRoom();
@@ -34,16 +34,16 @@ final class Homes {
 
     private void requireRoom() {
         int limit = roster.limit(roster.source());
-        if (needed > 0 && limit < stripes) {
+        if (slotsNeeded > 0 && limit < stripes) {
             throw new IllegalArgumentException("the source needs a child in each of " + stripes
                     + " stripes, but its child limit is " + limit + "; raise the limit or plan fewer stripes");
         }
         long room = roster.childLimits().values().stream()
                 .mapToLong(Integer::longValue)
                 .sum();
-        if (room < (long) stripes * needed) {
-            throw new IllegalArgumentException(stripes + " stripes to " + needed + " recipients need "
-                    + (long) stripes * needed + " child slots, but the members have " + room
+        if (room < (long) stripes * slotsNeeded) {
+            throw new IllegalArgumentException(stripes + " stripes to " + slotsNeeded + " recipients need "
+                    + (long) stripes * slotsNeeded + " child slots, but the members have " + room
                     + " in total; raise their limits or plan fewer stripes");
         }
     }
@@ -69,25 +69,25 @@ final class Homes {
      * @throws IllegalArgumentException if a stripe still has too few slots for all members
      */
     int[] assign(DelayFunction delays) {
-        List<Integer> left = new ArrayList<>(withChildren());
-        left.sort(nearestTo(roster.source(), delays));
+        List<Integer> unassigned = new ArrayList<>(possibleParents());
+        unassigned.sort(nearestTo(roster.source(), delays));
         int first = 0;
-        while (!left.isEmpty()) {
-            assignGroup(nearestGroup(left, delays), first++ % stripes);
+        while (!unassigned.isEmpty()) {
+            assignGroup(removeNearbyGroup(unassigned, delays), first++ % stripes);
         }
-        if (lacking() != Forest.NONE) {
+        if (stripeLackingRoom() != Forest.NONE) {
             assignByLimitAlone();
         }
-        int lacking = lacking();
-        if (lacking != Forest.NONE) {
+        int stripeLackingRoom = stripeLackingRoom();
+        if (stripeLackingRoom != Forest.NONE) {
             throw new IllegalArgumentException("the child limits cannot be divided among " + stripes
-                    + " stripes: one stripe has room for only " + rooms[lacking] + " of " + needed
+                    + " stripes: one stripe has room for only " + rooms[stripeLackingRoom] + " of " + slotsNeeded
                     + " members; raise the smallest limits or plan fewer stripes");
         }
         return homes;
     }
 
-    private List<Integer> withChildren() {
+    private List<Integer> possibleParents() {
         return roster.members().stream()
                 .filter(member -> member != roster.source() && roster.limit(member) > 0)
                 .toList();
@@ -102,12 +102,12 @@ final class Homes {
      * Removes a group of nearby members from the list: the first member and those nearest to it, up to as many members
      * as there are stripes. Returns the group in descending order of child limit.
      */
-    private List<Integer> nearestGroup(List<Integer> left, DelayFunction delays) {
-        List<Integer> group = new ArrayList<>(List.of(left.remove(0)));
+    private List<Integer> removeNearbyGroup(List<Integer> unassigned, DelayFunction delays) {
+        List<Integer> group = new ArrayList<>(List.of(unassigned.remove(0)));
         Comparator<Integer> order = nearestTo(group.get(0), delays);
-        while (group.size() < stripes && !left.isEmpty()) {
-            Integer nearest = left.stream().min(order).orElseThrow();
-            left.remove(nearest);
+        while (group.size() < stripes && !unassigned.isEmpty()) {
+            Integer nearest = unassigned.stream().min(order).orElseThrow();
+            unassigned.remove(nearest);
             group.add(nearest);
         }
         group.sort(Comparator.comparingInt(roster::limit).reversed());
@@ -121,15 +121,15 @@ final class Homes {
         }
         order.sort(Comparator.comparingLong(stripe -> rooms[stripe]));
         for (int i = 0; i < group.size(); i++) {
-            settle(group.get(i), order.get(i));
+            setHome(group.get(i), order.get(i));
         }
     }
 
     private void assignByLimitAlone() {
         clear();
-        List<Integer> members = new ArrayList<>(withChildren());
+        List<Integer> members = new ArrayList<>(possibleParents());
         members.sort(Comparator.comparingInt(roster::limit).reversed());
-        members.forEach(member -> settle(member, leastRoom()));
+        members.forEach(member -> setHome(member, stripeWithLeastRoom()));
     }
 
     /**
@@ -140,47 +140,47 @@ final class Homes {
      */
     Optional<int[]> keep(Forest before) {
         List<Integer> homeless = new ArrayList<>();
-        for (int member : withChildren()) {
+        for (int member : possibleParents()) {
             int home = before.roster().contains(member) ? before.home(member) : Forest.NONE;
             if (home == Forest.NONE) {
                 homeless.add(member);
             } else {
-                settle(member, home);
+                setHome(member, home);
             }
         }
-        homeless.forEach(member -> settle(member, leastRoom()));
-        for (int member : withChildren()) {
-            int leastRoom = leastRoom();
-            if (rooms[leastRoom] >= needed) {
+        homeless.forEach(member -> setHome(member, stripeWithLeastRoom()));
+        for (int member : possibleParents()) {
+            int stripeWithLeastRoom = stripeWithLeastRoom();
+            if (rooms[stripeWithLeastRoom] >= slotsNeeded) {
                 break;
             }
             int home = homes[member];
             boolean childless = !before.roster().contains(member) || before.childCount(home, member) == 0;
-            if (childless && rooms[home] - roster.limit(member) >= needed) {
+            if (childless && rooms[home] - roster.limit(member) >= slotsNeeded) {
                 rooms[home] -= roster.limit(member);
-                settle(member, leastRoom);
+                setHome(member, stripeWithLeastRoom);
             }
         }
-        return lacking() == Forest.NONE ? Optional.of(homes) : Optional.empty();
+        return stripeLackingRoom() == Forest.NONE ? Optional.of(homes) : Optional.empty();
     }
 
-    private void settle(int member, int stripe) {
+    private void setHome(int member, int stripe) {
         homes[member] = stripe;
         rooms[stripe] += roster.limit(member);
     }
 
-    private int leastRoom() {
-        int leastRoom = 0;
+    private int stripeWithLeastRoom() {
+        int stripeWithLeastRoom = 0;
         for (int stripe = 1; stripe < stripes; stripe++) {
-            if (rooms[stripe] < rooms[leastRoom]) {
-                leastRoom = stripe;
+            if (rooms[stripe] < rooms[stripeWithLeastRoom]) {
+                stripeWithLeastRoom = stripe;
             }
         }
-        return leastRoom;
+        return stripeWithLeastRoom;
     }
 
-    private int lacking() {
-        int leastRoom = leastRoom();
-        return rooms[leastRoom] < needed ? leastRoom : Forest.NONE;
+    private int stripeLackingRoom() {
+        int stripeWithLeastRoom = stripeWithLeastRoom();
+        return rooms[stripeWithLeastRoom] < slotsNeeded ? stripeWithLeastRoom : Forest.NONE;
     }
 }

@@ -29,7 +29,7 @@ final class Stripe {
     private final int[] childCounts;
     private final int[] subtreeSizes;
     private final long[] delayNanos;
-    private final double[] subtreeMillis;
+    private final double[] subtreeDelaySumMillis;
 
     /** Creates a stripe without edges. Takes ownership of {@code rooms}, the room of each member. */
     Stripe(DelayFunction delays, ForestRoster roster, int[] rooms) {
@@ -38,18 +38,18 @@ final class Stripe {
         this.source = roster.source();
         this.members = roster.members();
         this.rooms = rooms;
-        parents = filled(bound);
-        firstChildren = filled(bound);
-        nextSiblings = filled(bound);
-        previousSiblings = filled(bound);
+        parents = filledWithNone(bound);
+        firstChildren = filledWithNone(bound);
+        nextSiblings = filledWithNone(bound);
+        previousSiblings = filledWithNone(bound);
         childCounts = new int[bound];
         subtreeSizes = new int[bound];
         Arrays.fill(subtreeSizes, 1);
         delayNanos = new long[bound];
-        subtreeMillis = new double[bound];
+        subtreeDelaySumMillis = new double[bound];
     }
 
-    private static int[] filled(int bound) {
+    private static int[] filledWithNone(int bound) {
         int[] links = new int[bound];
         Arrays.fill(links, NONE);
         return links;
@@ -127,10 +127,10 @@ final class Stripe {
         return at == top;
     }
 
-    /** Returns the change in the sum of the squared delays of the member's subtree, in ms², for a move. */
+    /** Returns how much moving the member below {@code parent} would change the sum of its subtree's squared delays, in ms². */
     double costOfMove(int member, int parent) {
         double shift = (reachedNanos(member, parent) - delayNanos[member]) / MILLI_NANOS;
-        return shift * (2 * subtreeMillis[member] + subtreeSizes[member] * shift);
+        return shift * (2 * subtreeDelaySumMillis[member] + subtreeSizes[member] * shift);
     }
 
     void forEachChild(int member, IntConsumer visitor) {
@@ -166,7 +166,7 @@ final class Stripe {
         long shift = reachedNanos(member, parent) - delayNanos[member];
         forEachWithin(member, below -> {
             delayNanos[below] += shift;
-            subtreeMillis[below] += shift / MILLI_NANOS * subtreeSizes[below];
+            subtreeDelaySumMillis[below] += shift / MILLI_NANOS * subtreeSizes[below];
         });
         parents[member] = parent;
         childCounts[parent]++;
@@ -176,11 +176,11 @@ final class Stripe {
             previousSiblings[sibling] = member;
         }
         firstChildren[parent] = member;
-        addAbove(member, 1);
+        addToAncestors(member, 1);
     }
 
     void detach(int member) {
-        addAbove(member, -1);
+        addToAncestors(member, -1);
         int before = previousSiblings[member];
         int after = nextSiblings[member];
         if (before == NONE) {
@@ -197,10 +197,10 @@ final class Stripe {
         parents[member] = NONE;
     }
 
-    private void addAbove(int member, int sign) {
+    private void addToAncestors(int member, int sign) {
         for (int above = parents[member]; above != NONE; above = parents[above]) {
             subtreeSizes[above] += sign * subtreeSizes[member];
-            subtreeMillis[above] += sign * subtreeMillis[member];
+            subtreeDelaySumMillis[above] += sign * subtreeDelaySumMillis[member];
         }
     }
 
@@ -210,15 +210,15 @@ final class Stripe {
      *
      * @return the members left without a parent, except the source
      */
-    List<Integer> takeOver(Stripe before) {
+    List<Integer> copyEdgesFrom(Stripe before) {
         List<Integer> tops = new ArrayList<>();
-        boolean[] here = new boolean[parents.length];
-        members.forEach(member -> here[member] = true);
+        boolean[] isMember = new boolean[parents.length];
+        members.forEach(member -> isMember[member] = true);
         List<Integer> largestFirst = new ArrayList<>(members);
-        largestFirst.sort(Comparator.comparingInt(member -> -before.sizeOrNone(member)));
+        largestFirst.sort(Comparator.comparingInt(member -> -before.subtreeSizeOrZero(member)));
         for (int member : largestFirst) {
             int parent = before.parentOrNone(member);
-            if (parent != NONE && parent < here.length && here[parent] && spare(parent) > 0) {
+            if (parent != NONE && parent < isMember.length && isMember[parent] && spare(parent) > 0) {
                 attach(member, parent);
             } else if (member != source) {
                 tops.add(member);
@@ -231,11 +231,11 @@ final class Stripe {
         return member < parents.length ? parents[member] : NONE;
     }
 
-    private int sizeOrNone(int member) {
+    private int subtreeSizeOrZero(int member) {
         return member < parents.length ? subtreeSizes[member] : 0;
     }
 
-    /** Attaches the pieces of {@code tops}, the members without a parent except the source, to the source's piece. */
+    /** Attaches all other pieces to the source's piece. {@code tops} lists the roots of those pieces. */
     void attachAll(List<Integer> tops) {
         new StripeGrowth(this, delayNanos.length).attach(tops);
     }

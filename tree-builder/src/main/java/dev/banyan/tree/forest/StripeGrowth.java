@@ -18,7 +18,7 @@ final class StripeGrowth {
     /** The roots of the pieces to attach in the current phase, unordered. */
     private final List<Integer> outside = new ArrayList<>();
 
-    private final List<Integer> withoutRoom = new ArrayList<>();
+    private final List<Integer> secondPhase = new ArrayList<>();
     /** The members of the source's piece that have a free slot. Members that have become full are removed lazily. */
     private List<Integer> withRoom = new ArrayList<>();
 
@@ -33,14 +33,14 @@ final class StripeGrowth {
 
     void attach(List<Integer> tops) {
         for (int top : tops) {
-            (spareWithin(top) > 0 ? outside : withoutRoom).add(top);
+            (spareWithin(top) > 0 ? outside : secondPhase).add(top);
         }
         Arrays.fill(soonestNanos, Long.MAX_VALUE);
         Arrays.fill(via, NONE);
         offer(stripe.source());
         attachOutside();
-        outside.addAll(withoutRoom);
-        outside.forEach(this::choose);
+        outside.addAll(secondPhase);
+        outside.forEach(this::chooseParentAgain);
         attachOutside();
     }
 
@@ -52,14 +52,14 @@ final class StripeGrowth {
 
     private void attachOutside() {
         while (!outside.isEmpty()) {
-            int slot = firstSlot();
-            int top = outside.get(slot);
+            int index = soonestIndex();
+            int top = outside.get(index);
             if (via[top] == NONE) {
                 makeRoom(top);
             } else if (stripe.spare(via[top]) <= 0) {
-                choose(top);
+                chooseParentAgain(top);
             } else {
-                outside.set(slot, outside.get(outside.size() - 1));
+                outside.set(index, outside.get(outside.size() - 1));
                 outside.remove(outside.size() - 1);
                 stripe.attach(top, via[top]);
                 offer(top);
@@ -67,13 +67,13 @@ final class StripeGrowth {
         }
     }
 
-    private int firstSlot() {
+    private int soonestIndex() {
         int first = 0;
-        for (int slot = 1; slot < outside.size(); slot++) {
-            int top = outside.get(slot);
+        for (int index = 1; index < outside.size(); index++) {
+            int top = outside.get(index);
             int best = outside.get(first);
             if (soonestNanos[top] < soonestNanos[best] || (soonestNanos[top] == soonestNanos[best] && top < best)) {
-                first = slot;
+                first = index;
             }
         }
         return first;
@@ -89,7 +89,7 @@ final class StripeGrowth {
         });
     }
 
-    private void choose(int top) {
+    private void chooseParentAgain(int top) {
         withRoom = new ArrayList<>(
                 withRoom.stream().filter(member -> stripe.spare(member) > 0).toList());
         soonestNanos[top] = Long.MAX_VALUE;
@@ -127,7 +127,7 @@ final class StripeGrowth {
         }
         int parent = stripe.parent(best);
         stripe.detach(best);
-        withoutRoom.add(best);
+        secondPhase.add(best);
         via[top] = parent;
         soonestNanos[top] = Long.MIN_VALUE;
     }

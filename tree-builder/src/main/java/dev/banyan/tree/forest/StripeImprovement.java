@@ -15,17 +15,17 @@ final class StripeImprovement {
 
     private final Stripe stripe;
     private final ChangeBudget budget;
-    private final List<Integer> hosts;
+    private final List<Integer> possibleParents;
 
     private double bestCost;
     private int bestMember;
     private int bestParent;
-    private int bestExchange;
+    private int bestSwapPartner;
 
     StripeImprovement(Stripe stripe, ChangeBudget budget) {
         this.stripe = stripe;
         this.budget = budget;
-        this.hosts = stripe.members().stream()
+        this.possibleParents = stripe.members().stream()
                 .filter(member -> stripe.room(member) > 0)
                 .toList();
     }
@@ -37,18 +37,18 @@ final class StripeImprovement {
      * @param rounds the maximum number of passes over all members in the first step, and again in the last
      */
     void run(int rounds) {
-        moveFreely(rounds);
+        improveWithoutBudget(rounds);
         boolean improved = rounds > 0;
         while (improved && budget.isLimited() && budget.allows(1)) {
             resetBest();
             stripe.members().forEach(member -> evaluate(member, true));
             improved = bestMember != NONE;
-            apply();
+            applyBest();
         }
-        moveFreely(rounds);
+        improveWithoutBudget(rounds);
     }
 
-    private void moveFreely(int rounds) {
+    private void improveWithoutBudget(int rounds) {
         boolean improved = true;
         for (int round = 0; round < rounds && improved; round++) {
             improved = false;
@@ -58,7 +58,7 @@ final class StripeImprovement {
                 resetBest();
                 evaluate(member, false);
                 improved |= bestMember != NONE;
-                apply();
+                applyBest();
             }
         }
     }
@@ -71,55 +71,56 @@ final class StripeImprovement {
     /**
      * Evaluates the member's moves and swaps, and records any that beats the best change so far.
      *
-     * @param paying whether the change may use some of the budget
+     * @param mayUseBudget whether the change may use some of the budget
      */
-    private void evaluate(int member, boolean paying) {
+    private void evaluate(int member, boolean mayUseBudget) {
         int parent = stripe.parent(member);
-        for (int host : hosts) {
-            if (member == stripe.source() || host == parent || stripe.isWithin(host, member)) {
+        for (int newParent : possibleParents) {
+            if (member == stripe.source() || newParent == parent || stripe.isWithin(newParent, member)) {
                 continue;
             }
-            int price = budget.price(member, parent, host);
-            double cost = stripe.costOfMove(member, host);
-            if (stripe.spare(host) > 0) {
-                consider(member, host, NONE, cost, price, paying);
+            int price = budget.price(member, parent, newParent);
+            double cost = stripe.costOfMove(member, newParent);
+            if (stripe.spare(newParent) > 0) {
+                consider(member, newParent, NONE, cost, price, mayUseBudget);
             } else if (cost < bestCost) {
-                // A swap with a child of the full host usually increases that child's delay, so consider it only if the
+                // A swap with a child of a full parent usually increases that child's delay, so consider it only if the
                 // member's move alone beats the best change so far.
-                stripe.forEachChild(host, child -> considerExchange(member, host, child, cost, price, paying));
+                stripe.forEachChild(
+                        newParent, child -> considerSwap(member, newParent, child, cost, price, mayUseBudget));
             }
         }
     }
 
-    private void considerExchange(int member, int host, int child, double cost, int price, boolean paying) {
+    private void considerSwap(int member, int newParent, int child, double cost, int price, boolean mayUseBudget) {
         if (!stripe.isWithin(member, child)) {
             int parent = stripe.parent(member);
             double together = cost + stripe.costOfMove(child, parent);
-            consider(member, host, child, together, price + budget.price(child, host, parent), paying);
+            consider(member, newParent, child, together, price + budget.price(child, newParent, parent), mayUseBudget);
         }
     }
 
-    private void consider(int member, int parent, int exchange, double cost, int price, boolean paying) {
+    private void consider(int member, int parent, int swapPartner, double cost, int price, boolean mayUseBudget) {
         double perChange = cost / Math.max(1, price);
-        if (perChange < bestCost && (paying ? budget.allows(price) : price <= 0)) {
+        if (perChange < bestCost && (mayUseBudget ? budget.allows(price) : price <= 0)) {
             bestCost = perChange;
             bestMember = member;
             bestParent = parent;
-            bestExchange = exchange;
+            bestSwapPartner = swapPartner;
         }
     }
 
-    private void apply() {
+    private void applyBest() {
         if (bestMember == NONE) {
             return;
         }
         int parent = stripe.parent(bestMember);
         int price = budget.price(bestMember, parent, bestParent);
         stripe.detach(bestMember);
-        if (bestExchange != NONE) {
-            price += budget.price(bestExchange, bestParent, parent);
-            stripe.detach(bestExchange);
-            stripe.attach(bestExchange, parent);
+        if (bestSwapPartner != NONE) {
+            price += budget.price(bestSwapPartner, bestParent, parent);
+            stripe.detach(bestSwapPartner);
+            stripe.attach(bestSwapPartner, parent);
         }
         stripe.attach(bestMember, bestParent);
         budget.pay(price);

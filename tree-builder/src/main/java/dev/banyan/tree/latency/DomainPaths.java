@@ -39,8 +39,8 @@ final class DomainPaths {
             addLink(edge.a(), edge.b(), edge.delayNanos(), firstLink + 2 * i);
             addLink(edge.b(), edge.a(), edge.delayNanos(), firstLink + 2 * i + 1);
         }
-        for (int over = 0; over < size; over++) {
-            shorten(over);
+        for (int via = 0; via < size; via++) {
+            shorten(via);
         }
     }
 
@@ -51,20 +51,20 @@ final class DomainPaths {
     }
 
     /** One step of Floyd's algorithm (1962): reroutes each path through the given router if that shortens it. */
-    private void shorten(int over) {
+    private void shorten(int via) {
         for (int from = 0; from < size; from++) {
-            if (nextHop[cell(from, over)] == NONE || from == over) {
+            if (nextHop[cell(from, via)] == NONE || from == via) {
                 continue;
             }
             for (int to = 0; to < size; to++) {
-                if (nextHop[cell(over, to)] == NONE) {
+                if (nextHop[cell(via, to)] == NONE) {
                     continue;
                 }
-                int viaNanos = delayNanos[cell(from, over)] + delayNanos[cell(over, to)];
+                int viaNanos = delayNanos[cell(from, via)] + delayNanos[cell(via, to)];
                 int cell = cell(from, to);
                 if (nextHop[cell] == NONE || viaNanos < delayNanos[cell]) {
                     delayNanos[cell] = viaNanos;
-                    nextHop[cell] = nextHop[cell(from, over)];
+                    nextHop[cell] = nextHop[cell(from, via)];
                 }
             }
         }

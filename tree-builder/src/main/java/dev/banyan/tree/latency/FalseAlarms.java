@@ -22,7 +22,7 @@ public final class FalseAlarms {
         lastNanos = nowNanos;
     }
 
-    /** Resets the multiplier a minute after the last false alarm. Call this periodically, with a monotonic time. */
+    /** Resets the multiplier if a minute has passed since the last false alarm. Call this periodically, with a monotonic time. */
     public void forget(long nowNanos) {
         if (factor > 1 && nowNanos - lastNanos >= REMEMBERED.toNanos()) {
             factor = 1;

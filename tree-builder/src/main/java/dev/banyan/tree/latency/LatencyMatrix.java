@@ -34,16 +34,17 @@ public final class LatencyMatrix {
      * median of all pairs. The diagonal is ignored.
      *
      * @param names the unique names of the points
-     * @param oneWay the round-trip times as measured from each point, in nanoseconds and row-major order, or {@link
+     * @param measured the round-trip times as measured from each point, in nanoseconds and row-major order, or {@link
      *     #MISSING}
      * @throws IllegalArgumentException if there are several points but no round-trip time between any of them
      */
-    public static LatencyMatrix of(List<String> names, long[] oneWay) {
+    public static LatencyMatrix of(List<String> names, long[] measured) {
         int size = names.size();
-        if (oneWay.length != size * size) {
-            throw new IllegalArgumentException("must have " + size * size + " round-trip times, had " + oneWay.length);
+        if (measured.length != size * size) {
+            throw new IllegalArgumentException(
+                    "must have " + size * size + " round-trip times, had " + measured.length);
         }
-        long[] both = MatrixGaps.symmetric(oneWay, size);
+        long[] both = MatrixGaps.symmetric(measured, size);
         int filledCount = MatrixGaps.fill(both, size);
         return new LatencyMatrix(names, both, filledCount);
     }
@@ -83,10 +84,10 @@ public final class LatencyMatrix {
      * @throws IllegalArgumentException if either name is unknown
      */
     public long rttNanos(String a, String b) {
-        return rttNanos(require(a), require(b));
+        return rttNanos(requireIndex(a), requireIndex(b));
     }
 
-    private int require(String name) {
+    private int requireIndex(String name) {
         return indexOf(name)
                 .orElseThrow(() -> new IllegalArgumentException("the latency matrix has no point '" + name
                         + "'; it has " + names.size() + " points, starting with "

@@ -7,35 +7,35 @@ final class MatrixGaps {
     private MatrixGaps() {}
 
     /** Returns a matrix with the mean of both directions of each pair, or with the only direction that was measured. */
-    static long[] symmetric(long[] oneWay, int size) {
-        long[] both = new long[oneWay.length];
+    static long[] symmetric(long[] measured, int size) {
+        long[] symmetric = new long[measured.length];
         for (int i = 0; i < size; i++) {
             for (int j = 0; j < size; j++) {
-                long there = oneWay[i * size + j];
-                long back = oneWay[j * size + i];
+                long there = measured[i * size + j];
+                long back = measured[j * size + i];
                 if (i == j) {
-                    both[i * size + j] = 0;
+                    symmetric[i * size + j] = 0;
                 } else if (there == LatencyMatrix.MISSING || back == LatencyMatrix.MISSING) {
-                    both[i * size + j] = Math.max(there, back);
+                    symmetric[i * size + j] = Math.max(there, back);
                 } else {
-                    both[i * size + j] = (there + back) / 2;
+                    symmetric[i * size + j] = (there + back) / 2;
                 }
             }
         }
-        return both;
+        return symmetric;
     }
 
     /** Fills each gap with the shortest detour through one point, or else the median. Returns the number of gaps. */
-    static int fill(long[] both, int size) {
-        long[] given = both.clone();
+    static int fill(long[] symmetric, int size) {
+        long[] given = symmetric.clone();
         int filledCount = 0;
         for (int i = 0; i < size; i++) {
             for (int j = 0; j < i; j++) {
                 if (given[i * size + j] == LatencyMatrix.MISSING) {
                     long detour = shortestDetour(given, size, i, j);
                     long value = detour == LatencyMatrix.MISSING ? median(given, size) : detour;
-                    both[i * size + j] = value;
-                    both[j * size + i] = value;
+                    symmetric[i * size + j] = value;
+                    symmetric[j * size + i] = value;
                     filledCount++;
                 }
             }
@@ -48,8 +48,9 @@ final class MatrixGaps {
         for (int via = 0; via < size; via++) {
             long first = given[i * size + via];
             long second = given[via * size + j];
-            boolean passes = via != i && via != j && first != LatencyMatrix.MISSING && second != LatencyMatrix.MISSING;
-            if (passes && (shortest == LatencyMatrix.MISSING || first + second < shortest)) {
+            boolean isDetour =
+                    via != i && via != j && first != LatencyMatrix.MISSING && second != LatencyMatrix.MISSING;
+            if (isDetour && (shortest == LatencyMatrix.MISSING || first + second < shortest)) {
                 shortest = first + second;
             }
         }

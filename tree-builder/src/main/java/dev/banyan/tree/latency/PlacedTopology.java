@@ -5,7 +5,7 @@ import java.util.random.RandomGenerator;
 
 /**
  * A topology that places members at the points (locations) of a {@link LatencyMatrix}. If there are enough points, each
- * member has its own, and the delays are those of the matrix. Otherwise members share points. The round-trip time of
+ * member has its own point, and the delays are those of the matrix. Otherwise members share points. The round-trip time of
  * two members is then that between their points ({@value #SHARED_POINT_RTT_NANOS} ns within one point), plus a
  * log-normal access delay for each member.
  *
@@ -39,7 +39,7 @@ final class PlacedTopology implements Topology {
     static PlacedTopology drawn(LatencyMatrix matrix, int members, long seed) {
         requireMembers(members);
         RandomGenerator random = new SplittableRandom(seed);
-        return in(matrix, draw(matrix.size(), members, random), random);
+        return atPoints(matrix, drawPoints(matrix.size(), members, random), random);
     }
 
     /** Assigns members to points round-robin, in the order of the matrix. */
@@ -49,7 +49,7 @@ final class PlacedTopology implements Topology {
         for (int i = 0; i < members; i++) {
             points[i] = i % matrix.size();
         }
-        return in(matrix, points, new SplittableRandom(seed));
+        return atPoints(matrix, points, new SplittableRandom(seed));
     }
 
     private static void requireMembers(int members) {
@@ -58,12 +58,12 @@ final class PlacedTopology implements Topology {
         }
     }
 
-    private static PlacedTopology in(LatencyMatrix matrix, int[] points, RandomGenerator random) {
+    private static PlacedTopology atPoints(LatencyMatrix matrix, int[] points, RandomGenerator random) {
         int members = points.length;
         int[] access = new int[members];
         if (members > matrix.size()) {
             for (int i = 0; i < members; i++) {
-                access[i] = drawAccess(random);
+                access[i] = drawAccessRttNanos(random);
             }
         }
         return new PlacedTopology(matrix, points, access);
@@ -91,25 +91,25 @@ final class PlacedTopology implements Topology {
     }
 
     /** Draws a random point for each member, using every point once before any is reused. */
-    private static int[] draw(int size, int members, RandomGenerator random) {
+    private static int[] drawPoints(int size, int members, RandomGenerator random) {
         int[] order = new int[size];
         for (int i = 0; i < size; i++) {
             order[i] = i;
         }
         int[] drawn = new int[members];
         for (int i = 0; i < members; i++) {
-            int round = i % size;
-            int swap = round + random.nextInt(size - round);
+            int position = i % size;
+            int swap = position + random.nextInt(size - position);
             int point = order[swap];
-            order[swap] = order[round];
-            order[round] = point;
+            order[swap] = order[position];
+            order[position] = point;
             drawn[i] = point;
         }
         return drawn;
     }
 
     /** Uses the Box-Muller transform (1958) with StrictMath, because nextGaussian and Math differ between JVMs. */
-    private static int drawAccess(RandomGenerator random) {
+    private static int drawAccessRttNanos(RandomGenerator random) {
         double radius = StrictMath.sqrt(-2 * StrictMath.log(1 - random.nextDouble()));
         double normal = radius * StrictMath.cos(2 * StrictMath.PI * random.nextDouble());
         double nanos = ACCESS_RTT_NANOS_MEDIAN * StrictMath.exp(ACCESS_SIGMA * normal);

@@ -6,7 +6,7 @@ import java.util.RandomAccess;
 
 /**
  * The Euclidean part of a {@link Coordinate}, in seconds. Immutable. It is a {@code List} for the message codec, but
- * backed by a primitive array, because a search computes the distances to dozens of points.
+ * backed by a primitive array, because choosing the nearest members computes the distances to dozens of points.
  */
 final class Point extends AbstractList<Float> implements RandomAccess {
     private final float[] seconds;

@@ -42,13 +42,13 @@ public final class RttEstimate {
             return;
         }
         makeRoom();
-        boolean leastGoes = count == window && samples[next] == minNanos;
+        boolean evictsMinimum = count == window && samples[next] == minNanos;
         samples[next] = rttNanos;
         next = next + 1 == window ? 0 : next + 1;
         count = Math.min(count + 1, window);
         if (rttNanos <= minNanos) {
             minNanos = rttNanos;
-        } else if (leastGoes) {
+        } else if (evictsMinimum) {
             minNanos = least();
         }
     }

@@ -58,9 +58,9 @@ public final class TransitStub implements Topology {
     private TransitStub(int members, int routers, long seed) {
         RandomGenerator random = new SplittableRandom(seed);
         int transits = (int) Math.round(StrictMath.sqrt(routers));
-        List<DomainPaths.Edge> core = core(transits, random);
-        transit = new DomainPaths(transits, core, 0);
-        linkCount = 2 * core.size();
+        List<DomainPaths.Edge> backboneEdges = backboneEdges(transits, random);
+        transit = new DomainPaths(transits, backboneEdges, 0);
+        linkCount = 2 * backboneEdges.size();
         stubOfRouter = new int[routers];
         int count = transits * STUBS_PER_TRANSIT;
         for (int i = 0; i < count; i++) {
@@ -92,28 +92,28 @@ public final class TransitStub implements Topology {
     }
 
     /** The links of the transit routers: within each domain, then between domains. */
-    private static List<DomainPaths.Edge> core(int transits, RandomGenerator random) {
+    private static List<DomainPaths.Edge> backboneEdges(int transits, RandomGenerator random) {
         int domains = (int) Math.round(StrictMath.sqrt(transits));
         List<DomainPaths.Edge> edges = new ArrayList<>();
-        int[] firsts = new int[domains + 1];
+        int[] firstRouters = new int[domains + 1];
         for (int d = 0; d < domains; d++) {
-            firsts[d + 1] = transits * (d + 1) / domains;
-            int first = firsts[d];
-            for (DomainPaths.Edge edge : connected(firsts[d + 1] - first, IN_TRANSIT, random)) {
+            firstRouters[d + 1] = transits * (d + 1) / domains;
+            int first = firstRouters[d];
+            for (DomainPaths.Edge edge : randomConnectedGraph(firstRouters[d + 1] - first, IN_TRANSIT, random)) {
                 edges.add(new DomainPaths.Edge(first + edge.a(), first + edge.b(), edge.delayNanos()));
             }
         }
-        for (DomainPaths.Edge pair : connected(domains, BETWEEN_TRANSITS, random)) {
+        for (DomainPaths.Edge pair : randomConnectedGraph(domains, BETWEEN_TRANSITS, random)) {
             edges.add(new DomainPaths.Edge(
-                    random.nextInt(firsts[pair.a()], firsts[pair.a() + 1]),
-                    random.nextInt(firsts[pair.b()], firsts[pair.b() + 1]),
+                    random.nextInt(firstRouters[pair.a()], firstRouters[pair.a() + 1]),
+                    random.nextInt(firstRouters[pair.b()], firstRouters[pair.b() + 1]),
                     pair.delayNanos()));
         }
         return edges;
     }
 
     private void addStub(int transitRouter, int firstRouter, int size, RandomGenerator random) {
-        List<DomainPaths.Edge> edges = connected(size, IN_STUB, random);
+        List<DomainPaths.Edge> edges = randomConnectedGraph(size, IN_STUB, random);
         DomainPaths paths = new DomainPaths(size, edges, linkCount);
         linkCount += 2 * edges.size();
         for (int router = firstRouter; router < firstRouter + size; router++) {
@@ -123,8 +123,8 @@ public final class TransitStub implements Topology {
         linkCount += 2;
     }
 
-    /** Generates a random spanning tree, and adds random edges until it has the average degree or is complete. */
-    private static List<DomainPaths.Edge> connected(int size, Delays delays, RandomGenerator random) {
+    /** Generates a random spanning tree, and adds random edges until the graph has the average degree {@link #DEGREE} or is complete. */
+    private static List<DomainPaths.Edge> randomConnectedGraph(int size, Delays delays, RandomGenerator random) {
         List<DomainPaths.Edge> edges = new ArrayList<>();
         boolean[] linked = new boolean[size * size];
         for (int i = 1; i < size; i++) {
@@ -165,7 +165,7 @@ public final class TransitStub implements Topology {
         Stub b = stub(to);
         long access = 2 * ACCESS_NANOS;
         if (a == b) {
-            return access + a.paths().delayNanos(local(a, from), local(a, to));
+            return access + a.paths().delayNanos(routerIndexInStub(a, from), routerIndexInStub(a, to));
         }
         return access + toTransit(a, from) + transit.delayNanos(a.transit(), b.transit()) + toTransit(b, to);
     }
@@ -185,25 +185,25 @@ public final class TransitStub implements Topology {
         Stub a = stub(from);
         Stub b = stub(to);
         if (a == b) {
-            a.paths().forEachLink(local(a, from), local(a, to), visitor);
+            a.paths().forEachLink(routerIndexInStub(a, from), routerIndexInStub(a, to), visitor);
             return;
         }
-        a.paths().forEachLink(local(a, from), a.gateway(), visitor);
+        a.paths().forEachLink(routerIndexInStub(a, from), a.gateway(), visitor);
         visitor.accept(a.linkOut());
         transit.forEachLink(a.transit(), b.transit(), visitor);
         visitor.accept(b.linkOut() + 1);
-        b.paths().forEachLink(b.gateway(), local(b, to), visitor);
+        b.paths().forEachLink(b.gateway(), routerIndexInStub(b, to), visitor);
     }
 
     private long toTransit(Stub stub, int member) {
-        return (long) stub.paths().delayNanos(local(stub, member), stub.gateway()) + stub.outNanos();
+        return (long) stub.paths().delayNanos(routerIndexInStub(stub, member), stub.gateway()) + stub.outNanos();
     }
 
     private Stub stub(int member) {
         return stubs.get(stubOfRouter[routerOfMember[member]]);
     }
 
-    private int local(Stub stub, int member) {
+    private int routerIndexInStub(Stub stub, int member) {
         return routerOfMember[member] - stub.firstRouter();
     }
 }

@@ -151,8 +151,8 @@ public final class Vivaldi {
             return;
         }
         double rtt = Math.max(ZERO_SECONDS, filtered(peer, rttNanos / SECOND_NANOS));
-        pull(theirs, rtt);
-        correct(theirs, rtt);
+        updateErrorAndPosition(theirs, rtt);
+        updateAdjustment(theirs, rtt);
         applyGravity();
         publish();
     }
@@ -173,7 +173,7 @@ public final class Vivaldi {
         return samples.median();
     }
 
-    private void pull(Coordinate theirs, double rtt) {
+    private void updateErrorAndPosition(Coordinate theirs, double rtt) {
         double predicted = coordinate.rttSeconds(theirs);
         double relativeError = Math.abs(predicted - rtt) / rtt;
         errors[sampleCount % errors.length] = relativeError;
@@ -183,7 +183,7 @@ public final class Vivaldi {
         push(MOVE_GAIN * weight * (rtt - predicted), theirs);
     }
 
-    private void correct(Coordinate theirs, double rtt) {
+    private void updateAdjustment(Coordinate theirs, double rtt) {
         residuals[sampleCount % residuals.length] = rtt - currentCoordinate().rawSeconds(theirs);
         sampleCount++;
         double sum = 0; // DoubleStream.sum is avoided, because its rounding differs between Java versions.
@@ -195,8 +195,8 @@ public final class Vivaldi {
 
     /** Applies gravity, which keeps the coordinates of the group from drifting away from the origin. */
     private void applyGravity() {
-        double part = currentCoordinate().rttSeconds(origin) / GRAVITY_RHO;
-        push(-part * part, origin);
+        double scaledDistance = currentCoordinate().rttSeconds(origin) / GRAVITY_RHO;
+        push(-scaledDistance * scaledDistance, origin);
     }
 
     /** Moves this node away from the given coordinate, or towards it if the force is negative. */

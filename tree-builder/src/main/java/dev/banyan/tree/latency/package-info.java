@@ -1,6 +1,6 @@
 /**
  * Models of the latency between nodes: matrices of measured round-trip times, a table of world cities for estimating
- * them from distance, topologies that place any number of members on these, and network coordinates that predict
+ * these times from distance, topologies that place any number of members at such locations, and network coordinates that predict
  * unmeasured round-trip times.
  *
  * <p>The models take measured round-trip times and random seeds, and return delays in nanoseconds. This package

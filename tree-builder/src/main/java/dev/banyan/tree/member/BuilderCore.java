@@ -22,7 +22,7 @@ public final class BuilderCore implements TreeProtocol {
 
     private long foreignMessages;
 
-    /** Behind NAT, the builder is suspended, so that other builders do not offer this member as a parent. */
+    /** While this member is behind NAT, its builder is suspended, so that other builders do not offer it as a parent. */
     private boolean behindNat;
 
     /** The builder's wake-up time, cached because computing it takes longer than handling a message. */
@@ -56,16 +56,16 @@ public final class BuilderCore implements TreeProtocol {
                 foreign.retainAll(new TreeSet<>(contacts));
             }
         }
-        return build(nowNanos, input);
+        return passToBuilder(nowNanos, input);
     }
 
     private List<Effect> natTested(long nowNanos, boolean nowBehindNat) {
         boolean resumes = behindNat && !nowBehindNat && !contacts.isEmpty();
         behindNat = nowBehindNat;
-        return resumes ? build(nowNanos, new Input.ContactsChanged(contacts)) : List.of();
+        return resumes ? passToBuilder(nowNanos, new Input.ContactsChanged(contacts)) : List.of();
     }
 
-    private List<Effect> build(long nowNanos, Input input) {
+    private List<Effect> passToBuilder(long nowNanos, Input input) {
         if (behindNat && !(input instanceof Input.IdleChanged)) {
             return List.of();
         }
@@ -76,23 +76,23 @@ public final class BuilderCore implements TreeProtocol {
 
     private List<Effect> received(long nowNanos, Input.Received received) {
         if (protocol.speaks(received.message())) {
-            return build(nowNanos, received);
+            return passToBuilder(nowNanos, received);
         }
         NodeId from = received.from();
         if (received.message() instanceof MemberMessage.BuiltBy builtBy) {
             Optional<BuilderProtocol> named = BuilderProtocol.named(builtBy.protocol());
             return named.isPresent() && named.get() != protocol && addForeign(from)
-                    ? List.of(foreign(from, named.get()))
+                    ? List.of(foreignBuilderEvent(from, named.get()))
                     : List.of();
         }
         Optional<BuilderProtocol> theirs = BuilderProtocol.of(received.message());
         if (theirs.isEmpty()) {
-            return build(nowNanos, received);
+            return passToBuilder(nowNanos, received);
         }
         foreignMessages++;
         return addForeign(from)
                 ? List.of(
-                        foreign(from, theirs.get()),
+                        foreignBuilderEvent(from, theirs.get()),
                         new Effect.Send(from, new MemberMessage.BuiltBy(protocol.settingName())))
                 : List.of();
     }
@@ -106,7 +106,7 @@ public final class BuilderCore implements TreeProtocol {
         return contacts.contains(from) && foreign.add(from);
     }
 
-    private Effect foreign(NodeId from, BuilderProtocol theirs) {
+    private Effect foreignBuilderEvent(NodeId from, BuilderProtocol theirs) {
         return new Effect.Tell(new TreeEvent.ForeignBuilder(from, protocol.settingName(), theirs.settingName()));
     }
 

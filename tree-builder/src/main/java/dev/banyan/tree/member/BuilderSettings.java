@@ -30,7 +30,7 @@ public record BuilderSettings(
     }
 
     /**
-     * Creates a builder. A member that accepts no connections or is metered gets one that does nothing.
+     * Creates a builder. A member that accepts no connections or is metered gets a builder that does nothing.
      *
      * @param random the builder's only source of randomness
      */

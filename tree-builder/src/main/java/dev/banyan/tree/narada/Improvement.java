@@ -10,7 +10,7 @@ final class Improvement {
     /** The number of members probed in each round. */
     private static final int PROBES_PER_ROUND = 2;
 
-    /** A link is dropped if the number of routes that use it is below this value times the number of members. */
+    /** A link is dropped if the number of routes that use it is less than this fraction of the number of members. */
     private static final double DROP_THRESHOLD = 0.02;
 
     private final MeshState state;
@@ -42,8 +42,8 @@ final class Improvement {
         if (state.degree() == 0) {
             return;
         }
-        measureSome();
-        dropLeast();
+        probeNonNeighbours();
+        dropLeastUsefulLink();
     }
 
     /** Requests a link to {@code member} if the route costs in its probe reply give the link enough utility. */
@@ -110,17 +110,17 @@ final class Improvement {
         return destinations.toArray(Known[]::new);
     }
 
-    private void measureSome() {
+    private void probeNonNeighbours() {
         List<Known> pool = new ArrayList<>();
         for (Known member : state.members.listed()) {
-            boolean underWay = member.probeSentNanos != MeshState.NEVER
+            boolean probeOutstanding = member.probeSentNanos != MeshState.NEVER
                     && state.now - member.probeSentNanos
                             < state.settings.queryTimeout().toNanos();
             if (member.isLiving()
                     && member != state.members.self()
                     && state.neighbour(member) == null
                     && !mesh.isAsking(member)
-                    && !underWay) {
+                    && !probeOutstanding) {
                 pool.add(member);
             }
         }
@@ -143,7 +143,7 @@ final class Improvement {
         return null;
     }
 
-    private void dropLeast() {
+    private void dropLeastUsefulLink() {
         if (state.degree() <= NaradaSettings.MIN_DEGREE) {
             return;
         }

@@ -21,7 +21,7 @@ final class Known extends BuilderPeer {
 
     final RttEstimate rtt;
     Standing standing = Standing.OUTSIDE;
-    /** The largest sequence number seen from the member. {@link #freshNanos} is its last sign of life. */
+    /** The largest sequence number seen from the member. {@link #freshNanos} is the time of the member's last sign of life. */
     long sequence = Long.MIN_VALUE;
 
     long freshNanos;
@@ -58,6 +58,8 @@ final class Known extends BuilderPeer {
 
     long probeSentNanos = MeshState.NEVER;
     int probesUnanswered;
+
+    /** Whether {@link MeshFailureDetector} is probing the member because it has been silent. */
     boolean livenessProbed;
 
     /**
@@ -89,7 +91,7 @@ final class Known extends BuilderPeer {
 
     /**
      * Returns the measured round-trip time to the member. If there is none, returns the round-trip time along the mesh
-     * route, which is rarely shorter than the direct path. Returns 0 if there is no route either, or only one through a
+     * route, which is rarely shorter than the direct path. Returns 0 if there is no route either, or only a route through a
      * member that is leaving.
      */
     @Override

@@ -60,7 +60,7 @@ final class Members {
     /** Returns the live and {@linkplain #isLingering lingering} members in ascending order. Do not modify the array. */
     Known[] listed() {
         if (listStale) {
-            list();
+            rebuildList();
         }
         return listed;
     }
@@ -93,7 +93,7 @@ final class Members {
             revive(member);
         }
         if (member.isLiving()) {
-            refreshed(member);
+            markAlive(member);
         }
         return member;
     }
@@ -118,7 +118,7 @@ final class Members {
             revive(member);
         }
         if (member.isLiving()) {
-            refreshed(member);
+            markAlive(member);
         }
     }
 
@@ -126,8 +126,9 @@ final class Members {
     void gone(MeshMessage.Gone news) {
         Known member = known.get(news.member());
         if (member == self) {
-            // Refute the report with a higher sequence number. These numbers are milliseconds of the clock, so adopt
-            // the reported one only up to the current time.
+            // Refute the report with a higher sequence number. Sequence numbers are clock times in milliseconds, so
+            // adopt
+            // the reported number only up to the current time.
             self.sequence = Math.max(self.sequence, Math.min(news.sequence(), state.now / 1_000_000));
             state.updateSoon();
         } else if (member == null) {
@@ -150,10 +151,10 @@ final class Members {
 
     /** Removes the tombstones that are older than {@link #TOMBSTONE_RETENTION}, except those of neighbours. */
     void expireTombstones() {
-        long memory = TOMBSTONE_RETENTION.toNanos();
+        long retentionNanos = TOMBSTONE_RETENTION.toNanos();
         known.values()
                 .removeIf(member -> member.isGone()
-                        && state.now - member.goneNanos > memory
+                        && state.now - member.goneNanos > retentionNanos
                         && !state.neighbours.containsKey(member.id));
     }
 
@@ -189,7 +190,7 @@ final class Members {
         changed();
     }
 
-    private void refreshed(Known member) {
+    private void markAlive(Known member) {
         member.freshNanos = state.now;
         member.suspectedNanos = MeshState.NEVER;
     }
@@ -229,7 +230,7 @@ final class Members {
         state.updateSoon();
     }
 
-    private void list() {
+    private void rebuildList() {
         List<Known> list = new ArrayList<>(known.size());
         int hash = 1;
         for (Known member : known.values()) {

@@ -29,7 +29,7 @@ final class Mesh {
         for (Known member : new ArrayList<>(asked.values())) {
             if (state.now - member.requestSentNanos
                     >= state.settings.queryTimeout().toNanos()) {
-                unanswered(member);
+                onRequestTimeout(member);
             }
         }
         if (growAtNanos <= state.now) {
@@ -51,7 +51,7 @@ final class Mesh {
         return asked.containsKey(member.id);
     }
 
-    /** Requests a link to the member, unless it exists, has been requested, or too many requests are outstanding. */
+    /** Requests a link to the member, unless the link exists or has been requested, or too many requests are outstanding. */
     void request(Known member, MeshMessage.Purpose purpose) {
         if (asked.size() < NaradaSettings.MAX_DEGREE
                 && !isAsking(member)
@@ -78,20 +78,20 @@ final class Mesh {
             return;
         }
         switch (reply.answer()) {
-            case ACCEPTED -> agreed(member);
+            case ACCEPTED -> onAccepted(member);
             case GROUP_FULL -> state.members.reportLimit(state.self, reply.limit());
             case NO_ROOM, LEAVING -> state.members.hear(from);
         }
     }
 
     /**
-     * Returns whether the sender of a refresh is a neighbour. Refreshes go only to neighbours, so one that arrives
+     * Returns whether the sender of a refresh is a neighbour. Refreshes go only to neighbours, so a refresh that arrives
      * during a link request means that the acceptance was lost, and is handled as that acceptance.
      */
-    boolean isAgreedBy(NodeId from) {
+    boolean confirmNeighbour(NodeId from) {
         Known member = asked.remove(from);
         if (member != null) {
-            agreed(member);
+            onAccepted(member);
         }
         return state.neighbours.containsKey(from);
     }
@@ -128,7 +128,7 @@ final class Mesh {
         state.send(member.id, new MeshMessage.LinkRequest(purpose));
     }
 
-    private void unanswered(Known member) {
+    private void onRequestTimeout(Known member) {
         member.requestsUnanswered++;
         if (member.requestPurpose != MeshMessage.Purpose.REPAIR) {
             asked.remove(member.id);
@@ -149,40 +149,40 @@ final class Mesh {
             growAtNanos = MeshState.NEVER;
             return;
         }
-        List<NodeId> pool = pool();
+        List<NodeId> linkCandidates = linkCandidates();
         // Send at most one new request per call, even if several links are missing. If all members sent several
         // requests at once, many would reach the maximum degree and have to refuse requests.
-        if (asked.size() < missing && !pool.isEmpty()) {
-            NodeId chosen = pool.get(state.random.nextInt(pool.size()));
+        if (asked.size() < missing && !linkCandidates.isEmpty()) {
+            NodeId chosen = linkCandidates.get(state.random.nextInt(linkCandidates.size()));
             Known member = state.members.find(chosen);
             request(member == null ? new Known(chosen, NaradaSettings.RTT_SAMPLES) : member, MeshMessage.Purpose.GROW);
         }
-        long wait = pool.isEmpty()
+        long wait = linkCandidates.isEmpty()
                 ? state.settings.refreshNanos()
                 : state.settings.queryTimeout().toNanos();
         growAtNanos = state.now + state.jittered(wait);
     }
 
-    private List<NodeId> pool() {
-        List<NodeId> pool = new ArrayList<>();
+    private List<NodeId> linkCandidates() {
+        List<NodeId> linkCandidates = new ArrayList<>();
         for (Known member : state.members.listed()) {
-            if (member.isLiving() && !member.id.equals(state.self) && isFree(member.id)) {
-                pool.add(member.id);
+            if (member.isLiving() && !member.id.equals(state.self) && isNeitherLinkedNorAsked(member.id)) {
+                linkCandidates.add(member.id);
             }
         }
         // A member with links learns of the other members from its neighbours. The contacts, which the membership
         // service supplies, are only a fallback, because they may include members that died long ago.
-        if (pool.isEmpty() || state.degree() == 0) {
+        if (linkCandidates.isEmpty() || state.degree() == 0) {
             for (NodeId contact : state.contacts) {
-                if (state.members.find(contact) == null && isFree(contact)) {
-                    pool.add(contact);
+                if (state.members.find(contact) == null && isNeitherLinkedNorAsked(contact)) {
+                    linkCandidates.add(contact);
                 }
             }
         }
-        return pool;
+        return linkCandidates;
     }
 
-    private boolean isFree(NodeId id) {
+    private boolean isNeitherLinkedNorAsked(NodeId id) {
         return !state.neighbours.containsKey(id) && !asked.containsKey(id);
     }
 
@@ -196,10 +196,10 @@ final class Mesh {
         }
         state.members.hear(from);
         if (state.neighbour(member) == null) {
-            double worth = state.isNear(member)
+            double utility = state.isNear(member)
                     ? MeshState.NEAR_UTILITY
                     : NaradaSettings.ADD_THRESHOLD * state.members.livingCount();
-            if (state.degree() >= NaradaSettings.MAX_DEGREE && !makeRoom(purpose, worth)) {
+            if (state.degree() >= NaradaSettings.MAX_DEGREE && !makeRoom(purpose, utility)) {
                 if (!member.rtt.isKnown()) {
                     // If the requester turns out to be among the nearest members, its next request may replace a link.
                     state.probe(member, false);
@@ -212,7 +212,7 @@ final class Mesh {
         return MeshMessage.Answer.ACCEPTED;
     }
 
-    private void agreed(Known requested) {
+    private void onAccepted(Known requested) {
         Known member = state.members.welcome(requested.id);
         state.members.hear(member.id);
         if (state.neighbour(member) != null) {
@@ -250,14 +250,14 @@ final class Mesh {
      * Tries to drop a link that has an alternative route and is not near, and returns whether it did. A link to a
      * neighbour with at most the minimum degree is dropped only for a REPAIR request.
      *
-     * @param worth for an IMPROVE request, the new link's utility, which must exceed the {@linkplain Routing#loss loss}
+     * @param utility for an IMPROVE request, the new link's utility, which must exceed the {@linkplain Routing#loss loss}
      */
-    private boolean makeRoom(MeshMessage.Purpose purpose, double worth) {
+    private boolean makeRoom(MeshMessage.Purpose purpose, double utility) {
         boolean improvement = purpose == MeshMessage.Purpose.IMPROVE;
         Neighbour least = improvement
                 ? routing.lowestLoss(state.settledBeforeNanos())
                 : routing.leastUseful(purpose == MeshMessage.Purpose.REPAIR ? 0 : NaradaSettings.MIN_DEGREE, state.now);
-        if (least == null || (improvement && routing.loss(least) >= worth)) {
+        if (least == null || (improvement && routing.loss(least) >= utility)) {
             return false;
         }
         drop(least);

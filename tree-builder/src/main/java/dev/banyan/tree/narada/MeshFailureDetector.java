@@ -2,7 +2,7 @@ package dev.banyan.tree.narada;
 
 import java.util.ArrayList;
 
-/** Detects dead neighbours. One that has missed several refreshes is probed repeatedly, then declared dead. */
+/** Detects dead neighbours. A silent neighbour is probed several times, and is declared dead if it does not respond. */
 final class MeshFailureDetector {
     private final MeshState state;
     private final Mesh mesh;
@@ -28,7 +28,7 @@ final class MeshFailureDetector {
     long wakeNanos() {
         long wake = MeshState.NEVER;
         for (Neighbour neighbour : state.neighbours.values()) {
-            wake = Math.min(wake, neighbour.leaving ? lingeredNanos(neighbour) : dueNanos(neighbour));
+            wake = Math.min(wake, neighbour.leaving ? lingerEndNanos(neighbour) : dueNanos(neighbour));
         }
         return wake;
     }
@@ -75,7 +75,7 @@ final class MeshFailureDetector {
                 : neighbour.heardNanos + state.settings.neighbourTimeoutNanos();
     }
 
-    private long lingeredNanos(Neighbour neighbour) {
+    private long lingerEndNanos(Neighbour neighbour) {
         return neighbour.member.goneNanos + NaradaSettings.LEAVE_LINGER.toNanos();
     }
 }

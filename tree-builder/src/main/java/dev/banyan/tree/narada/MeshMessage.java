@@ -26,7 +26,7 @@ public sealed interface MeshMessage extends TreeMessage {
 
     /** The outcome of a link request. */
     enum Answer {
-        /** Both are neighbours now. */
+        /** The two members are now neighbours. */
         ACCEPTED,
         /** The receiver of the request has reached its maximum degree. */
         NO_ROOM,

@@ -28,7 +28,7 @@ final class MeshState extends BuilderState {
 
     final NaradaSettings settings;
     final Members members;
-    /** The links by peer: at most {@link NaradaSettings#MAX_DEGREE}, and as many again to leaving members. */
+    /** The links by peer. At most {@link NaradaSettings#MAX_DEGREE}, plus up to the same number of links to leaving members. */
     final TreeMap<NodeId, Neighbour> neighbours = new TreeMap<>();
 
     final Counters counters = new Counters();
@@ -75,7 +75,7 @@ final class MeshState extends BuilderState {
         return degree;
     }
 
-    /** Returns the latest creation time of a link that has passed its {@link NaradaSettings#TRIAL_REFRESHES}. */
+    /** Returns a cut-off time: links created up to that time have passed their {@linkplain NaradaSettings#TRIAL_REFRESHES trial}. */
     long settledBeforeNanos() {
         return now - NaradaSettings.TRIAL_REFRESHES * settings.refreshNanos();
     }

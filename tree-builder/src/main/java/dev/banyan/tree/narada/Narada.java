@@ -18,9 +18,9 @@ public final class Narada implements TreeProtocol {
     private final Mesh mesh;
     private final Refreshes refreshes;
     private final Improvement improvement;
-    private final MeshFailureDetector failure;
+    private final MeshFailureDetector failureDetector;
     private final Repair repair;
-    private final Mail mail = new Mail();
+    private final MessageHandler messageHandler = new MessageHandler();
     private final Inputs inputs = new Inputs();
     private boolean started;
     private long nextRefreshNanos = NEVER;
@@ -37,14 +37,14 @@ public final class Narada implements TreeProtocol {
         mesh = new Mesh(state, routing);
         refreshes = new Refreshes(state, mesh);
         improvement = new Improvement(state, mesh, routing);
-        failure = new MeshFailureDetector(state, mesh);
+        failureDetector = new MeshFailureDetector(state, mesh);
         repair = new Repair(state, mesh);
     }
 
     @Override
     public List<Effect> handle(long nowNanos, Input input) {
         state.now = nowNanos;
-        if (isLeft()) {
+        if (hasLeft()) {
             return List.of();
         }
         input.accept(inputs);
@@ -57,7 +57,7 @@ public final class Narada implements TreeProtocol {
 
     @Override
     public long nextWakeNanos() {
-        if (!started || isLeft()) {
+        if (!started || hasLeft()) {
             return NEVER;
         }
         long wake = Math.min(nextRefreshNanos, state.updateAtNanos);
@@ -66,7 +66,7 @@ public final class Narada implements TreeProtocol {
         }
         wake = Math.min(wake, mesh.wakeNanos());
         wake = Math.min(wake, improvement.wakeNanos());
-        return Math.min(wake, failure.wakeNanos());
+        return Math.min(wake, failureDetector.wakeNanos());
     }
 
     /** The mesh as this member sees it now; for simulations and tests. */
@@ -115,7 +115,7 @@ public final class Narada implements TreeProtocol {
         }
     }
 
-    private boolean isLeft() {
+    private boolean hasLeft() {
         return state.leaving && state.now >= leftAtNanos;
     }
 
@@ -136,21 +136,21 @@ public final class Narada implements TreeProtocol {
         if (state.degree() < NaradaSettings.MIN_DEGREE) {
             mesh.growNow();
         }
-        timers();
+        runDueTimers();
     }
 
-    private void timers() {
+    private void runDueTimers() {
         if (!started) {
             return;
         }
         if (!state.leaving) {
-            failure.tick();
+            failureDetector.tick();
             mesh.tick();
             improvement.tick();
         }
         boolean regular = state.now >= nextRefreshNanos;
         if (regular) {
-            beat();
+            runPeriodicTasks();
         }
         if (regular || state.now >= state.updateAtNanos) {
             recomputeIfDue();
@@ -158,7 +158,7 @@ public final class Narada implements TreeProtocol {
         }
     }
 
-    private void beat() {
+    private void runPeriodicTasks() {
         if (state.now - nextRefreshNanos > 2 * state.settings.refreshNanos()) {
             repair.restartTimeouts();
         }
@@ -178,8 +178,8 @@ public final class Narada implements TreeProtocol {
         }
         // Allow twice the member limit, because a list also names the members that have just left.
         if (typed.isWithin(2 * state.settings.memberLimit())) {
-            typed.accept(from, mail);
-            timers();
+            typed.accept(from, messageHandler);
+            runDueTimers();
         } else {
             state.counters.malformed++;
         }
@@ -188,8 +188,8 @@ public final class Narada implements TreeProtocol {
     private void linkClosed(NodeId peer, boolean processGone) {
         Known member = state.members.find(peer);
         if (processGone && member != null && !peer.equals(state.self)) {
-            failure.onDead(member);
-            timers();
+            failureDetector.onDead(member);
+            runDueTimers();
         }
     }
 
@@ -203,13 +203,13 @@ public final class Narada implements TreeProtocol {
         refreshes.send();
     }
 
-    private final class Mail implements MeshMessage.Visitor {
+    private final class MessageHandler implements MeshMessage.Visitor {
         @Override
         public void refresh(NodeId from, MeshMessage.Refresh message) {
             refreshes.onRefresh(from, message);
             Known member = state.members.find(from);
             if (member != null) {
-                failure.onAlive(member);
+                failureDetector.onAlive(member);
             }
         }
 
@@ -257,7 +257,7 @@ public final class Narada implements TreeProtocol {
             state.sample(member, state.now - member.probeSentNanos);
             member.probeSentNanos = NEVER;
             state.members.hear(from);
-            failure.onAlive(member);
+            failureDetector.onAlive(member);
             recomputeIfDue();
             improvement.onCosts(member, message);
         }
@@ -276,7 +276,7 @@ public final class Narada implements TreeProtocol {
 
         @Override
         public void tick(Input.Tick input) {
-            timers();
+            runDueTimers();
         }
 
         @Override

@@ -47,7 +47,7 @@ public record NaradaSettings(int memberLimit, Duration refreshInterval, Duration
     /** A link is added if its utility exceeds this value times the number of members. */
     static final double ADD_THRESHOLD = 0.04;
 
-    /** The number of refresh intervals for which a new link is not dropped to improve the mesh. */
+    /** The length of a new link's trial, in refresh intervals. During its trial, a link is not dropped to improve the mesh. */
     static final int TRIAL_REFRESHES = 4;
 
     /**
@@ -75,7 +75,7 @@ public record NaradaSettings(int memberLimit, Duration refreshInterval, Duration
                 s.positiveDuration("probe-interval", Duration.ofSeconds(4)));
     }
 
-    /** Returns the cost of a link, at least 1. A link of 10 ms costs its delay in microseconds. */
+    /** Returns the cost of a link, at least 1. The scale is such that a one-way delay of 10 ms costs 10,000. */
     int linkCost(int oneWayMicros) {
         double cost = COST_UNIT_MICROS * StrictMath.pow(oneWayMicros / COST_UNIT_MICROS, COST_EXPONENT);
         return (int) Math.max(1, Math.min(LINK_COST_MAX, cost));

@@ -12,7 +12,7 @@ final class Neighbour {
 
     long sequenceHeard;
     long sequenceHeardNanos;
-    /** Whether the neighbour is leaving the group, and the digest of its member list as of its last refresh. */
+    /** Whether the neighbour is leaving the group. {@link #reportedDigest} is the digest in its last refresh. */
     boolean leaving;
 
     int reportedDigest;

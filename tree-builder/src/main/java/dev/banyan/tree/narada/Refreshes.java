@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Sends and receives refreshes, periodically and when members or links have changed. A refresh carries the sender's
- * routes, the members that have died or left, and each member's latest sequence number, whose growth shows that it is
+ * routes, the members that have died or left, and each member's latest sequence number. A growing number shows that the member is
  * alive.
  */
 final class Refreshes {
@@ -66,7 +66,7 @@ final class Refreshes {
     }
 
     void onRefresh(NodeId from, MeshMessage.Refresh refresh) {
-        if (!mesh.isAgreedBy(from)) {
+        if (!mesh.confirmNeighbour(from)) {
             // This member has no link to the sender. Make the sender drop its end.
             state.send(from, new MeshMessage.Unlink());
             return;
@@ -111,7 +111,7 @@ final class Refreshes {
 
     /**
      * Returns the members to which the refresh's routes lead. If the refresh omits its member list, the result is null
-     * unless the digest matches this member's list or the neighbour's previous one.
+     * unless the digest matches this member's list or the neighbour's previous list.
      */
     private Known @Nullable [] destinations(Neighbour neighbour, MeshMessage.Refresh refresh) {
         if (!refresh.members().isEmpty()) {

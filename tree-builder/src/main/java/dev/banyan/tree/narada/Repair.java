@@ -30,7 +30,7 @@ final class Repair {
                 && state.now - suspects.get(0).suspectedNanos >= state.settings.memberTimeoutNanos()) {
             check(suspects.remove(0));
         }
-        if (!suspects.isEmpty() && happens(size)) {
+        if (!suspects.isEmpty() && isChosenToAct(size)) {
             check(suspects.get(0));
         }
         checkUnknownContacts();
@@ -83,7 +83,7 @@ final class Repair {
                 unknown.add(contact);
             }
         }
-        if (!unknown.isEmpty() && happens(unknown.size())) {
+        if (!unknown.isEmpty() && isChosenToAct(unknown.size())) {
             NodeId chosen = unknown.get(state.random.nextInt(unknown.size()));
             Known member = state.members.find(chosen);
             mesh.request(
@@ -92,8 +92,8 @@ final class Repair {
         }
     }
 
-    /** Returns true with a probability that makes about {@code count} members of the whole group get true. */
-    private boolean happens(int count) {
+    /** Returns true with probability {@code count} / group size, so that about {@code count} members of the group act. */
+    private boolean isChosenToAct(int count) {
         return state.random.nextDouble() * state.members.livingCount() < count;
     }
 }

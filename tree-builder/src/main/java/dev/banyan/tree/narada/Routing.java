@@ -163,7 +163,7 @@ final class Routing {
 
     /**
      * Returns how much worse the routes would be without the link to the neighbour. Each of this member's routes over
-     * the link contributes the fraction of the alternative route's cost that it saves, or 1 if there is no alternative.
+     * the link contributes its saving as a fraction of the alternative route's cost, or 1 if there is no alternative.
      * If the neighbour has more routes over the link than this member has, the sum is scaled up in proportion.
      */
     double loss(Neighbour neighbour) {
@@ -225,10 +225,10 @@ final class Routing {
         return least;
     }
 
-    private boolean mayDrop(Neighbour neighbour, int leastDegreeThere, long settledBeforeNanos) {
+    private boolean mayDrop(Neighbour neighbour, int neighbourDegreeMin, long settledBeforeNanos) {
         return !neighbour.leaving
                 && !state.isNear(neighbour.member)
-                && neighbour.member.degree > leastDegreeThere
+                && neighbour.member.degree > neighbourDegreeMin
                 && neighbour.sinceNanos <= settledBeforeNanos
                 && hasDetour(neighbour);
     }
@@ -236,15 +236,15 @@ final class Routing {
     /**
      * Returns the neighbour with the lowest {@link #consensusCost} whose link may be dropped, or null.
      *
-     * @param leastDegreeThere the link is kept if the neighbour has no more than this many links
+     * @param neighbourDegreeMin the link is kept if the neighbour has no more than this many links
      * @param settledBeforeNanos links that were created after this time are kept
      */
     @Nullable
-    Neighbour leastUseful(int leastDegreeThere, long settledBeforeNanos) {
+    Neighbour leastUseful(int neighbourDegreeMin, long settledBeforeNanos) {
         Neighbour least = null;
         int leastCost = Integer.MAX_VALUE;
         for (Neighbour neighbour : state.neighbours.values()) {
-            if (mayDrop(neighbour, leastDegreeThere, settledBeforeNanos)) {
+            if (mayDrop(neighbour, neighbourDegreeMin, settledBeforeNanos)) {
                 int cost = consensusCost(neighbour);
                 if (cost < leastCost) {
                     least = neighbour;

@@ -1,6 +1,6 @@
 /**
  * A tree builder based on Narada (Chu, Rao, Zhang, SIGMETRICS 2000). {@link Narada} is its state machine. Every member
- * knows all others, so it suits at most a few hundred members. Here Narada only finds nearby members and forwards no
+ * knows all others, so this builder suits at most a few hundred members. Here Narada only finds nearby members and forwards no
  * data. This package must not track parents, children or tree links, or use clocks, sockets or its own sources of
  * randomness.
  *

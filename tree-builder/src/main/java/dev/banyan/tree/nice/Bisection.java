@@ -7,18 +7,18 @@ import java.util.List;
 /**
  * Splits a cluster into two halves whose sizes differ by at most one, and minimises the larger of their centres' radii.
  *
- * <p>Up to {@link #EXACT} members, all partitions are tried; ties go to the smaller sum of radii, then to the first
+ * <p>Up to {@link #EXACT_SIZE_MAX} members, all partitions are tried; ties go to the smaller sum of radii, then to the first
  * partition found. In a larger cluster, the two members that are farthest apart serve as poles. The members are sorted
  * by how much nearer they are to one pole than to the other, and the list is cut in the middle.
  */
 final class Bisection {
-    private static final int EXACT = 12;
+    private static final int EXACT_SIZE_MAX = 12;
 
     private Bisection() {}
 
     /** Returns a flag for each member index. Members with the same flag are in the same half. */
     static boolean[] halves(Cluster cluster) {
-        return cluster.size() <= EXACT ? exact(cluster) : greedy(cluster);
+        return cluster.size() <= EXACT_SIZE_MAX ? exact(cluster) : greedy(cluster);
     }
 
     /** Returns the indices of the members of one half. */

@@ -37,7 +37,7 @@ final class Cluster {
     private Peer[] abovePeers = new Peer[0];
     /** The distances that this member last sent in a heartbeat, for detecting changes. */
     int[] sentMicros = new int[0];
-    /** The beats since the members or the leader changed. Optional changes, such as a merge, wait for a few. */
+    /** The beats since the members or the leader changed. Optional changes, such as a merge, wait for a few such beats. */
     int quietBeats;
     /** The number of upcoming heartbeats that must carry the full member list. */
     int fullBeatsLeft;
@@ -133,19 +133,20 @@ final class Cluster {
         quietBeats = 0;
         leaderHeard();
         if (isLed()) {
-            awaitAll();
+            restartMemberTimeouts();
             announceSoon(0);
         } else {
             announceAtNanos = NiceState.NEVER;
         }
     }
 
-    /** Records a heartbeat of the leader, and cancels this member's pending attempt to replace it. */
+    /** Records a heartbeat of the leader, and cancels this member's pending attempt to replace the leader. */
     void leaderHeard() {
         leaderHeardNanos = state.now;
         takeoverAtNanos = NiceState.NEVER;
     }
 
+    /** Whether this member is the leader. */
     boolean isLed() {
         return leader.equals(state.self);
     }
@@ -200,7 +201,7 @@ final class Cluster {
     }
 
     void restartTimeouts() {
-        awaitAll();
+        restartMemberTimeouts();
         leaderHeardNanos = state.now;
     }
 
@@ -213,7 +214,7 @@ final class Cluster {
      * Restarts the failure timeouts of all members that are not known to be dead. A new leader needs this because the
      * members sent most of their heartbeats only to the previous leader.
      */
-    private void awaitAll() {
+    private void restartMemberTimeouts() {
         for (int i = 0; i < heardNanos.length; i++) {
             if (heardNanos[i] != DEAD) {
                 heardNanos[i] = state.now;
@@ -285,7 +286,7 @@ final class Cluster {
     }
 
     /**
-     * Returns the round-trip time between two members in microseconds. If neither has reported it, it is estimated as
+     * Returns the round-trip time between two members in microseconds. If neither has reported it, the time is estimated as
      * the path through this member, or as {@link #FAR_MICROS} if that is unknown too.
      */
     int distance(int a, int b) {

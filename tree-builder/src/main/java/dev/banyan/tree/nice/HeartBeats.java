@@ -10,7 +10,7 @@ import java.util.Optional;
  * are sent when they have changed, and in full heartbeats.
  *
  * <p>Deviation from the paper: a non-leader's heartbeat without distances goes only to the leader. A non-leader needs
- * its peers' state only when the leader fails, and their less frequent heartbeats suffice for that. In a cluster of n
+ * its peers' state only when the leader fails, and the peers' less frequent full heartbeats suffice for that. In a cluster of n
  * members, a round then costs 2(n - 1) messages instead of n(n - 1).
  */
 final class HeartBeats {
@@ -77,7 +77,7 @@ final class HeartBeats {
         Cluster cluster = pulse.layer() < state.layers.size() ? state.layers.get(pulse.layer()) : null;
         int index = cluster == null ? -1 : cluster.indexOf(from);
         if (cluster != null && index >= 0) {
-            takePulse(cluster, index, pulse);
+            applyPulse(cluster, index, pulse);
         } else {
             // The sender ignores NotMember unless it considers this member its leader.
             state.send(from, new NiceMessage.NotMember(pulse.layer()));
@@ -85,14 +85,14 @@ final class HeartBeats {
     }
 
     /** Updates liveness, round-trip time and distances from a cluster peer's heartbeat. */
-    void takePulse(Cluster cluster, NodeId from, NiceMessage.Pulse pulse) {
+    void applyPulse(Cluster cluster, NodeId from, NiceMessage.Pulse pulse) {
         int index = cluster.indexOf(from);
         if (index >= 0) {
-            takePulse(cluster, index, pulse);
+            applyPulse(cluster, index, pulse);
         }
     }
 
-    private void takePulse(Cluster cluster, int index, NiceMessage.Pulse pulse) {
+    private void applyPulse(Cluster cluster, int index, NiceMessage.Pulse pulse) {
         Peer peer = cluster.peer(index);
         peer.gone = false;
         peer.sequenceHeard = pulse.sequence();
@@ -132,8 +132,8 @@ final class HeartBeats {
         }
     }
 
-    private void beat(Cluster cluster, boolean regular) {
-        boolean full = regular || cluster.fullBeatsLeft > 0;
+    private void beat(Cluster cluster, boolean forceFull) {
+        boolean full = forceFull || cluster.fullBeatsLeft > 0;
         cluster.fullBeatsLeft = Math.max(0, cluster.fullBeatsLeft - 1);
         cluster.announceAtNanos = NiceState.NEVER;
         if (cluster.size() == 1) {
@@ -141,7 +141,7 @@ final class HeartBeats {
         }
         int[] row = cluster.refreshOwnRow();
         Distances distances = Distances.NONE;
-        if (full || moved(cluster.sentMicros, row)) {
+        if (full || distancesChanged(cluster.sentMicros, row)) {
             cluster.sentMicros = row.clone();
             distances = Distances.of(row);
         }
@@ -179,7 +179,7 @@ final class HeartBeats {
         return above.isPresent() || !join.wants(cluster.layer + 1) ? above : cluster.above();
     }
 
-    private static boolean moved(int[] sent, int[] row) {
+    private static boolean distancesChanged(int[] sent, int[] row) {
         if (sent.length != row.length) {
             return true;
         }

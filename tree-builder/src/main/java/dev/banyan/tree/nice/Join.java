@@ -14,7 +14,7 @@ import java.util.Optional;
  * and descends into the cluster that the first responder leads.
  *
  * <p>To find the top leader, a walk asks the rendezvous. Every second walk asks a random member instead, in case the
- * rendezvous has failed, and the rendezvous itself always does. A failed walk is repeated after a pause: indefinitely
+ * rendezvous has failed, and the rendezvous itself always asks a random member. A failed walk is repeated after a pause: indefinitely
  * in layer 0, and {@link #MAX_FAILURES_OF_A_LEADER} times in a higher layer.
  */
 final class Join {
@@ -77,13 +77,13 @@ final class Join {
                 hints.add(hint);
             }
         }
-        next();
+        tryNextHintOrWalk();
     }
 
     /** Starts or restarts a join with the given cluster as the hint: its leader first, then its other members. */
-    void start(int targetLayer, Optional<ClusterRoster> under) {
+    void start(int targetLayer, Optional<ClusterRoster> hintedCluster) {
         List<NodeId> hinted = new ArrayList<>();
-        under.ifPresent(roster -> {
+        hintedCluster.ifPresent(roster -> {
             hinted.add(roster.leader());
             roster.members().stream().filter(id -> !id.equals(roster.leader())).forEach(hinted::add);
         });
@@ -91,7 +91,7 @@ final class Join {
     }
 
     /** Starts or restarts a join with a walk from the given top leader. */
-    void startUnder(int targetLayer, NodeId topLeader) {
+    void startWalkFrom(int targetLayer, NodeId topLeader) {
         layer = targetLayer;
         failures = 0;
         hops = 0;
@@ -114,7 +114,7 @@ final class Join {
             stop();
         } else if (state.now >= deadlineNanos && !state.idle) {
             if (step == Step.PAUSED) {
-                next();
+                tryNextHintOrWalk();
             } else {
                 fail();
             }
@@ -132,7 +132,7 @@ final class Join {
         } else if (reply.members().isEmpty()) {
             redirected(reply.leader());
         } else if (reply.layer() == layer || reply.layer() == layer - 1) {
-            enter(reply.leader());
+            requestAdmission(reply.leader());
         } else if (reply.layer() < layer) {
             // The responder's hierarchy has too few layers. Its top leader must join this member's hierarchy instead.
             fail();
@@ -145,7 +145,7 @@ final class Join {
         if (step == Step.PROBING && probed.contains(from)) {
             probed = List.of();
             if (probedLayer - 1 == layer) {
-                enter(from);
+                requestAdmission(from);
             } else {
                 ask(from, probedLayer - 1);
             }
@@ -157,7 +157,7 @@ final class Join {
             if (refusal.leader().isPresent()) {
                 NodeId leader = refusal.leader().get();
                 if (!leader.equals(state.self) && hops++ < maxHops()) {
-                    enter(leader);
+                    requestAdmission(leader);
                     return;
                 }
             }
@@ -183,25 +183,25 @@ final class Join {
         }
     }
 
-    private void next() {
+    private void tryNextHintOrWalk() {
         hops = 0;
         if (state.idle) {
             // In an idle tree, leaders do not check their cluster sizes, so a cluster that admitted members would never
-            // split. A starved node also counts as idle, and a walk would add to its load.
+            // split. A node that is short of CPU time also counts as idle, and a walk would add to its load.
             step = Step.PAUSED;
             deadlineNanos = state.now;
         } else if (hints.isEmpty()) {
             walk();
         } else {
-            enter(hints.remove());
+            requestAdmission(hints.remove());
         }
     }
 
     private void walk() {
         state.counters.walks++;
         Optional<NodeId> rendezvous = state.rendezvous();
-        boolean elsewhere = failures % 2 == 1 && state.contacts.size() > 1;
-        if (elsewhere || rendezvous.isEmpty() || rendezvous.get().equals(state.self)) {
+        boolean avoidRendezvous = failures % 2 == 1 && state.contacts.size() > 1;
+        if (avoidRendezvous || rendezvous.isEmpty() || rendezvous.get().equals(state.self)) {
             if (state.contacts.isEmpty()) {
                 fail();
             } else {
@@ -250,7 +250,7 @@ final class Join {
         }
     }
 
-    private void enter(NodeId leader) {
+    private void requestAdmission(NodeId leader) {
         if (leader.equals(state.self)) {
             fail();
             return;
@@ -267,7 +267,7 @@ final class Join {
 
     private void fail() {
         if (!hints.isEmpty()) {
-            next();
+            tryNextHintOrWalk();
             return;
         }
         if (layer > 0 && failures >= MAX_FAILURES_OF_A_LEADER) {

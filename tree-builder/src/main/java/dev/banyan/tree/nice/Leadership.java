@@ -11,7 +11,7 @@ import java.util.Optional;
  * members.
  *
  * <p>Deviation from the paper: the new leader takes the old leader's place in all upper layers, so that one transfer
- * repairs them all. In the paper it inherits one layer, and each layer above holds an election.
+ * repairs them all. In the paper, the new leader inherits one layer, and each layer above holds an election.
  */
 final class Leadership {
     private static final int QUIET_BEATS = 3;
@@ -30,7 +30,7 @@ final class Leadership {
         this.rendezvous = rendezvous;
     }
 
-    /** Transfers at most one stable cluster to its centre, if the gain satisfies {@link Refinement#isWorthIt}. */
+    /** Transfers the leadership of at most one stable cluster to its centre, if the gain satisfies {@link Refinement#isWorthIt}. */
     void beat() {
         for (Cluster cluster : state.layers) {
             if (cluster.isLed() && recentre(cluster)) {
@@ -39,7 +39,7 @@ final class Leadership {
         }
     }
 
-    /** Handles a leader's heartbeat. Returns true if it came from the known leader, so that no timer has changed. */
+    /** Handles a leader's heartbeat. Returns true if it came from the known leader, in which case no timer needs rescheduling. */
     boolean onLeaderHeartBeat(NodeId from, NiceMessage.LeaderHeartBeat beat) {
         int layer = beat.pulse().layer();
         boolean includesSelf = beat.members().contains(state.self);
@@ -59,7 +59,7 @@ final class Leadership {
                 Cluster cluster = new Cluster(state, layer, from, beat.term(), beat.members());
                 state.layers.add(cluster);
                 heartBeats.adopt(cluster, beat);
-                heartBeats.takePulse(cluster, from, beat.pulse());
+                heartBeats.applyPulse(cluster, from, beat.pulse());
             } else {
                 state.send(from, new NiceMessage.Remove(layer));
             }
@@ -69,10 +69,10 @@ final class Leadership {
 
     void onLeaderTransfer(NodeId from, NiceMessage.LeaderTransfer transfer) {
         ClusterRoster lowest = transfer.led().get(0);
-        boolean mine = state.layers.size() == lowest.layer() + 1
+        boolean isFromOwnLeader = state.layers.size() == lowest.layer() + 1
                 && state.layers.get(lowest.layer()).leader.equals(from)
                 && !from.equals(state.self);
-        if (!mine) {
+        if (!isFromOwnLeader) {
             state.counters.outdated++;
             return;
         }
@@ -128,7 +128,7 @@ final class Leadership {
         if (includesSelf) {
             heartBeats.adopt(cluster, beat);
         }
-        heartBeats.takePulse(cluster, from, beat.pulse());
+        heartBeats.applyPulse(cluster, from, beat.pulse());
     }
 
     private void fromOtherLeader(Cluster cluster, NodeId from, NiceMessage.LeaderHeartBeat beat) {
@@ -150,10 +150,10 @@ final class Leadership {
         refinement.onLeaderFollowed(cluster.layer, formerLeader, formerMembers, from);
         cluster.follow(from, beat.term());
         heartBeats.adopt(cluster, beat);
-        heartBeats.takePulse(cluster, from, beat.pulse());
+        heartBeats.applyPulse(cluster, from, beat.pulse());
     }
 
-    /** Yields to the winner of a conflict: asks it to admit the members that it lacks, and leaves the upper layers. */
+    /** Yields to the winner of a conflict: asks the winner to admit this cluster's other members, and leaves the upper layers. */
     private void stepDown(Cluster cluster, NodeId to, NiceMessage.LeaderHeartBeat beat) {
         List<NodeId> missing = new ArrayList<>(cluster.members());
         missing.removeAll(beat.members());
@@ -180,8 +180,8 @@ final class Leadership {
             all[i] = i;
         }
         int centre = cluster.centre(all);
-        int now = cluster.radius(cluster.selfIndex(), all);
-        if (centre == cluster.selfIndex() || !refinement.isWorthIt(now, cluster.radius(centre, all), cluster)) {
+        int ownRadius = cluster.radius(cluster.selfIndex(), all);
+        if (centre == cluster.selfIndex() || !refinement.isWorthIt(ownRadius, cluster.radius(centre, all), cluster)) {
             return false;
         }
         NodeId successor = cluster.members().get(centre);

@@ -17,7 +17,7 @@ import java.util.random.RandomGenerator;
 public final class Nice implements TreeProtocol {
     private static final int FAILURES_BEFORE_FOUNDING = 3;
 
-    /** After an idle period, joins are spread this many times as widely as heartbeats: they open many connections. */
+    /** After an idle period, joins resume over a period this many times as long as for heartbeats, as joins open many connections. */
     private static final int JOIN_SPREAD_FACTOR = 10;
 
     private final NiceState state;
@@ -28,9 +28,9 @@ public final class Nice implements TreeProtocol {
     private final Resize resize;
     private final Refinement refinement;
     private final Leadership leadership;
-    private final NiceFailureDetector failure;
+    private final NiceFailureDetector failureDetector;
     private final Offers offers;
-    private final Mail mail = new Mail();
+    private final MessageHandler messageHandler = new MessageHandler();
     private final Inputs inputs = new Inputs();
     private boolean started;
     private boolean left;
@@ -55,7 +55,7 @@ public final class Nice implements TreeProtocol {
         resize = new Resize(state, join, heartBeats, rendezvous);
         refinement = new Refinement(state);
         leadership = new Leadership(state, join, heartBeats, refinement, rendezvous);
-        failure = new NiceFailureDetector(state, join, resize, leadership);
+        failureDetector = new NiceFailureDetector(state, join, resize, leadership);
         offers = new Offers(state);
     }
 
@@ -85,7 +85,7 @@ public final class Nice implements TreeProtocol {
         long wake = Math.min(state.idle ? NEVER : nextBeatNanos, join.wakeNanos());
         wake = Math.min(wake, rendezvous.wakeNanos());
         wake = Math.min(wake, heartBeats.wakeNanos());
-        return Math.min(wake, failure.wakeNanos());
+        return Math.min(wake, failureDetector.wakeNanos());
     }
 
     /** The clusters this member is in, layer 0 first; for snapshots and tests. */
@@ -116,32 +116,32 @@ public final class Nice implements TreeProtocol {
             }
         }
         if (state.isRendezvous() && state.layers.isEmpty() && (!sameRendezvous || contacts.size() == 1)) {
-            foundCluster();
+            createFirstCluster();
         }
         if (!sameRendezvous) {
             rendezvous.rendezvousChanged();
         }
-        timers();
+        runDueTimers();
     }
 
-    private void foundCluster() {
+    private void createFirstCluster() {
         join.stop();
         state.layers.add(new Cluster(state, 0, state.self, 0, List.of()));
         rendezvous.pollNow();
     }
 
-    private void timers() {
+    private void runDueTimers() {
         if (!started) {
             return;
         }
         if (state.isRendezvous() && state.layers.isEmpty() && join.failures() >= FAILURES_BEFORE_FOUNDING) {
             // All others join through this member, and its own joins keep failing, so it founds a cluster.
-            foundCluster();
+            createFirstCluster();
         }
         if (!state.idle && state.now >= nextBeatNanos) {
             beat();
         }
-        failure.tick();
+        failureDetector.tick();
         join.tick();
         rendezvous.tick();
         heartBeats.announceDue();
@@ -154,11 +154,11 @@ public final class Nice implements TreeProtocol {
             state.overload.add(state.now);
         }
         if (lateNanos > 2 * state.settings.beatNanos() || state.now < graceEndsNanos) {
-            failure.restartTimeouts();
+            failureDetector.restartTimeouts();
         }
         nextBeatNanos = state.now + state.jittered(state.settings.beatNanos());
         state.peers.beat(state.layers);
-        failure.beat();
+        failureDetector.beat();
         resize.beat();
         if (state.overload.factor() == 1) {
             // Under overload, round-trip times measure queues instead of distances, and these changes would add load.
@@ -174,10 +174,10 @@ public final class Nice implements TreeProtocol {
             return;
         }
         if (nice.isWithin(limits)) {
-            nice.accept(from, mail);
+            nice.accept(from, messageHandler);
             timersUnchanged &= state.now < wakeNanos;
             if (!timersUnchanged) {
-                timers();
+                runDueTimers();
             }
         } else {
             state.counters.malformed++;
@@ -187,8 +187,8 @@ public final class Nice implements TreeProtocol {
     private void linkClosed(NodeId peer, boolean processGone) {
         if (processGone && !peer.equals(state.self)) {
             rendezvous.forget(peer);
-            failure.onDead(peer);
-            timers();
+            failureDetector.onDead(peer);
+            runDueTimers();
         }
     }
 
@@ -203,7 +203,7 @@ public final class Nice implements TreeProtocol {
             nextBeatNanos = state.now + (long) (state.random.nextDouble() * spreadNanos);
             // Suspect no peer for a while, because peers resume at different times and have to reconnect.
             graceEndsNanos = state.now + 2 * spreadNanos;
-            failure.restartTimeouts();
+            failureDetector.restartTimeouts();
             heartBeats.resume();
             join.resume(JOIN_SPREAD_FACTOR * spreadNanos);
             rendezvous.pollNow();
@@ -215,7 +215,7 @@ public final class Nice implements TreeProtocol {
         left = true;
     }
 
-    private final class Mail implements NiceMessage.Visitor {
+    private final class MessageHandler implements NiceMessage.Visitor {
         @Override
         public void heartBeat(NodeId from, NiceMessage.HeartBeat message) {
             heartBeats.onHeartBeat(from, message.pulse());
@@ -272,12 +272,12 @@ public final class Nice implements TreeProtocol {
 
         @Override
         public void notMember(NodeId from, NiceMessage.NotMember message) {
-            failure.onNotMember(from, message.layer());
+            failureDetector.onNotMember(from, message.layer());
         }
 
         @Override
         public void remove(NodeId from, NiceMessage.Remove message) {
-            failure.onRemove(from, message.layer());
+            failureDetector.onRemove(from, message.layer());
         }
 
         @Override
@@ -319,7 +319,7 @@ public final class Nice implements TreeProtocol {
 
         @Override
         public void tick(Input.Tick input) {
-            timers();
+            runDueTimers();
         }
 
         @Override

@@ -176,7 +176,7 @@ final class NiceFailureDetector {
 
     private void takeOver(Cluster cluster) {
         NodeId dead = cluster.leader;
-        Optional<ClusterRoster> above = cluster.above().map(roster -> living(roster, dead));
+        Optional<ClusterRoster> above = cluster.above().map(roster -> withoutMember(roster, dead));
         cluster.setMembers(alive(cluster));
         cluster.follow(state.self, cluster.term + 1);
         state.counters.takeovers++;
@@ -188,11 +188,10 @@ final class NiceFailureDetector {
      * so the result names the first remaining member as the leader. The guess is harmless, because a member that joins
      * the cluster tries all listed members in turn.
      */
-    private static ClusterRoster living(ClusterRoster roster, NodeId dead) {
+    private static ClusterRoster withoutMember(ClusterRoster roster, NodeId dead) {
         List<NodeId> members = new ArrayList<>(roster.members());
         members.remove(dead);
-        boolean leaderLives = !roster.leader().equals(dead) || members.isEmpty();
-        return new ClusterRoster(
-                roster.layer(), roster.term(), leaderLives ? roster.leader() : members.get(0), members);
+        boolean keepLeader = !roster.leader().equals(dead) || members.isEmpty();
+        return new ClusterRoster(roster.layer(), roster.term(), keepLeader ? roster.leader() : members.get(0), members);
     }
 }

@@ -115,7 +115,7 @@ public sealed interface NiceMessage extends TreeMessage {
         }
     }
 
-    /** Asks for a {@link ProbeReply} at once, to measure the round trip. */
+    /** Requests an immediate {@link ProbeReply}, to measure the round trip. */
     record Probe(int nonce) implements NiceMessage {
         @Override
         public void accept(NodeId from, Visitor visitor) {

@@ -4,13 +4,13 @@ import dev.banyan.tree.config.Section;
 import java.time.Duration;
 
 /**
- * Settings of {@link Nice}, from {@code banyan.tree.nice}; {@link #from} explains the defaults.
+ * Settings of {@link Nice}, from {@code banyan.tree.nice}.
  *
  * @param heartbeatInterval the mean interval between a member's heartbeats, with 10% jitter
  * @param peerTimeoutBeats the silence, in heartbeat intervals, after which a peer is considered dead; 2..20
  * @param queryTimeout the timeout for a response during a join
  * @param rendezvousPoll the interval at which a top leader polls the rendezvous
- * @param moveMinGain the minimum round-trip time by which another cluster or leader must be nearer
+ * @param moveMinGain the minimum gain in round-trip time that justifies moving to another cluster or changing the leader
  */
 public record NiceSettings(
         Duration heartbeatInterval,
@@ -25,7 +25,7 @@ public record NiceSettings(
      */
     public static final int K = 3;
 
-    /** Every n-th heartbeat is full. A larger value saves traffic, but delays the repair of a missed member list. */
+    /** One in this many heartbeats is full. A larger value saves traffic, but delays the repair of a missed member list. */
     static final int FULL_BEAT_EVERY = 5;
 
     /** The maximum number of layers, as in the OverSim simulator. */

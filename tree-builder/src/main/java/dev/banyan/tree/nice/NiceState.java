@@ -13,7 +13,7 @@ final class NiceState extends BuilderState {
     /** The number of recent samples whose minimum is the round-trip time. */
     private static final int RTT_SAMPLES = 8;
 
-    /** The number of send times kept for echoes. Each beat uses one per layer, and an echo may be several beats old. */
+    /** The number of send times kept for echoes. Each beat uses one entry per layer, and an echo may be several beats old. */
     private static final int SEQUENCES_KEPT = 64;
 
     final NiceSettings settings;
@@ -77,7 +77,7 @@ final class NiceState extends BuilderState {
         return layer >= 0 && layer < layers.size() ? Optional.of(layers.get(layer)) : Optional.empty();
     }
 
-    /** Returns the super-cluster of a cluster; as last reported by its leader, if that is another member. */
+    /** Returns a cluster's super-cluster. If another member leads the cluster, the result is that leader's last report. */
     Optional<ClusterRoster> above(Cluster cluster) {
         return cluster.isLed() ? cluster(cluster.layer + 1).map(Cluster::roster) : cluster.above();
     }

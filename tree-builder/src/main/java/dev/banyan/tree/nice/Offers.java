@@ -5,11 +5,11 @@ import dev.banyan.tree.protocol.BuilderState;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Offers the live, measured members of this node's clusters and of its last super-cluster as candidate parents. */
+/** Offers the live, measured members of this node's clusters and of its highest cluster's super-cluster as candidate parents. */
 final class Offers {
     private final NiceState state;
     private final List<Peer> gathered = new ArrayList<>();
-    private long mark;
+    private long pass;
 
     Offers(NiceState state) {
         this.state = state;
@@ -29,7 +29,7 @@ final class Offers {
 
     private void gather() {
         gathered.clear();
-        mark++;
+        pass++;
         for (Cluster cluster : state.layers) {
             for (int i = 0; i < cluster.size(); i++) {
                 gather(cluster.peer(i));
@@ -43,8 +43,8 @@ final class Offers {
     }
 
     private void gather(Peer peer) {
-        if (peer.gatherMark != mark && peer.rtt.isKnown() && !peer.gone && !peer.id.equals(state.self)) {
-            peer.gatherMark = mark;
+        if (peer.gatherMark != pass && peer.rtt.isKnown() && !peer.gone && !peer.id.equals(state.self)) {
+            peer.gatherMark = pass;
             gathered.add(peer);
         }
     }

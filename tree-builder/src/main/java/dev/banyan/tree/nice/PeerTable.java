@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The members of this member's clusters, of their super-clusters, and of the clusters that it probes on a walk. An
+ * The peers in this member's clusters, in their super-clusters, and in the clusters that this member probes on a walk. An
  * entry expires {@link #KEEP_BEATS} beats after its last use, which bounds the table.
  */
 final class PeerTable {
@@ -49,16 +49,16 @@ final class PeerTable {
             }
         }
         if (beat >= nextExpiryBeat) {
-            forget();
+            removeExpired();
         }
     }
 
-    private void forget() {
+    private void removeExpired() {
         peers.values().removeIf(peer -> peer.usedBeat < beat - KEEP_BEATS);
-        long leastUsed = beat;
+        long oldestUsedBeat = beat;
         for (Peer peer : peers.values()) {
-            leastUsed = Math.min(leastUsed, peer.usedBeat);
+            oldestUsedBeat = Math.min(oldestUsedBeat, peer.usedBeat);
         }
-        nextExpiryBeat = leastUsed + KEEP_BEATS + 1;
+        nextExpiryBeat = oldestUsedBeat + KEEP_BEATS + 1;
     }
 }

@@ -17,17 +17,17 @@ final class Refinement {
     /** The number of super-cluster members probed per heartbeat. The paper probes all members of the super-cluster. */
     private static final int PROBES_PER_BEAT = 1;
 
-    /** Once all super-cluster members have been probed twice, probes are sent only on every n-th heartbeat. */
+    /** Once all super-cluster members have been probed twice, probes are sent only once in this many heartbeats. */
     private static final int KNOWN_PROBE_EVERY = 4;
 
     private static final int QUIET_BEATS = 2;
-    private static final int REMEMBER_BEATS = 8;
+    private static final int IGNORE_FORMER_LEADER_BEATS = 8;
     /** The number of probes per alternative after which the round-trip times count as known and probing slows down. */
     private static final int WELL_KNOWN_PROBES = 2;
 
     private final NiceState state;
     private int probeCursor;
-    /** The alternatives at the last probe. A change of the super-cluster replaces the array and resets the count. */
+    /** The alternatives at the last probe. A change of the super-cluster replaces the array and resets {@link #probes}. */
     private Peer[] probed = new Peer[0];
 
     private long probes;
@@ -36,13 +36,13 @@ final class Refinement {
     private NodeId movingTo;
     private long movingUntilNanos;
     private int leftLayer = -1;
-    private NodeId left;
+    private NodeId leftLeader;
     private long leftUntilNanos;
 
     Refinement(NiceState state) {
         this.state = state;
         this.movingTo = state.self;
-        this.left = state.self;
+        this.leftLeader = state.self;
     }
 
     /** Probes some alternatives, and asks the nearest for admission if {@linkplain #isWorthIt the gain} suffices. */
@@ -70,12 +70,12 @@ final class Refinement {
         if (known && beats % KNOWN_PROBE_EVERY != 0) {
             return;
         }
-        int width = Math.min(PROBES_PER_BEAT, alternatives.length);
-        for (int i = 0; i < width; i++) {
+        int count = Math.min(PROBES_PER_BEAT, alternatives.length);
+        for (int i = 0; i < count; i++) {
             probeCursor = (probeCursor + 1) % alternatives.length;
             state.probe(alternatives[probeCursor]);
         }
-        probes += width;
+        probes += count;
     }
 
     /** Whether this member has an outstanding admission request to the given leader. */
@@ -83,9 +83,9 @@ final class Refinement {
         return isMoving() && layer == movingLayer && leader.equals(movingTo);
     }
 
-    /** Whether this member has recently left the leader's cluster, and so ignores its stale member lists. */
+    /** Whether this member has recently left the leader's cluster, and so ignores that leader's stale member lists. */
     boolean hasLeft(int layer, NodeId leader) {
-        return layer == leftLayer && leader.equals(left) && state.now < leftUntilNanos;
+        return layer == leftLayer && leader.equals(leftLeader) && state.now < leftUntilNanos;
     }
 
     /** Handles a change of leader. If that completes a pending move, notifies the old cluster. */
@@ -95,8 +95,8 @@ final class Refinement {
         }
         movingLayer = -1;
         leftLayer = layer;
-        left = formerLeader;
-        leftUntilNanos = state.now + REMEMBER_BEATS * state.settings.beatNanos();
+        leftLeader = formerLeader;
+        leftUntilNanos = state.now + IGNORE_FORMER_LEADER_BEATS * state.settings.beatNanos();
         state.counters.moves++;
         for (NodeId member : formerMembers) {
             if (!member.equals(newLeader)) {
@@ -112,11 +112,11 @@ final class Refinement {
     }
 
     /**
-     * Whether a reduction of a round-trip time from {@code nowMicros} to {@code thenMicros} justifies a change. As in
-     * OverSim, the gain must exceed three thresholds: {@code nowMicros} times {@link #MOVE_HYSTERESIS}, a
+     * Whether a reduction of a round-trip time from {@code currentMicros} to {@code newMicros} justifies a change. As in
+     * OverSim, the gain must exceed three thresholds: {@code currentMicros} times {@link #MOVE_HYSTERESIS}, a
      * tenth of the mean round-trip time to the other members of the cluster, and the setting {@code move-min-gain}.
      */
-    boolean isWorthIt(int nowMicros, int thenMicros, Cluster cluster) {
+    boolean isWorthIt(int currentMicros, int newMicros, Cluster cluster) {
         long sum = 0;
         int count = 0;
         for (int i = 0; i < cluster.size(); i++) {
@@ -126,7 +126,7 @@ final class Refinement {
             }
         }
         long leastGain = Math.max(state.settings.moveMinGain().toNanos() / 1000, count == 0 ? 0 : sum / count / 10);
-        return thenMicros < nowMicros * (1 - MOVE_HYSTERESIS) && nowMicros - thenMicros > leastGain;
+        return newMicros < currentMicros * (1 - MOVE_HYSTERESIS) && currentMicros - newMicros > leastGain;
     }
 
     private boolean isMoving() {

@@ -5,16 +5,16 @@ import java.util.List;
 
 /**
  * Both sides of the rendezvous protocol, which heals partitions. Every top leader polls the rendezvous, except while it
- * is joining a cluster or paused. The rendezvous registers the best top leader and names it in each response: the one
+ * is joining a cluster or paused. The rendezvous registers the best top leader and names it in each response. The best is the one
  * with the highest layer, then the largest term, then the smallest ID. Any other top leader joins that leader's
  * hierarchy with all its clusters. The order is total, so two leaders never yield to each other. While the rendezvous
  * does not respond, the next oldest member stands in.
  *
- * <p>A member that is asked for the top cluster redirects the query to the registered top leader. If it knows none, it
+ * <p>A member that is asked for the top cluster redirects the query to the registered top leader. If it knows of no such leader, it
  * answers as a top leader or redirects to its own topmost leader. A new rendezvous therefore needs no prior state.
  */
 final class Rendezvous {
-    /** The number of oldest contacts that are tried as the rendezvous. They may have failed without being delisted. */
+    /** The number of oldest contacts that are tried as the rendezvous. A contact may have failed and still be listed. */
     private static final int MAX_STAND_INS = 8;
 
     private final NiceState state;
@@ -115,7 +115,7 @@ final class Rendezvous {
     }
 
     private void answerTop(NodeId from, NiceMessage.Query query) {
-        boolean registeredElsewhere = isFresh() && !registered.equals(state.self);
+        boolean registeredElsewhere = isRegistrationValid() && !registered.equals(state.self);
         if (registeredElsewhere && !registered.equals(from)) {
             redirect(from, query, registered);
         } else if (state.isTopLeader()) {
@@ -141,7 +141,7 @@ final class Rendezvous {
         return state.isTopLeader() && !join.isActive() && !state.idle;
     }
 
-    private boolean isFresh() {
+    private boolean isRegistrationValid() {
         return state.now < registeredUntilNanos;
     }
 
@@ -149,7 +149,7 @@ final class Rendezvous {
         boolean better = layer > registeredLayer
                 || (layer == registeredLayer && term > registeredTerm)
                 || (layer == registeredLayer && term == registeredTerm && node.compareTo(registered) < 0);
-        if (!isFresh() || node.equals(registered) || better) {
+        if (!isRegistrationValid() || node.equals(registered) || better) {
             registered = node;
             registeredLayer = layer;
             registeredTerm = term;
@@ -176,6 +176,6 @@ final class Rendezvous {
         while (!state.layers.isEmpty() && state.layers.get(state.top()).size() == 1) {
             state.truncate(state.top());
         }
-        join.startUnder(state.layers.size(), top);
+        join.startWalkFrom(state.layers.size(), top);
     }
 }

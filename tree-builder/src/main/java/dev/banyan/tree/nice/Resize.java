@@ -48,10 +48,10 @@ final class Resize {
             admit(state.layers.get(layer), from);
         } else if (layer == state.layers.size() && mayAddLayerFor(from)) {
             join.stop();
-            List<NodeId> both = List.of(from);
+            List<NodeId> otherMembers = List.of(from);
             Cluster below = state.layers.get(layer - 1);
-            state.layers.add(new Cluster(state, layer, state.self, below.term, both));
-            announce(state.layers.get(layer), from);
+            state.layers.add(new Cluster(state, layer, state.self, below.term, otherMembers));
+            welcomeAndProbe(state.layers.get(layer), from);
         } else {
             Optional<NodeId> leader = state.cluster(layer)
                     .or(() -> state.cluster(state.top()))
@@ -103,8 +103,8 @@ final class Resize {
     private boolean mayAddLayerFor(NodeId from) {
         int layer = state.layers.size();
         // Of two leaders that both seek a cluster in the next layer, the one with the smaller ID founds it.
-        boolean free = !join.isActive() || state.self.compareTo(from) < 0;
-        return layer > 0 && layer < NiceSettings.MAX_LAYERS && state.isTopLeader() && free;
+        boolean mayFound = !join.isActive() || state.self.compareTo(from) < 0;
+        return layer > 0 && layer < NiceSettings.MAX_LAYERS && state.isTopLeader() && mayFound;
     }
 
     private void admit(Cluster cluster, NodeId joiner) {
@@ -116,10 +116,10 @@ final class Resize {
             cluster.add(joiner);
             cluster.announceSoon(announceDelay());
         }
-        announce(cluster, joiner);
+        welcomeAndProbe(cluster, joiner);
     }
 
-    private void announce(Cluster cluster, NodeId joiner) {
+    private void welcomeAndProbe(Cluster cluster, NodeId joiner) {
         heartBeats.welcome(cluster, joiner);
         int index = cluster.indexOf(joiner);
         if (!cluster.peer(index).rtt.isKnown()) {
@@ -154,10 +154,10 @@ final class Resize {
         cluster.refreshOwnRow();
         boolean[] halves = Bisection.halves(cluster);
         boolean ownSide = halves[cluster.selfIndex()];
-        int[] going = Bisection.half(halves, !ownSide);
-        NodeId otherLeader = cluster.members().get(cluster.centre(going));
-        List<NodeId> others = pick(cluster, going);
-        List<NodeId> own = pick(cluster, Bisection.half(halves, ownSide));
+        int[] otherHalf = Bisection.half(halves, !ownSide);
+        NodeId otherLeader = cluster.members().get(cluster.centre(otherHalf));
+        List<NodeId> others = membersAt(cluster, otherHalf);
+        List<NodeId> own = membersAt(cluster, Bisection.half(halves, ownSide));
         Optional<ClusterRoster> above = placeAbove(cluster, otherLeader);
         ClusterRoster led = new ClusterRoster(cluster.layer, cluster.term + 1, otherLeader, others);
         state.send(otherLeader, new NiceMessage.LeaderTransfer(List.of(led), above));
@@ -168,7 +168,7 @@ final class Resize {
 
     /**
      * Returns the super-cluster that {@code otherLeader}, the leader of the new half, must join. If this member has no
-     * super-cluster, it founds one, unless it is already joining one; the result is then empty.
+     * super-cluster, it founds one. If this member is still joining a super-cluster, the result is empty.
      */
     private Optional<ClusterRoster> placeAbove(Cluster cluster, NodeId otherLeader) {
         int layer = cluster.layer + 1;
@@ -186,7 +186,7 @@ final class Resize {
         return Optional.of(above.roster());
     }
 
-    private static List<NodeId> pick(Cluster cluster, int[] indices) {
+    private static List<NodeId> membersAt(Cluster cluster, int[] indices) {
         List<NodeId> picked = new ArrayList<>();
         for (int index : indices) {
             picked.add(cluster.members().get(index));
@@ -213,7 +213,7 @@ final class Resize {
             return;
         }
         byDistance.sort((a, b) -> {
-            int order = Integer.compare(known(a), known(b));
+            int order = Integer.compare(rttMicrosOrMax(a), rttMicrosOrMax(b));
             return order != 0 ? order : a.id.compareTo(b.id);
         });
         NodeId partner = byDistance.get(cluster.mergeTries++ % byDistance.size()).id;
@@ -226,7 +226,7 @@ final class Resize {
         }
     }
 
-    private static int known(Peer peer) {
+    private static int rttMicrosOrMax(Peer peer) {
         return peer.rtt.isKnown() ? peer.rttMicros() : Integer.MAX_VALUE;
     }
 

@@ -115,7 +115,7 @@ final class Peers {
         nextRoundNanos = state.now + state.jittered(PROBE_INTERVAL.toNanos());
         forgetSilent();
         probePlanned();
-        longestUnmeasured().ifPresent(peer -> probe(peer.id));
+        leastRecentlyMeasuredCandidate().ifPresent(peer -> probe(peer.id));
         for (int i = 0; i < PROBES_PER_ROUND; i++) {
             probeRandomContact();
         }
@@ -182,7 +182,7 @@ final class Peers {
         }
     }
 
-    private Optional<Peer> longestUnmeasured() {
+    private Optional<Peer> leastRecentlyMeasuredCandidate() {
         return peers.values().stream()
                 .filter(Peer::isOffered)
                 .min(Comparator.<Peer>comparingLong(peer -> peer.measuredNanos).thenComparing(peer -> peer.id));
@@ -219,9 +219,9 @@ final class Peers {
             }
             peers.remove(farthest.id);
         }
-        Peer met = new Peer(node, RTT_SAMPLES);
-        peers.put(node, met);
-        return met;
+        Peer added = new Peer(node, RTT_SAMPLES);
+        peers.put(node, added);
+        return added;
     }
 
     private @Nullable Peer farthestUnplanned() {

@@ -9,8 +9,8 @@ import java.util.Optional;
  * A member's position in the planned tree.
  *
  * @param parent empty for the root, and for members that were left out because no parent had room for them
- * @param alternatives other possible parents, in this order: the grandparent, the backup parent that the plan chose for
- *     the case that the parent fails, and the siblings, nearest first
+ * @param alternatives other possible parents, in this order: the grandparent, the backup parent that the plan chose in
+ *     case the parent fails, and the siblings, nearest first
  */
 record Place(Optional<NodeId> parent, List<NodeId> alternatives) {
     static final Place NONE = new Place(Optional.empty(), List.of());

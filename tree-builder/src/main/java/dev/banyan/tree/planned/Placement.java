@@ -43,7 +43,7 @@ final class Placement {
         if (planner.isEmpty() || isOwnPlanner()) {
             return PlanState.NEVER;
         }
-        return place.equals(Place.NONE) ? nextHereNanos : Math.min(nextHereNanos, silentNanos());
+        return place.equals(Place.NONE) ? nextHereNanos : Math.min(nextHereNanos, plannerTimeoutAtNanos());
     }
 
     void follow(NodeId oldest) {
@@ -61,9 +61,9 @@ final class Placement {
         if (isOwnPlanner()) {
             return;
         }
-        if (state.now >= silentNanos() && !place.equals(Place.NONE)) {
+        if (state.now >= plannerTimeoutAtNanos() && !place.equals(Place.NONE)) {
             epoch = 0;
-            take(Place.NONE);
+            setPlace(Place.NONE);
         }
         if (state.now >= nextHereNanos) {
             nextHereNanos =
@@ -81,7 +81,7 @@ final class Placement {
 
     void onHeard(NodeId from) {
         if (isPlanner(from)) {
-            hear();
+            onPlannerResponse();
         } else {
             state.counters.outdated++;
         }
@@ -92,9 +92,9 @@ final class Placement {
             state.counters.outdated++;
             return;
         }
-        hear();
+        onPlannerResponse();
         epoch = placed.epoch();
-        take(new Place(placed.parent(), placed.alternatives()));
+        setPlace(new Place(placed.parent(), placed.alternatives()));
     }
 
     void onRefused(NodeId from, int limit) {
@@ -103,7 +103,7 @@ final class Placement {
             return;
         }
         heardNanos = state.now;
-        take(Place.NONE);
+        setPlace(Place.NONE);
         if (!refused) {
             refused = true;
             state.tell(new TreeEvent.GroupOutgrewBuilder(state.self, limit));
@@ -114,17 +114,17 @@ final class Placement {
         return planner.isPresent() && planner.get().equals(node);
     }
 
-    private void hear() {
+    private void onPlannerResponse() {
         heardNanos = state.now;
         refused = false;
     }
 
-    private void take(Place next) {
+    private void setPlace(Place next) {
         place = next;
         peers.plan(place.names());
     }
 
-    private long silentNanos() {
+    private long plannerTimeoutAtNanos() {
         return heardNanos + PlannedSettings.HERE_TIMEOUT.toNanos();
     }
 }

@@ -49,14 +49,14 @@ final class Plan {
             return 0;
         }
         List<PlanRoster.Entry> fitting = fitting(root.get(), roster);
-        index(fitting);
+        assignIndices(fitting);
         TreeMap<Integer, Integer> limits = new TreeMap<>();
         for (PlanRoster.Entry entry : fitting) {
             int index = index(entry.id);
             predictions.put(index, entry.coordinate);
             limits.put(index, entry.member.slots());
         }
-        forest = grow(new ForestRoster(index(root.get().id), limits));
+        forest = computeForest(new ForestRoster(index(root.get().id), limits));
         indexChildren(forest);
         return roster.entries().size() - fitting.size();
     }
@@ -109,7 +109,7 @@ final class Plan {
         return bestFirst.subList(0, fits);
     }
 
-    private void index(List<PlanRoster.Entry> fitting) {
+    private void assignIndices(List<PlanRoster.Entry> fitting) {
         TreeMap<NodeId, Integer> next = new TreeMap<>();
         List<NodeId> newcomers = new ArrayList<>();
         for (PlanRoster.Entry entry : fitting) {
@@ -132,7 +132,7 @@ final class Plan {
         indices.forEach((node, index) -> names.put(index, node));
     }
 
-    private Forest grow(ForestRoster members) {
+    private Forest computeForest(ForestRoster members) {
         Forest fresh = Forest.plan(predictions, members, settings.forest());
         if (forest == null || forest.roster().source() != members.source()) {
             return fresh;

@@ -25,7 +25,7 @@ public sealed interface PlanMessage extends TreeMessage {
      * A member's heartbeat to the node that it considers the planner. The response is {@link Heard}, {@link Placed} or
      * {@link Refused}. A receiver that does not yet consider itself the planner responds only if its member limit
      * leaves no room for the sender, and then sends {@link Refused}. A heartbeat gets no response if its coordinate has
-     * the wrong number of dimensions or a value outside the configured limits.
+     * the wrong number of dimensions or a value outside the plausible range.
      *
      * @param epoch the epoch of the last {@link Placed} that the sender received from this planner; 0 if none
      */
@@ -120,7 +120,7 @@ public sealed interface PlanMessage extends TreeMessage {
         }
     }
 
-    /** The sender leaves the group. */
+    /** Notifies the planner that the sender is leaving the group. */
     record Bye() implements PlanMessage {
         @Override
         public void accept(NodeId from, Visitor visitor) {

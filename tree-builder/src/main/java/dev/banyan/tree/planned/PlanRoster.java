@@ -22,7 +22,7 @@ final class PlanRoster {
         Member member;
         Coordinate coordinate;
         long heardNanos;
-        /** The place last sent to the member. {@link #placedEpoch} is the plan that assigned it, or 0 if none has. */
+        /** The place last sent to the member. {@link #placedEpoch} is the epoch of the plan that assigned it, or 0. */
         Place place = Place.NONE;
 
         long placedEpoch;
@@ -64,7 +64,7 @@ final class PlanRoster {
     /** Records a heartbeat. Returns whether a new plan is needed, because the member is new or has changed. */
     boolean hear(Member member, Coordinate coordinate) {
         Entry entry = entries.get(member.id());
-        boolean news = entry == null || !entry.member.equals(member);
+        boolean isNewOrChanged = entry == null || !entry.member.equals(member);
         if (entry == null) {
             entry = new Entry(member, coordinate);
             entries.put(entry.id, entry);
@@ -72,7 +72,7 @@ final class PlanRoster {
         entry.member = member;
         entry.coordinate = coordinate;
         entry.heardNanos = state.now;
-        return news;
+        return isNewOrChanged;
     }
 
     /** Returns the highest-ranked member, which becomes the root. */

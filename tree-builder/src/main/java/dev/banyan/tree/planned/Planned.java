@@ -20,7 +20,7 @@ public final class Planned implements TreeProtocol {
     private final Peers peers;
     private final Placement placement;
     private final Planner planner;
-    private final Mail mail = new Mail();
+    private final MessageHandler messageHandler = new MessageHandler();
     private final Inputs inputs = new Inputs();
     private boolean started;
     private boolean left;
@@ -47,7 +47,7 @@ public final class Planned implements TreeProtocol {
         return state.takeEffects();
     }
 
-    private void advance() {
+    private void runDueWork() {
         if (started) {
             peers.tick();
             placement.tick();
@@ -99,7 +99,7 @@ public final class Planned implements TreeProtocol {
                 c.placesSent);
     }
 
-    private void follow(List<NodeId> contacts) {
+    private void updateContacts(List<NodeId> contacts) {
         TreeSet<NodeId> gone = new TreeSet<>(state.contacts);
         gone.removeAll(new TreeSet<>(contacts));
         state.contacts = contacts;
@@ -120,13 +120,13 @@ public final class Planned implements TreeProtocol {
             return;
         }
         if (typed.isPossible(from)) {
-            typed.accept(from, mail);
+            typed.accept(from, messageHandler);
         } else {
             state.counters.malformed++;
         }
     }
 
-    private final class Mail implements PlanMessage.Visitor {
+    private final class MessageHandler implements PlanMessage.Visitor {
         @Override
         public void here(NodeId from, PlanMessage.Here message) {
             planner.onHere(from, message);
@@ -167,19 +167,19 @@ public final class Planned implements TreeProtocol {
     private final class Inputs extends BuilderInputs {
         @Override
         public void contactsChanged(Input.ContactsChanged input) {
-            follow(input.oldestFirst());
-            advance();
+            updateContacts(input.oldestFirst());
+            runDueWork();
         }
 
         @Override
         public void received(Input.Received input) {
             Planned.this.received(input.from(), input.message());
-            advance();
+            runDueWork();
         }
 
         @Override
         public void tick(Input.Tick input) {
-            advance();
+            runDueWork();
         }
 
         @Override
@@ -188,13 +188,13 @@ public final class Planned implements TreeProtocol {
                 planner.forget(List.of(input.peer()));
                 peers.forget(List.of(input.peer()));
             }
-            advance();
+            runDueWork();
         }
 
         @Override
         public void rttMeasured(Input.RttMeasured input) {
             peers.measured(input.peer(), input.rttNanos());
-            advance();
+            runDueWork();
         }
 
         @Override

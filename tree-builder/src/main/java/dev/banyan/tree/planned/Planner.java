@@ -22,7 +22,7 @@ final class Planner {
     private static final Duration RENEW_INTERVAL = Duration.ofSeconds(20);
 
     private final PlanState state;
-    private final Placement own;
+    private final Placement ownPlacement;
     private final PlanRoster roster;
     private @Nullable Plan plan;
     private long epoch;
@@ -31,9 +31,9 @@ final class Planner {
     private long sweepAtNanos = PlanState.NEVER;
     private boolean refusalReported;
 
-    Planner(PlanState state, Placement own) {
+    Planner(PlanState state, Placement ownPlacement) {
         this.state = state;
-        this.own = own;
+        this.ownPlacement = ownPlacement;
         this.roster = new PlanRoster(state);
     }
 
@@ -46,7 +46,7 @@ final class Planner {
         if (roster.forget(gone)) {
             planSoon();
         }
-        boolean isPlanner = own.isOwnPlanner();
+        boolean isPlanner = ownPlacement.isOwnPlanner();
         if (isPlanner && plan == null) {
             plan = new Plan(state.settings);
             plannedNanos = state.now;
@@ -128,7 +128,7 @@ final class Planner {
         PlanMessage.Placed placed =
                 new PlanMessage.Placed(entry.placedEpoch, entry.place.parent(), entry.place.alternatives());
         if (entry.id.equals(state.self)) {
-            own.onPlaced(state.self, placed);
+            ownPlacement.onPlaced(state.self, placed);
         } else {
             state.counters.placesSent++;
             state.send(entry.id, placed);

@@ -15,38 +15,38 @@ final class Predictions implements DelayFunction {
     private static final double DELAY_NANOS_MAX = 60e9;
 
     private final int dimensions;
-    private final int width;
-    private double[] numbers = new double[0];
+    private final int stride;
+    private double[] coordinates = new double[0];
 
     Predictions(int dimensions) {
         this.dimensions = dimensions;
-        this.width = dimensions + 2;
+        this.stride = dimensions + 2;
     }
 
-    /** Stores the coordinate for an index. It must have the configured number of dimensions. */
+    /** Stores the coordinate for an index. The coordinate must have the configured number of dimensions. */
     void put(int index, Coordinate coordinate) {
-        int at = index * width;
-        if (at + width > numbers.length) {
-            numbers = Arrays.copyOf(numbers, Math.max(at + width, 2 * numbers.length));
+        int at = index * stride;
+        if (at + stride > coordinates.length) {
+            coordinates = Arrays.copyOf(coordinates, Math.max(at + stride, 2 * coordinates.length));
         }
         for (int i = 0; i < dimensions; i++) {
-            numbers[at + i] = coordinate.seconds().get(i);
+            coordinates[at + i] = coordinate.seconds().get(i);
         }
-        numbers[at + dimensions] = coordinate.heightSeconds();
-        numbers[at + dimensions + 1] = coordinate.adjustmentSeconds();
+        coordinates[at + dimensions] = coordinate.heightSeconds();
+        coordinates[at + dimensions + 1] = coordinate.adjustmentSeconds();
     }
 
     @Override
     public long oneWayNanos(int from, int to) {
-        int a = from * width;
-        int b = to * width;
+        int a = from * stride;
+        int b = to * stride;
         double squares = 0;
         for (int i = 0; i < dimensions; i++) {
-            double difference = numbers[a + i] - numbers[b + i];
+            double difference = coordinates[a + i] - coordinates[b + i];
             squares += difference * difference;
         }
-        double raw = Math.sqrt(squares) + numbers[a + dimensions] + numbers[b + dimensions];
-        double adjusted = raw + numbers[a + dimensions + 1] + numbers[b + dimensions + 1];
+        double raw = Math.sqrt(squares) + coordinates[a + dimensions] + coordinates[b + dimensions];
+        double adjusted = raw + coordinates[a + dimensions + 1] + coordinates[b + dimensions + 1];
         double seconds = adjusted > 0 ? adjusted : raw;
         return Math.round(Math.min(DELAY_NANOS_MAX, seconds * HALF_SECOND_NANOS));
     }

@@ -1,6 +1,6 @@
 package dev.banyan.tree.protocol;
 
-/** Base class for the input handlers of a tree builder. It ignores the inputs that are meant for the attachment. */
+/** Base class for the input handlers of a tree builder. It ignores the inputs that are meant for the state machine in {@code attach}. */
 public abstract class BuilderInputs implements Input.Visitor {
     protected BuilderInputs() {}
 

@@ -2,7 +2,7 @@ package dev.banyan.tree.protocol;
 
 import java.util.Comparator;
 
-/** Base class for a tree builder's record of a peer, which it may {@linkplain BuilderState#offer offer} as a parent. */
+/** Base class for a tree builder's record of a peer. The builder may {@linkplain BuilderState#offer offer} the peer as a parent. */
 public abstract class BuilderPeer {
     /** Orders peers by round-trip time, then by ID. */
     public static final Comparator<BuilderPeer> NEAREST_FIRST = (a, b) -> {
@@ -12,7 +12,7 @@ public abstract class BuilderPeer {
 
     public final NodeId id;
 
-    /** The round-trip time in the last offer; 0 if the peer was not in it. */
+    /** The round-trip time in the last offer; 0 if that offer did not include the peer. */
     long offeredNanos;
 
     protected BuilderPeer(NodeId id) {

@@ -77,7 +77,7 @@ public abstract class BuilderState {
         return effects.take();
     }
 
-    /** Returns a random 0.9 to 1.1 times the duration, so that the timers of members do not synchronise. */
+    /** Multiplies the duration by a random factor of 0.9 to 1.1, so that the timers of members do not synchronise. */
     public final long jittered(long nanos) {
         return nanos - nanos / 10 + (long) (random.nextDouble() * (nanos / 5.0));
     }

@@ -30,7 +30,7 @@ public record Connectivity(String publicAddress, boolean metered) {
         return ADDRESS.matcher(text).matches();
     }
 
-    /** Whether only machines on the member's local network can connect to it. */
+    /** Whether only machines on the member's local network can connect to the member. */
     public boolean isBehindNat() {
         return !publicAddress.isEmpty();
     }

@@ -22,7 +22,7 @@ public final class Effects<E> {
     }
 
     /**
-     * Removes and returns the collected effects; this object does not use the list again, and it may be unmodifiable.
+     * Removes and returns the collected effects. The returned list may be unmodifiable, and this object does not use it again.
      * Allocates nothing if there are none, as is true for most inputs.
      */
     public List<E> take() {

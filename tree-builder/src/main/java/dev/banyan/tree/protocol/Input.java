@@ -111,8 +111,8 @@ public sealed interface Input {
     }
 
     /**
-     * Suspends or resumes voluntary moves and site inference, as the host does around a file transfer. An orphan still
-     * searches for a parent, and a node behind NAT still searches for one on its local network.
+     * Suspends or resumes voluntary parent changes and site inference. The host suspends them during a file transfer. An orphan still
+     * searches for a parent, and a node behind NAT still searches for a parent on its local network.
      */
     record MovesHeld(boolean held) implements Input {
         @Override

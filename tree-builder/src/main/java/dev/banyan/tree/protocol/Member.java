@@ -5,7 +5,7 @@ import java.util.Optional;
 /**
  * A member's description of itself, as advertised to its group.
  *
- * @param slots the fan-out; a member with 0 is always a leaf. Always 0 if the member cannot be dialled
+ * @param slots the fan-out; a member with fan-out 0 is always a leaf. Always 0 if the member cannot be dialled
  * @param dataAddress the {@code host:port} at which the member accepts links
  * @param site absent if the member, or a member that relayed this record, runs a version without sites
  * @param connectivity absent if the member, or a member that relayed this record, runs 0.2.0 or earlier

@@ -107,8 +107,8 @@ public record NodeId(String name, long incarnation, String address) implements C
         if (byName != 0) {
             return byName;
         }
-        int byLife = Long.compare(incarnation, other.incarnation);
-        return byLife != 0 ? byLife : address.compareTo(other.address);
+        int byIncarnation = Long.compare(incarnation, other.incarnation);
+        return byIncarnation != 0 ? byIncarnation : address.compareTo(other.address);
     }
 
     /** Returns the encoded size in bytes. */

@@ -36,19 +36,19 @@ public record PlaceReason(Basis basis, Optional<NodeId> other, long costNanos, L
         /** The parent was the cheapest candidate with a free slot. */
         LEAST_COST,
         /**
-         * The parent was the cheapest candidate. It had reported no free slot, but one had become free when this node's
+         * The parent was the cheapest candidate. It had reported no free slot, but a slot had become free by the time this node's
          * request arrived.
          */
         FREED,
         /**
-         * This node displaced a child of the parent, which moves below this node. Either that lowers the total cost of
+         * This node displaced a child of the parent, and that child moves below this node. Either that lowers the total cost of
          * both subtrees, or this node found no other position.
          */
         TOOK_OVER,
         /** This node swapped positions with a child of the parent, which lowers the total cost of both subtrees. */
         EXCHANGED,
         /**
-         * This node asked the parent without comparing costs: the parent was in the failover plan or in a redirect, or
+         * This node chose the parent without comparing costs: the failover plan or a redirect named the parent, or it
          * is the old parent, dialled again. The {@link TreeEvent.Cause} states why this node needed a parent.
          */
         ADVISED,
@@ -58,9 +58,9 @@ public record PlaceReason(Basis basis, Optional<NodeId> other, long costNanos, L
         HEIR,
         /** This node is the root, because it outranks the previous root. */
         RANK,
-        /** This node is the root, because no older member responded during a search of {@code claim-after}. */
+        /** This node is the root, because no older member responded to its search within the time {@code claim-after}. */
         OLDEST,
-        /** This node accepts no connections, and chose at random among nearby members with a free outbound slot. */
+        /** This node accepts no connections, and chose at random among nearby members with a free slot for such nodes. */
         SPREAD
     }
 

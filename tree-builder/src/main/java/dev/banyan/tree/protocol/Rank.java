@@ -32,7 +32,7 @@ public record Rank(int preference, long age, NodeId node) implements Comparable<
         return ORDER.compare(this, other);
     }
 
-    /** Whether this rank makes the better root. */
+    /** Whether this rank beats the other in the root election. */
     public boolean isBetterThan(Rank other) {
         return compareTo(other) < 0;
     }

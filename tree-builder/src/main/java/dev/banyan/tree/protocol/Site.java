@@ -113,8 +113,8 @@ public record Site(String path, boolean inferred) implements Comparable<Site> {
         return distance;
     }
 
-    private boolean hasPrefix(String of, int end) {
-        return path.regionMatches(0, of, 0, end) && (path.length() == end || path.charAt(end) == '/');
+    private boolean hasPrefix(String otherPath, int end) {
+        return path.regionMatches(0, otherPath, 0, end) && (path.length() == end || path.charAt(end) == '/');
     }
 
     /** Orders by path, so that the sites of each region are adjacent. */

@@ -69,7 +69,7 @@ public sealed interface TreeEvent {
      */
     record ChildSuspected(NodeId child, boolean suspected) implements TreeEvent {}
 
-    /** This node follows another root now (perhaps itself). */
+    /** This node's tree has a new root, which may be this node. */
     record RootChanged(NodeId root) implements TreeEvent {}
 
     /** This node is now in another site. */
@@ -79,7 +79,7 @@ public sealed interface TreeEvent {
     record MemberAttached(Member member, NodeId parent) implements TreeEvent {}
 
     /**
-     * A member is no longer in this node's subtree. At the root, this means that it was evicted from the roster.
+     * A member is no longer in this node's subtree. At the root, this means that the member was evicted from the roster.
      *
      * @param departure always {@code LOST} unless this node is the root
      */

@@ -13,10 +13,10 @@ public record WireVersions(int oldest, int newest) {
     /** The versions that this build supports. Version 5 is that of 0.3.0. */
     public static final WireVersions OWN = new WireVersions(5, 6);
 
-    /** What the operator of a node must do if it is too old for this build. */
+    /** The advice to the operator of a node that is too old for this build. */
     public static final String UPGRADE_STEP = "upgrade it to 0.3.0 first, or stop all nodes and upgrade them together";
 
-    /** The versions assumed for a node that does not announce its own. Nodes have announced them since version 4. */
+    /** The versions assumed for a node that does not announce its versions. Nodes have announced them since version 4. */
     public static final WireVersions UNTOLD = new WireVersions(3, 3);
 
     public WireVersions {
@@ -54,10 +54,10 @@ public record WireVersions(int oldest, int newest) {
 
     /** Like {@link #obstacle(String, WireVersions, String)}, for two nodes whose identities are known. */
     public Optional<String> obstacle(NodeId self, WireVersions theirs, NodeId peer) {
-        return obstacle(place(self), theirs, place(peer));
+        return obstacle(nameAndAddress(self), theirs, nameAndAddress(peer));
     }
 
-    private static String place(NodeId node) {
+    private static String nameAndAddress(NodeId node) {
         return node.name() + " at " + node.address();
     }
 

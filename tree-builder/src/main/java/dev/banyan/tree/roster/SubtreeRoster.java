@@ -17,13 +17,13 @@ import org.jspecify.annotations.Nullable;
  * The roster of the members below one node, built from the membership records that travel up the tree. The record with
  * the higher number wins, so it does not matter whether the old or the new parent reports first.
  * <ul>
- *   <li>A member with a new parent reports its whole subtree again. The descendants that the roster lists for it count
- *       as missing until they are reported again, because some may have left, and the records of that may have been
+ *   <li>A member with a new parent reports its whole subtree again. The member's listed descendants count
+ *       as missing until they are reported again, because some may have left, and the records of their departure may have been
  *       lost when a link closed.
  *   <li>A missing member is evicted after a grace period. While a subtree is being reported again, each reported member
  *       restarts that period for the other missing members of the subtree.
  *   <li>At the root, a member whose attachment has ended is also missing, but a member that has exited or left is
- *       evicted immediately. Any other node removes a member and its subtree as soon as the attachment ends, because
+ *       evicted immediately. A node other than the root removes a member and its subtree as soon as the attachment ends, because
  *       the subtree is reported again when it has a new parent.
  *   <li>A branch's record of a member is accepted only if the branch also contains the member's parent, or if it is the
  *       record of this node's own child. Any other record is either stale, because the parent has left the branch, or
@@ -47,6 +47,7 @@ public abstract class SubtreeRoster<C extends RosterRecord<C>> {
         DETACHED
     }
 
+    /** {@code via} is the child whose branch contains the member. */
     private record Entry<C>(C memberRecord, NodeId parent, NodeId via) {}
 
     /** The start of the grace period, which the members of a missing subtree may share. */
@@ -63,7 +64,7 @@ public abstract class SubtreeRoster<C extends RosterRecord<C>> {
     private final long graceNanos;
     private final LinkedHashMap<NodeId, Entry<C>> entries = new LinkedHashMap<>();
     private final LinkedHashMap<NodeId, LinkedHashSet<NodeId>> byParent = new LinkedHashMap<>();
-    private final LinkedHashMap<NodeId, Integer> sizeVia = new LinkedHashMap<>();
+    private final LinkedHashMap<NodeId, Integer> branchSizes = new LinkedHashMap<>();
     private final LinkedHashMap<NodeId, Absence> missing = new LinkedHashMap<>();
     /** The records queued for the parent, ancestors before their descendants. */
     private final LinkedHashMap<NodeId, C> news = new LinkedHashMap<>();
@@ -125,7 +126,7 @@ public abstract class SubtreeRoster<C extends RosterRecord<C>> {
 
     /** Returns the number of members in a child's branch, including the child. */
     public int size(NodeId child) {
-        return sizeVia.getOrDefault(child, 1);
+        return branchSizes.getOrDefault(child, 1);
     }
 
     /** Returns a member's current record. */
@@ -160,11 +161,11 @@ public abstract class SubtreeRoster<C extends RosterRecord<C>> {
     /** Counts the missing members and those below them, in time proportional to the result. */
     public int missingCount() {
         LinkedHashSet<NodeId> counted = new LinkedHashSet<>();
-        Deque<NodeId> open = new ArrayDeque<>(missing.keySet());
-        while (!open.isEmpty()) {
-            NodeId node = open.remove();
+        Deque<NodeId> toVisit = new ArrayDeque<>(missing.keySet());
+        while (!toVisit.isEmpty()) {
+            NodeId node = toVisit.remove();
             if (counted.add(node)) {
-                open.addAll(childrenOf(node));
+                toVisit.addAll(childrenOf(node));
             }
         }
         return counted.size();
@@ -194,11 +195,11 @@ public abstract class SubtreeRoster<C extends RosterRecord<C>> {
             return children;
         }
         LinkedHashSet<NodeId> below = new LinkedHashSet<>();
-        Deque<NodeId> open = new ArrayDeque<>(children);
-        while (!open.isEmpty()) {
-            NodeId node = open.poll();
+        Deque<NodeId> toVisit = new ArrayDeque<>(children);
+        while (!toVisit.isEmpty()) {
+            NodeId node = toVisit.poll();
             if (!node.equals(top) && below.add(node)) {
-                open.addAll(childrenOf(node));
+                toVisit.addAll(childrenOf(node));
             }
         }
         return below;
@@ -351,9 +352,9 @@ public abstract class SubtreeRoster<C extends RosterRecord<C>> {
             byParent.computeIfAbsent(now.parent(), p -> new LinkedHashSet<>()).add(node);
         }
         if (known != null) {
-            count(known.via(), -1);
+            addToBranchSize(known.via(), -1);
         }
-        count(now.via(), 1);
+        addToBranchSize(now.via(), 1);
     }
 
     private void leaveParent(Entry<C> entry) {
@@ -363,8 +364,8 @@ public abstract class SubtreeRoster<C extends RosterRecord<C>> {
         }
     }
 
-    private void count(NodeId via, int change) {
-        sizeVia.merge(via, change, (before, more) -> before + more == 0 ? null : before + more);
+    private void addToBranchSize(NodeId via, int change) {
+        branchSizes.merge(via, change, (before, more) -> before + more == 0 ? null : before + more);
     }
 
     /** Evicts the members that have been missing for longer than the grace period. */
@@ -425,7 +426,7 @@ public abstract class SubtreeRoster<C extends RosterRecord<C>> {
         NodeId node = last.node();
         entries.remove(node);
         leaveParent(entry);
-        count(entry.via(), -1);
+        addToBranchSize(entry.via(), -1);
         missing.remove(node);
         forgotten(last, loss);
     }

@@ -12,14 +12,14 @@ final class Checks {
     private final long seed;
     private final SimView view;
     private final List<SimInvariant> invariants = new ArrayList<>();
-    private String rerun;
+    private String rerunCommand;
     private long traceHash;
-    private Object current = "nothing yet";
+    private Object currentEvent = "nothing yet";
 
     Checks(long seed, SimView view) {
         this.seed = seed;
         this.view = view;
-        this.rerun = "the same scenario with seed " + seed;
+        this.rerunCommand = "the same scenario with seed " + seed;
     }
 
     void add(SimInvariant invariant) {
@@ -27,7 +27,7 @@ final class Checks {
     }
 
     void rerunBy(String command) {
-        rerun = command;
+        rerunCommand = command;
     }
 
     long traceHash() {
@@ -36,13 +36,13 @@ final class Checks {
 
     /** Records the event that a process is about to handle, and adds it to the trace hash. */
     void begin(long nowNanos, int node, SimEvent event) {
-        current = event;
+        currentEvent = event;
         trace(nowNanos, node, event.accept(TraceHash.CODES));
     }
 
     /** Records the action of the test scenario that is about to run, so that a violation can name it. */
     void begin(Object action) {
-        current = action;
+        currentEvent = action;
     }
 
     void trace(long nowNanos, int node, int code) {
@@ -59,8 +59,8 @@ final class Checks {
     }
 
     SimViolation violation(int node, String what, @Nullable Throwable cause) {
-        String event = String.valueOf(current);
+        String event = String.valueOf(currentEvent);
         String shown = event.length() > EVENT_TEXT_MAX ? event.substring(0, EVENT_TEXT_MAX) + "..." : event;
-        return new SimViolation(what, seed, view.nowNanos(), node, shown, rerun, cause);
+        return new SimViolation(what, seed, view.nowNanos(), node, shown, rerunCommand, cause);
     }
 }

@@ -7,7 +7,7 @@ final class Downlinks {
     /** Bits per second per node; 0 is unlimited. */
     private long[] rates = new long[0];
 
-    private long[] freeNanos = new long[0];
+    private long[] busyUntilNanos = new long[0];
 
     void limit(int node, long bitsPerSecond) {
         if (bitsPerSecond < 0) {
@@ -16,7 +16,7 @@ final class Downlinks {
         }
         if (node >= rates.length) {
             rates = Arrays.copyOf(rates, 2 * node + 1);
-            freeNanos = Arrays.copyOf(freeNanos, rates.length);
+            busyUntilNanos = Arrays.copyOf(busyUntilNanos, rates.length);
         }
         rates[node] = bitsPerSecond;
     }
@@ -26,8 +26,8 @@ final class Downlinks {
         if (node >= rates.length || rates[node] == 0) {
             return nowNanos;
         }
-        long turnNanos = Math.max(nowNanos, freeNanos[node]);
-        freeNanos[node] = turnNanos + bytes * 8_000_000_000L / rates[node];
+        long turnNanos = Math.max(nowNanos, busyUntilNanos[node]);
+        busyUntilNanos[node] = turnNanos + bytes * 8_000_000_000L / rates[node];
         return turnNanos;
     }
 }

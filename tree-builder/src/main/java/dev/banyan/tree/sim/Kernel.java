@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The event loop of a simulation: delivers the next event to its process, and executes the effects. */
 final class Kernel {
-    /** More wake-ups of a process at one instant indicate livelock: it keeps requesting a time in the past. */
+    /** The limit on wake-ups at one instant. Exceeding it indicates livelock: the process keeps requesting a time in the past. */
     private static final int WAKES_AT_ONCE_MAX = 1000;
 
     private static final SimEvent WAKE = new SimEvent.Wake();
@@ -39,7 +39,7 @@ final class Kernel {
         return frozenCount == 0 && network.isCalm() && uplinks.areUnlimited();
     }
 
-    /** Calls {@link SimProcess#disturbed} on all processes if the network is calm, so call it before the fault. */
+    /** Calls {@link SimProcess#disturbed} on all processes. Call this before injecting a fault: it acts only in a calm network. */
     void disturb() {
         if (!isCalm()) {
             return;
@@ -137,7 +137,7 @@ final class Kernel {
         if (timeline.isWakeNext()) {
             int node = timeline.wakes.headNode();
             timeline.wakes.remove(node);
-            wake((NodeState) present(node(node)));
+            wake((NodeState) required(node(node)));
         } else {
             EventQueue.Popped event = timeline.events.pop();
             dispatch(event.kind, event.node, event.number, event.subject, event.message);
@@ -147,22 +147,22 @@ final class Kernel {
     private void dispatch(
             EventKind kind, int nodeIndex, long number, @Nullable Object subject, @Nullable Object message) {
         switch (kind) {
-            case ACTION -> act((Runnable) present(subject), present(message));
+            case ACTION -> runAction((Runnable) required(subject), required(message));
             case DIAL ->
-                links.dialArrived((SimLinkEnd) present(subject), node(nodeIndex), present(message), (int) number);
-            case LINK_RESUME -> sender.resume((SimLinkEnd) present(subject));
-            case LINK_RELEASE -> release((SimLinkEnd) present(subject));
-            case UPLINK_SENT -> uplinkSent((NodeState) present(subject));
-            case DATAGRAM -> datagramArrived(nodeIndex, number, present(message));
+                links.dialArrived((SimLinkEnd) required(subject), node(nodeIndex), required(message), (int) number);
+            case LINK_RESUME -> sender.resume((SimLinkEnd) required(subject));
+            case LINK_RELEASE -> release((SimLinkEnd) required(subject));
+            case UPLINK_SENT -> uplinkSent((NodeState) required(subject));
+            case DATAGRAM -> datagramArrived(nodeIndex, number, required(message));
             case LINK_ARRIVAL -> {
-                SimLinkEnd end = (SimLinkEnd) present(subject);
-                if (links.passes(end, present(message), (int) number)) {
+                SimLinkEnd end = (SimLinkEnd) required(subject);
+                if (links.admitOrHold(end, required(message), (int) number)) {
                     handOver(end.node, kind, number, subject, message);
                 }
             }
-            case STARTED -> handOver((NodeState) present(subject), kind, number, subject, message);
+            case STARTED -> handOver((NodeState) required(subject), kind, number, subject, message);
             case LINK_CUT, LINK_DRAINED, DIAL_TIMEOUT ->
-                handOver(((SimLinkEnd) present(subject)).node, kind, number, subject, message);
+                handOver(((SimLinkEnd) required(subject)).node, kind, number, subject, message);
             case COMMAND -> {
                 NodeState state = node(nodeIndex);
                 if (state != null) {
@@ -192,13 +192,13 @@ final class Kernel {
             case STARTED -> tell(state, new SimEvent.Started());
             case DATAGRAM -> {
                 metrics.datagramReceived(state.index, (int) number);
-                tell(state, new SimEvent.Datagram((int) (number >>> 32), present(message)));
+                tell(state, new SimEvent.Datagram((int) (number >>> 32), required(message)));
             }
-            case LINK_ARRIVAL -> links.arrived((SimLinkEnd) present(subject), present(message), (int) number);
-            case LINK_CUT -> links.cutArrived((SimLinkEnd) present(subject));
-            case LINK_DRAINED -> links.drained((SimLinkEnd) present(subject));
-            case DIAL_TIMEOUT -> links.dialTimedOut((SimLinkEnd) present(subject));
-            case COMMAND -> tell(state, new SimEvent.Command(present(message)));
+            case LINK_ARRIVAL -> links.arrived((SimLinkEnd) required(subject), required(message), (int) number);
+            case LINK_CUT -> links.cutArrived((SimLinkEnd) required(subject));
+            case LINK_DRAINED -> links.drained((SimLinkEnd) required(subject));
+            case DIAL_TIMEOUT -> links.dialTimedOut((SimLinkEnd) required(subject));
+            case COMMAND -> tell(state, new SimEvent.Command(required(message)));
             default -> throw new IllegalStateException(kind + " is not a process event");
         }
     }
@@ -254,7 +254,7 @@ final class Kernel {
         timeline.wakeAt(state.index, state.process.nextWakeNanos());
     }
 
-    private void act(Runnable action, Object what) {
+    private void runAction(Runnable action, Object what) {
         checks.begin(what);
         action.run();
     }
@@ -268,7 +268,7 @@ final class Kernel {
     }
 
     private void uplinkSent(NodeState state) {
-        SimLinkEnd served = state.uplinkServes;
+        SimLinkEnd served = state.linkOnUplink;
         if (state.alive && served != null) {
             sender.sentByUplink(served);
             uplinks.serveNext(state);
@@ -304,7 +304,7 @@ final class Kernel {
         return checks.violation(state.index, "node " + state.index + " " + what, null);
     }
 
-    private static Object present(@Nullable Object part) {
+    private static Object required(@Nullable Object part) {
         if (part == null) {
             throw new IllegalStateException("incomplete event");
         }
@@ -351,7 +351,7 @@ final class Kernel {
         }
 
         private NodeState current() {
-            return (NodeState) present(node);
+            return (NodeState) required(node);
         }
     }
 

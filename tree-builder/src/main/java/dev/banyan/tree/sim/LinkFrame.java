@@ -8,6 +8,6 @@ sealed interface LinkFrame {
 
     record Refusal(Object reason) implements LinkFrame {}
 
-    /** Ends one direction of a link: the sender has closed it, has crashed, or was not running when it was dialled. */
+    /** Ends one direction of a link: the sender has closed the link, has crashed, or was not running when dialled. */
     record Fin(String cause, boolean processGone) implements LinkFrame {}
 }

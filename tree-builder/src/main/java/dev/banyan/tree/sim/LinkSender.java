@@ -43,7 +43,7 @@ final class LinkSender {
     }
 
     void resume(SimLinkEnd end) {
-        end.resumes = false;
+        end.resumeScheduled = false;
         end.stalled = false;
         pump(end);
     }
@@ -107,7 +107,7 @@ final class LinkSender {
             sendOff(peer, turn, message, first.bytes());
             if (turn - now > DOWNLINK_QUEUE_NANOS) {
                 end.stalled = true;
-                end.resumes = true;
+                end.resumeScheduled = true;
                 timeline.schedule(turn - DOWNLINK_QUEUE_NANOS, EventKind.LINK_RESUME, node.index, 0, end, null);
             }
         }

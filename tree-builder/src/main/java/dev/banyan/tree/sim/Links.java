@@ -23,7 +23,7 @@ final class Links {
     private final Host host;
     private final long dialTimeoutNanos;
     private final SimSettings.LinkBuffers buffers;
-    private List<SimLinkEnd> holding = new ArrayList<>();
+    private List<SimLinkEnd> endsWithHeldMessages = new ArrayList<>();
 
     /** Callbacks into the {@link Kernel}, which runs the simulated processes. */
     interface Host {
@@ -123,17 +123,17 @@ final class Links {
             timeline.schedule(now + DIAL_RETRY_NANOS, EventKind.DIAL, to, bytes, dialler, hello);
             return;
         }
-        long back = now + network.oneWayNanos(to, from);
+        long replyArrivalNanos = now + network.oneWayNanos(to, from);
         if (target == null || !target.alive) {
             LinkFrame.Fin refused = new LinkFrame.Fin("connection refused", true);
-            timeline.schedule(back, EventKind.LINK_ARRIVAL, from, 0, dialler, refused);
+            timeline.schedule(replyArrivalNanos, EventKind.LINK_ARRIVAL, from, 0, dialler, refused);
             return;
         }
         SimLinkEnd end = new SimLinkEnd(target, from, target.nextAcceptedLink--, State.HALF_OPEN);
         SimLinkEnd.join(dialler, end);
         target.links.add(end);
         metrics.linkSent(from, hello, bytes);
-        sender.sendOff(end, back, new LinkFrame.Hello(hello), bytes);
+        sender.sendOff(end, replyArrivalNanos, new LinkFrame.Hello(hello), bytes);
     }
 
     void dialTimedOut(SimLinkEnd end) {
@@ -149,13 +149,13 @@ final class Links {
      * still held back, the message is queued behind them. If the receiving end is closed or {@linkplain #cut cut}, the
      * message is dropped.
      */
-    boolean passes(SimLinkEnd end, Object message, int bytes) {
+    boolean admitOrHold(SimLinkEnd end, Object message, int bytes) {
         if (end.dead || end.state == State.CLOSED) {
             return false;
         }
-        if (end.holds() || network.isBlocked(end.peerNode, end.node.index)) {
-            if (!end.holds()) {
-                holding.add(end);
+        if (end.hasHeldMessages() || network.isBlocked(end.peerNode, end.node.index)) {
+            if (!end.hasHeldMessages()) {
+                endsWithHeldMessages.add(end);
             }
             end.hold(message, bytes);
             return false;
@@ -174,8 +174,8 @@ final class Links {
         }
         end.inFlightBytes -= bytes;
         SimLinkEnd origin = end.peer();
-        if (origin.stalled && !origin.resumes) {
-            origin.resumes = true;
+        if (origin.stalled && !origin.resumeScheduled) {
+            origin.resumeScheduled = true;
             long at = timeline.nowNanos() + network.oneWayNanos(end.node.index, end.peerNode);
             timeline.schedule(at, EventKind.LINK_RESUME, end.peerNode, 0, origin, null);
         }
@@ -232,7 +232,7 @@ final class Links {
         }
     }
 
-    /** Closes all links between two nodes at both ends. Messages in flight are lost. */
+    /** Closes both ends of all links between two nodes. Messages in flight are lost. */
     void cut(NodeState node, int other) {
         for (SimLinkEnd end : node.links.byId()) {
             if (end.peerNode == other) {
@@ -265,24 +265,24 @@ final class Links {
 
     /** Releases the held messages of all links that are no longer partitioned. They arrive after the one-way delay. */
     void healed() {
-        List<SimLinkEnd> still = new ArrayList<>();
-        for (SimLinkEnd end : holding) {
+        List<SimLinkEnd> stillBlocked = new ArrayList<>();
+        for (SimLinkEnd end : endsWithHeldMessages) {
             if (network.isBlocked(end.peerNode, end.node.index)) {
-                still.add(end);
-            } else if (end.holds()) {
+                stillBlocked.add(end);
+            } else if (end.hasHeldMessages()) {
                 long at = timeline.nowNanos() + network.oneWayNanos(end.peerNode, end.node.index);
                 timeline.schedule(at, EventKind.LINK_RELEASE, end.node.index, 0, end, null);
             }
         }
-        holding = still;
+        endsWithHeldMessages = stillBlocked;
     }
 
     /** Removes and returns the next held message; null if there is none, or if the link is partitioned again. */
     @Nullable
     Sized nextReleased(SimLinkEnd end) {
         if (network.isBlocked(end.peerNode, end.node.index)) {
-            if (end.holds()) {
-                holding.add(end);
+            if (end.hasHeldMessages()) {
+                endsWithHeldMessages.add(end);
             }
             return null;
         }

@@ -71,7 +71,7 @@ final class Network {
         return nanos;
     }
 
-    /** Returns the arrival time of a datagram that is sent now. It never overtakes one between the same nodes. */
+    /** Returns the arrival time of a datagram that is sent now. Datagrams between the same two nodes stay in order. */
     long datagramArrival(long nowNanos, int from, int to) {
         long arrival = nowNanos + oneWayNanos(from, to);
         if (jitterNanos == 0) {

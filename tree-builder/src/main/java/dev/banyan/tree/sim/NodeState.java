@@ -23,13 +23,15 @@ final class NodeState {
     final LinkTable links = new LinkTable();
     long nextAcceptedLink = -1;
     long bufferedBytes;
+
+    /** The links that the process has written to while handling its current event. */
     final List<SimLinkEnd> touched = new ArrayList<>(4);
 
-    /** The connections that have a message waiting for the node's rate-limited uplink, in round-robin order. */
+    /** The links that have a message waiting for the node's rate-limited uplink, in round-robin order. */
     final ArrayDeque<SimLinkEnd> uplinkTurns = new ArrayDeque<>(4);
 
     @Nullable
-    SimLinkEnd uplinkServes;
+    SimLinkEnd linkOnUplink;
 
     /** The number of wake-ups at the time {@link #lastWakeNanos}, for detecting livelock. */
     int wakesAtOnce;

@@ -4,7 +4,7 @@ import java.util.Arrays;
 
 /**
  * Tracks the latest arrival time for each ordered pair of nodes, so that jitter does not reorder their datagrams. The
- * hash table uses open addressing with primitive keys. Whenever it is half full, the entries whose arrival time has
+ * hash table uses open addressing with primitive keys. Whenever the table is half full, the entries whose arrival time has
  * passed are removed.
  */
 final class PairClock {

@@ -61,7 +61,7 @@ public sealed interface SimEffect {
 
     /**
      * Updates the metrics from now on as if the process sent and received this message at a constant rate, without
-     * simulating the messages. Replaces the process's previous rate, and ends when the process does.
+     * simulating the messages. The rate replaces the process's previous rate, and applies until the process ends.
      *
      * @param perSecond messages per second; 0 or more
      */

@@ -56,7 +56,7 @@ public sealed interface SimEvent {
      * A dial has failed, or a link has closed for a reason other than this process's own CloseLink or RefuseLink. The
      * link's id becomes invalid.
      *
-     * @param cause the peer's reason, or one of the simulator's: "connection refused", "timeout", "process exited", or
+     * @param cause the peer's reason, or one of the simulator's reasons: "connection refused", "timeout", "process exited", or
      *     "cut" (an injected network fault)
      * @param processGone whether the peer's process is known to be dead
      */

@@ -44,7 +44,7 @@ final class SimLinkEnd {
     /** Whether sending is paused, because too many bytes are in flight or the peer's downlink is congested. */
     boolean stalled;
 
-    boolean resumes;
+    boolean resumeScheduled;
     /** Whether the process has written to this end while handling its current event. */
     boolean touched;
 
@@ -88,7 +88,7 @@ final class SimLinkEnd {
         return state == State.DIALLING || state == State.REQUESTED || state == State.OPEN;
     }
 
-    boolean holds() {
+    boolean hasHeldMessages() {
         return held != null && !held.isEmpty();
     }
 

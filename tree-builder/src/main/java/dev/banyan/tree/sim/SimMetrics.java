@@ -10,7 +10,10 @@ import java.util.List;
 public final class SimMetrics {
     private final SimCategories categories;
     final SteadyTraffic steady;
+
+    /** The traffic that {@link Simulation#carryFrom} counts. {@link #carriedTo} is that of {@link Simulation#carryTo}. */
     final SteadyTraffic carriedFrom;
+
     final SteadyTraffic carriedTo;
     /** Offsets into a node's row of counters, which are adjacent because most events update several of them. */
     private static final int DATAGRAMS_SENT = 0;
@@ -18,7 +21,7 @@ public final class SimMetrics {
     private static final int DATAGRAM_BYTES_SENT = 1;
     private static final int DATAGRAM_BYTES_RECEIVED = 2;
     private static final int BUFFERED_BYTES_MAX = 3;
-    private static final int PLAIN_COUNTERS = 4;
+    private static final int UNCATEGORISED_COUNTERS = 4;
     /** Offsets into the counters of one category. The categories follow the counters above in a node's row. */
     private static final int DATAGRAM_BYTES_OF = 0;
 
@@ -39,8 +42,8 @@ public final class SimMetrics {
         this.steady = new SteadyTraffic(timeline, nodeCapacity);
         this.carriedFrom = new SteadyTraffic(timeline, nodeCapacity);
         this.carriedTo = new SteadyTraffic(timeline, nodeCapacity);
-        this.rowLength =
-                PLAIN_COUNTERS + COUNTERS_OF_CATEGORY * categories.names().size();
+        this.rowLength = UNCATEGORISED_COUNTERS
+                + COUNTERS_OF_CATEGORY * categories.names().size();
         this.counters = new long[nodeCapacity * rowLength];
     }
 
@@ -171,12 +174,12 @@ public final class SimMetrics {
         carriedTo.end(node);
     }
 
-    private int counter(int category, int ofCategory) {
+    private int counter(int category, int offsetInCategory) {
         int count = categories.names().size();
         if (category < 0 || category >= count) {
             throw new IllegalArgumentException("category must be between 0 and " + (count - 1) + ", was " + category);
         }
-        return PLAIN_COUNTERS + category * COUNTERS_OF_CATEGORY + ofCategory;
+        return UNCATEGORISED_COUNTERS + category * COUNTERS_OF_CATEGORY + offsetInCategory;
     }
 
     private long at(int node, int counter) {

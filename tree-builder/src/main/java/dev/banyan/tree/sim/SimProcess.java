@@ -8,7 +8,7 @@ public interface SimProcess {
     long NEVER = Long.MAX_VALUE;
 
     /**
-     * Handles one event. All effects occur at the time of the event. Messages written to connections are sent after the
+     * Handles one event. All effects occur at the time of the event. Messages written to links are sent after the
      * last effect.
      *
      * @param nowNanos virtual time of the event; never decreases

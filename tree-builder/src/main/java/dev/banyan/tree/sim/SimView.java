@@ -22,10 +22,10 @@ public interface SimView {
     /** Whether a partition separates the two nodes. */
     boolean isPartitioned(int a, int b);
 
-    /** The number of connections that the node's process regards as open. */
+    /** The number of links that the node's process regards as open. */
     int openLinkCount(int node);
 
-    /** The total bytes in the send buffers of the node's connections. */
+    /** The total bytes in the send buffers of the node's links. */
     long bufferedBytes(int node);
 
     /** Counters of the run so far. */

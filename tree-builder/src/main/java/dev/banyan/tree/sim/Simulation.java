@@ -79,7 +79,7 @@ public final class Simulation implements SimView {
 
     /** Starts a process on a node, which must not be running. */
     public void join(int node, SimProcess process) {
-        requireOutside();
+        requireOutsideProcess();
         if (isAlive(node)) {
             throw new IllegalStateException("node " + node + " is already running; crash it before it joins again");
         }
@@ -95,9 +95,9 @@ public final class Simulation implements SimView {
      * partition has healed.
      */
     public void crash(int node) {
-        requireOutside();
+        requireOutsideProcess();
         kernel.crash(requireAlive(node));
-        acted(node, "crash", 1);
+        recordFault(node, "crash", 1);
     }
 
     /** Crashes the node if it is running, and immediately starts another process on it. */
@@ -110,16 +110,16 @@ public final class Simulation implements SimView {
 
     /** Suspends a node's process as SIGSTOP does. Its links stay open, and its events are queued in order. */
     public void freeze(int node) {
-        requireOutside();
+        requireOutsideProcess();
         kernel.freeze(requireAlive(node));
-        acted(node, "freeze", 2);
+        recordFault(node, "freeze", 2);
     }
 
     /** Resumes a frozen node, which immediately handles all queued events. */
     public void thaw(int node) {
-        requireOutside();
+        requireOutsideProcess();
         NodeState state = requireAlive(node);
-        acted(node, "thaw", 3);
+        recordFault(node, "thaw", 3);
         kernel.thaw(state);
     }
 
@@ -128,7 +128,7 @@ public final class Simulation implements SimView {
      * heals, dials time out, and only the closing side notices that a link was closed.
      */
     public SimPartition partition(Collection<Integer> left, Collection<Integer> right) {
-        requireOutside();
+        requireOutsideProcess();
         SimPartition partition = new SimPartition(left, right);
         kernel.disturb();
         kernel.network.add(partition);
@@ -142,13 +142,13 @@ public final class Simulation implements SimView {
      * @return false, without effect, if an open link still crosses a partition
      */
     public boolean settlePartitions() {
-        requireOutside();
+        requireOutsideProcess();
         return kernel.settlePartitions();
     }
 
     /** Ends a partition. Held link messages arrive in order after the one-way delay. Idempotent. */
     public void heal(SimPartition partition) {
-        requireOutside();
+        requireOutsideProcess();
         if (kernel.network.remove(partition)) {
             kernel.links.healed();
         }
@@ -161,7 +161,7 @@ public final class Simulation implements SimView {
 
     /** Cuts all links between two nodes at both ends, including pending dials, as a network flap does. */
     public void cutLink(int a, int b) {
-        requireOutside();
+        requireOutsideProcess();
         for (int[] pair : new int[][] {{a, b}, {b, a}}) {
             NodeState state = kernel.node(pair[0]);
             if (state != null && state.alive) {
@@ -194,7 +194,7 @@ public final class Simulation implements SimView {
 
     /** Schedules a command for the node's process at the current time. It is dropped if the node is not running. */
     public void command(int node, Object command) {
-        requireOutside();
+        requireOutsideProcess();
         kernel.timeline.schedule(nowNanos(), EventKind.COMMAND, node, 0, null, command);
     }
 
@@ -202,7 +202,7 @@ public final class Simulation implements SimView {
 
     /** Handles the next event. Returns false if none was pending. */
     public boolean step() {
-        requireOutside();
+        requireOutsideProcess();
         if (kernel.timeline.nextNanos() == Long.MAX_VALUE) {
             return false;
         }
@@ -318,13 +318,13 @@ public final class Simulation implements SimView {
     }
 
     /** Adds a fault to the trace and checks the invariants, which the fault may have broken. */
-    private void acted(int node, String fault, int code) {
+    private void recordFault(int node, String fault, int code) {
         kernel.checks.begin(fault);
         kernel.checks.trace(nowNanos(), node, TraceHash.FAULT_CODE + code);
         kernel.checks.check(node);
     }
 
-    private void requireOutside() {
+    private void requireOutsideProcess() {
         if (kernel.isHandling()) {
             throw new IllegalStateException("the simulation was controlled from within a process; use Simulation.at");
         }

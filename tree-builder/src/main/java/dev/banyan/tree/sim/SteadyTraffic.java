@@ -3,7 +3,7 @@ package dev.banyan.tree.sim;
 import java.util.Arrays;
 
 /**
- * Computes the totals of steady traffic from the elapsed time. Each node has at most one flow at a time. Its total,
+ * Computes the totals of steady traffic from the elapsed time. Each node has at most one flow at a time. A node's total,
  * including earlier flows, is attributed to the category of its latest flow.
  */
 final class SteadyTraffic {
@@ -46,7 +46,7 @@ final class SteadyTraffic {
         perSecond[node] = flow.perSecond();
     }
 
-    /** Adds {@code perSecondMore}, which may be negative, to the flow's rate, and replaces its category and size. */
+    /** Adds {@code perSecondMore}, which may be negative, to the flow's rate, and replaces its category and message size. */
     void change(int node, int category, int bytes, double perSecondMore) {
         double rate = perSecond[node] + perSecondMore;
         end(node);
@@ -56,7 +56,7 @@ final class SteadyTraffic {
     }
 
     void end(int node) {
-        double messages = sinceRate(node);
+        double messages = messagesAtCurrentRate(node);
         pastMessages[node] += messages;
         pastBytes[node] += messages * bytesEach[node];
         perSecond[node] = 0;
@@ -64,18 +64,20 @@ final class SteadyTraffic {
     }
 
     long messages(int node, int category) {
-        return counts(node, category) ? Math.round(pastMessages[node] + sinceRate(node)) : 0;
+        return hasCategory(node, category) ? Math.round(pastMessages[node] + messagesAtCurrentRate(node)) : 0;
     }
 
     long bytes(int node, int category) {
-        return counts(node, category) ? Math.round(pastBytes[node] + sinceRate(node) * bytesEach[node]) : 0;
+        return hasCategory(node, category)
+                ? Math.round(pastBytes[node] + messagesAtCurrentRate(node) * bytesEach[node])
+                : 0;
     }
 
-    private boolean counts(int node, int category) {
+    private boolean hasCategory(int node, int category) {
         return node < categories.length && categories[node] == category;
     }
 
-    private double sinceRate(int node) {
+    private double messagesAtCurrentRate(int node) {
         return perSecond[node] * (timeline.nowNanos() - sinceNanos[node]) / SECOND_NANOS;
     }
 }

@@ -2,7 +2,7 @@ package dev.banyan.tree.sim;
 
 import java.util.Arrays;
 
-/** Limits the rate at which each node sends. Its links share the uplink round-robin, one message at a time. */
+/** Limits the rate at which each node sends. A node's links share its uplink round-robin, one message at a time. */
 final class Uplinks {
     private final Timeline timeline;
     /** Bits per second per node; 0 is unlimited. */
@@ -38,13 +38,13 @@ final class Uplinks {
     /** Queues the link's first unsent message for the uplink. */
     void enqueue(SimLinkEnd end) {
         end.node.uplinkTurns.add(end);
-        if (end.node.uplinkServes == null) {
+        if (end.node.linkOnUplink == null) {
             serveNext(end.node);
         }
     }
 
     void serveNext(NodeState node) {
-        node.uplinkServes = null;
+        node.linkOnUplink = null;
         SimLinkEnd next = node.uplinkTurns.poll();
         // Skip links that were closed while they waited, because they have nothing to send.
         while (next != null && next.unsent.isEmpty()) {
@@ -52,7 +52,7 @@ final class Uplinks {
             next = node.uplinkTurns.poll();
         }
         if (next != null) {
-            node.uplinkServes = next;
+            node.linkOnUplink = next;
             long nanos = sendNanos(node.index, next.unsent.element().bytes());
             timeline.schedule(timeline.nowNanos() + nanos, EventKind.UPLINK_SENT, node.index, 0, node, null);
         }

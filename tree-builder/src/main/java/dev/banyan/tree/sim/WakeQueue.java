@@ -33,21 +33,21 @@ final class WakeQueue {
     }
 
     int headNode() {
-        settleHead();
+        movePostponedFromHead();
         return nodes[0];
     }
 
     long headTime() {
-        settleHead();
+        movePostponedFromHead();
         return times[0];
     }
 
     long headSequence() {
-        settleHead();
+        movePostponedFromHead();
         return sequences[0];
     }
 
-    private void settleHead() {
+    private void movePostponedFromHead() {
         int node = nodes[0];
         while (sequences[0] != dueSequences[node]) {
             siftDown(0, node, dueTimes[node], dueSequences[node]);

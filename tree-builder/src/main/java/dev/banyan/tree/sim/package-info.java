@@ -12,7 +12,7 @@
  *   <dt>Dial, hello, welcome <dd>A dial is an attempt to open a link. The dialler sends a hello, and the peer responds
  *       with a welcome or a refusal.
  *   <dt>Frozen <dd>A frozen process is suspended, as by SIGSTOP, until it is thawed.
- *   <dt>Calm, quiescent <dd>In a calm network, every link message takes exactly the one-way delay; see
+ *   <dt>Calm, quiescent <dd>In a calm (quiescent) network, every link message takes exactly the one-way delay; see
  *       {@link Simulation#isCalm}.
  *   <dt>Steady traffic <dd>Traffic at a constant rate, which is counted without simulating its messages.
  *   <dt>Trace hash <dd>A hash of all events of a run, by which two runs can be compared.

@@ -18,7 +18,7 @@ public final class MemberTree {
         this.root = root;
     }
 
-    /** Adds a member. Each is added once, in any order. */
+    /** Adds a member. Add each member only once; the order does not matter. */
     public void add(Member member, NodeId parent) {
         children.computeIfAbsent(parent, node -> new ArrayList<>()).add(member);
     }

@@ -14,7 +14,7 @@ import java.util.PriorityQueue;
 
 /**
  * Finds moves after which only one tree link leads into each site and region. The parts are visited from the root. The
- * top member of a part is advised to attach to an earlier part whose site is nearer than that of its parent. An earlier
+ * top member of a part is advised to attach to an earlier part whose site is nearer than its current parent's site. An earlier
  * part is never below a later one, so the moves cannot form a cycle, in whatever order they happen.
  */
 public final class SiteAdvice {
@@ -22,13 +22,13 @@ public final class SiteAdvice {
     private static final int MOVES_MAX = 2048;
 
     /** A possible parent: a member of a visited part that accepts children. */
-    private static final class Host {
+    private static final class PossibleParent {
         final NodeId node;
         final int depth;
         final int number;
         int freeSlots;
 
-        Host(NodeId node, int depth, int number, int freeSlots) {
+        PossibleParent(NodeId node, int depth, int number, int freeSlots) {
             this.node = node;
             this.depth = depth;
             this.number = number;
@@ -38,27 +38,28 @@ public final class SiteAdvice {
 
     /** The possible parents in one site or region; see {@link Site#scopes}. */
     private static final class Scope {
-        final List<Host> hosts = new ArrayList<>();
-        final PriorityQueue<Host> open = new PriorityQueue<>(
-                Comparator.<Host>comparingInt(host -> host.depth).thenComparingInt(host -> host.number));
+        final List<PossibleParent> parents = new ArrayList<>();
+        final PriorityQueue<PossibleParent> open =
+                new PriorityQueue<>(Comparator.<PossibleParent>comparingInt(parent -> parent.depth)
+                        .thenComparingInt(parent -> parent.number));
 
         int turn;
 
         /**
-         * Takes a free slot of the host that is nearest to the root. If all hosts are full, they are chosen in
+         * Takes a free slot of the parent that is nearest to the root. If all parents are full, they are chosen in
          * round-robin order, and the advised member must displace a child.
          */
-        Host takeSlot() {
+        PossibleParent takeSlot() {
             while (!open.isEmpty() && open.element().freeSlots <= 0) {
                 open.remove();
             }
-            Host host = open.isEmpty() ? next() : open.element();
-            host.freeSlots--;
-            return host;
+            PossibleParent parent = open.isEmpty() ? nextInRotation() : open.element();
+            parent.freeSlots--;
+            return parent;
         }
 
-        Host next() {
-            return hosts.get(turn++ % hosts.size());
+        PossibleParent nextInRotation() {
+            return parents.get(turn++ % parents.size());
         }
     }
 
@@ -69,7 +70,7 @@ public final class SiteAdvice {
     private final ArrayDeque<Visit> tops = new ArrayDeque<>();
     private final List<Visit> outbound = new ArrayList<>();
     private final List<SiteMessage.Advise> moves = new ArrayList<>();
-    private int hostCount;
+    private int parentCount;
 
     private SiteAdvice(MemberTree tree) {
         this.tree = tree;
@@ -84,20 +85,20 @@ public final class SiteAdvice {
         visitPart(tree.root(), 0);
         while (!tops.isEmpty() && moves.size() < MOVES_MAX) {
             Visit top = tops.remove();
-            Optional<Host> host = nearerScope(top).map(Scope::takeSlot);
-            host.ifPresent(found -> advise(top, found));
-            visitPart(top.member(), host.map(found -> found.depth + 1).orElse(top.depth()));
+            Optional<PossibleParent> parent = nearerScope(top).map(Scope::takeSlot);
+            parent.ifPresent(found -> advise(top, found));
+            visitPart(top.member(), parent.map(found -> found.depth + 1).orElse(top.depth()));
         }
-        // Members that accept no connections use outbound slots, so a full host is suitable too.
+        // Members that accept no connections use separate slots, so a full parent is suitable too.
         for (int i = 0; i < outbound.size() && moves.size() < MOVES_MAX; i++) {
             Visit leaf = outbound.get(i);
-            nearerScope(leaf).ifPresent(scope -> advise(leaf, scope.next()));
+            nearerScope(leaf).ifPresent(scope -> advise(leaf, scope.nextInRotation()));
         }
         return moves;
     }
 
-    private void advise(Visit visit, Host host) {
-        moves.add(new SiteMessage.Advise(visit.member().id(), List.of(host.node)));
+    private void advise(Visit visit, PossibleParent parent) {
+        moves.add(new SiteMessage.Advise(visit.member().id(), List.of(parent.node)));
     }
 
     private Optional<Scope> nearerScope(Visit visit) {
@@ -126,18 +127,18 @@ public final class SiteAdvice {
             }
             if (at.member().slots() > 0) {
                 // Only members of the same site can connect to a member behind NAT.
-                addHost(
-                        new Host(at.member().id(), at.depth(), hostCount++, freeSlots),
+                addParent(
+                        new PossibleParent(at.member().id(), at.depth(), parentCount++, freeSlots),
                         at.member().isBehindNat() ? keys.subList(0, 1) : keys);
             }
         }
     }
 
-    private void addHost(Host host, List<String> keys) {
+    private void addParent(PossibleParent parent, List<String> keys) {
         for (String key : keys) {
             Scope scope = scopes.computeIfAbsent(key, absent -> new Scope());
-            scope.hosts.add(host);
-            scope.open.add(host);
+            scope.parents.add(parent);
+            scope.open.add(parent);
         }
     }
 }

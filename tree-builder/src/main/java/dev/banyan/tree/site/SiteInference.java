@@ -17,7 +17,7 @@ import java.util.function.Consumer;
 
 /**
  * Infers sites from round-trip times, in periodic rounds at the root. The top member of each part measures its times to
- * the landmarks, and the part joins the site of a near one. A top member that is far from all landmarks becomes one, if
+ * the landmarks, and the part joins the site of a near landmark. A top member that is far from all landmarks becomes a landmark, if
  * it accepts connections. The resulting sites are used only if they are clearly separate, and several rounds agree.
  *
  * <p>The round-trip times of tree links are accurate, so they decide whether the sites are separate. A probe of a
@@ -44,7 +44,7 @@ public final class SiteInference {
 
     private static final int ROUNDS_TO_CHANGE = 6;
     /**
-     * A round adds at most as many landmarks as already exist, but this limit is clamped between these two constants.
+     * A round adds at most as many landmarks as already exist, but this limit is clamped between this constant and the next.
      * Landmarks are added gradually, because several that are added together may turn out to share a site.
      */
     private static final int NEW_LANDMARKS_MIN = 3;
@@ -81,7 +81,7 @@ public final class SiteInference {
      */
     public record Round(List<SiteMessage> messages, boolean settled) {}
 
-    /** The minimum round-trip time, which excludes queueing, by member and landmark since the last settled round. */
+    /** The minimum round-trip times since the last settled round, by member and landmark. The minimum excludes queueing. */
     private final Map<NodeId, Map<NodeId, Long>> times = new LinkedHashMap<>();
 
     private final List<NodeId> landmarks = new ArrayList<>();
@@ -114,9 +114,9 @@ public final class SiteInference {
                 members.size() <= FLAT_MEMBERS_MAX && shortLinks > 0 && links.betweenNanos() >= CLEAR_GAP_NANOS;
         boolean fewShortLinks = !flatWithGap && shortLinks * MEMBERS_PER_SHORT_LINK < members.size();
         boolean inUse = members.stream().anyMatch(member -> member.siteOrNone().inferred());
-        long leastNanos =
+        long separationNanos =
                 Math.max((inUse ? KEEP_RATIO : RATIO) * links.insideNanos(), links.insideNanos() + BETWEEN_NANOS_MIN);
-        if (links.scattered() || measuring.size() < 2 || fewShortLinks || links.betweenNanos() < leastNanos) {
+        if (links.scattered() || measuring.size() < 2 || fewShortLinks || links.betweenNanos() < separationNanos) {
             return propose(members, new LinkedHashMap<>(), List.of());
         }
         nearNanos = Math.max(BETWEEN_NANOS_MIN, Math.min(NEAR_NANOS_MAX, links.betweenNanos() / 2));
@@ -145,7 +145,7 @@ public final class SiteInference {
         }
         // A time just above nearNanos is probably a delayed probe inside one site. Sites are therefore proposed only if
         // each member's times to the landmarks of other sites reach the higher threshold computed here.
-        return areSeparate(Math.max(leastNanos, Math.min(links.betweenNanos() / 4 * 3, nearNanos / 2 * 3)))
+        return areSeparate(Math.max(separationNanos, Math.min(links.betweenNanos() / 4 * 3, nearNanos / 2 * 3)))
                 ? propose(members, sites(members, tops), measurements)
                 : propose(members, new LinkedHashMap<>(), measurements);
     }
@@ -163,22 +163,22 @@ public final class SiteInference {
     }
 
     /** The shorter of the times in both directions; {@link Long#MAX_VALUE} if neither is known. */
-    private long nanos(NodeId one, NodeId other) {
-        return one.equals(other) ? 0 : Math.min(oneWay(one, other), oneWay(other, one));
+    private long rttNanosBetween(NodeId one, NodeId other) {
+        return one.equals(other) ? 0 : Math.min(rttMeasuredBy(one, other), rttMeasuredBy(other, one));
     }
 
-    private long oneWay(NodeId from, NodeId to) {
+    private long rttMeasuredBy(NodeId from, NodeId to) {
         Map<NodeId, Long> known = times.get(from);
         return known == null ? Long.MAX_VALUE : known.getOrDefault(to, Long.MAX_VALUE);
     }
 
     private boolean hasMeasuredAll(NodeId member) {
-        return landmarks.stream().allMatch(landmark -> nanos(member, landmark) != Long.MAX_VALUE);
+        return landmarks.stream().allMatch(landmark -> rttNanosBetween(member, landmark) != Long.MAX_VALUE);
     }
 
     private Optional<NodeId> landmarkOf(NodeId member) {
         return landmarks.stream()
-                .filter(landmark -> nanos(member, landmark) < nearNanos)
+                .filter(landmark -> rttNanosBetween(member, landmark) < nearNanos)
                 .findFirst();
     }
 
@@ -190,11 +190,12 @@ public final class SiteInference {
         }
     }
 
-    private boolean areSeparate(long leastNanos) {
+    private boolean areSeparate(long separationNanos) {
         return times.keySet().stream().allMatch(member -> {
             Optional<NodeId> own = landmarkOf(member);
             return landmarks.stream()
-                    .allMatch(other -> own.equals(Optional.of(other)) || nanos(member, other) >= leastNanos);
+                    .allMatch(other ->
+                            own.equals(Optional.of(other)) || rttNanosBetween(member, other) >= separationNanos);
         });
     }
 

@@ -90,7 +90,7 @@ public sealed interface SiteMessage extends TreeMessage {
     }
 
     /**
-     * Summarizes the tree links in the sender's subtree for its parent. The links of members behind a NAT are left out.
+     * Summarizes the tree links in the sender's subtree for the sender's parent. The links of members behind a NAT are left out.
      *
      * @param insideNanos the average round-trip time of the short links; 0 if it is at most
      *     {@link SiteInference#INSIDE_NANOS_MIN}
