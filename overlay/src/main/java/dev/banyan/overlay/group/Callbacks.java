@@ -15,8 +15,8 @@ public final class Callbacks {
     private static final int IDLE_SECONDS = 1;
 
     /**
-     * Starts a thread whenever all are busy, because a callback may wait for another one; so the application's running callbacks bound
-     * its size. Its threads keep the JVM alive.
+     * Starts a thread whenever all are busy, because a callback may wait for another one. Only the number of running callbacks bounds
+     * the pool's size. Its threads keep the JVM alive.
      */
     public static final Executor POOL = LibraryThreads.drainedWithLastNode(new ThreadPoolExecutor(
             0,

@@ -7,7 +7,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 
 /**
- * Parses {@code host:port}, with an IPv6 address in brackets and a port of 1 to 65535. No method resolves a host name. Both
+ * Parses {@code host:port}, with an IPv6 address in brackets and a port of 1 to 65535. Neither method resolves a host name, and both
  * throw an {@link IllegalArgumentException} that quotes a malformed text.
  */
 public final class DataAddress {

@@ -8,8 +8,8 @@ import java.util.function.Consumer;
 
 /**
  * A feature's access to one session of a group. The group's state is confined to one event loop: {@link #later}, {@link #enqueue} and
- * {@link #ask} get there from any thread, and {@link #tell} passes input to the core from there. A task that throws fails the session, and the
- * node rejoins the group with a new one.
+ * {@link #ask} submit work to it from any thread, and {@link #tell} passes input to the core on that loop. A task that throws fails
+ * the session, and the node rejoins the group with a new one.
  */
 public interface GroupContext {
     /** The reason for failing a request after this node has left the group. */
@@ -52,12 +52,12 @@ public interface GroupContext {
     /**
      * Runs a query on the event loop. Any thread.
      *
-     * @param query completes its argument, immediately or later
+     * @param query completes the future that it is given, immediately or later
      * @return fails with an {@link dev.banyan.overlay.OverlayException} if the node has stopped or the query throws
      */
     <T> CompletableFuture<T> ask(Consumer<CompletableFuture<T>> query);
 
-    /** Passes an input to the core, after the one that it is processing. Does nothing once the session is over. On the event loop. */
+    /** Passes an input to the core, after any input that the core is processing. Does nothing once the session is over. On the event loop. */
     void tell(CoreInput input);
 
     /** The core, for read-only queries. On the event loop. */

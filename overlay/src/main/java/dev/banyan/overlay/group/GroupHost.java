@@ -21,7 +21,7 @@ import java.util.function.LongSupplier;
  *
  * @param self this node, with the incarnation of the session
  * @param dataAddress where the node accepts links, {@code host:port}
- * @param publisherNumbers numbers the node's publishers
+ * @param publisherNumbers the counter that numbers the node's publishers
  * @param treeListener receives the group's name and each change of its tree, on the event loop; must not block
  * @param giveUp stops the node, for the given reason; must not block
  * @param founder whether this node has no seeds and joins for the first time, so that no member can be older

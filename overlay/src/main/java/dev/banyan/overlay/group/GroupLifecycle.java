@@ -32,7 +32,7 @@ public final class GroupLifecycle<F extends GroupFeatures> {
         /** An internal error has ended the current session, which has not been replaced yet. On its event loop. */
         void failing();
 
-        /** Follows {@link #failing} once the rejoin is scheduled, and so may call application code. */
+        /** Called after {@link #failing}. May call application code, because the rejoin is already scheduled and a failure cannot prevent it. */
         void failed();
 
         /** A new session has become the current one. Called under the lifecycle's lock. */
@@ -59,7 +59,8 @@ public final class GroupLifecycle<F extends GroupFeatures> {
     private final CompletableFuture<Done> ended = new CompletableFuture<>();
     private final CompletionStage<Done> stopped = Callbacks.handOver(ended);
 
-    // Guarded by this object. The event log and the node have locks of their own, so neither is called under this one.
+    // Guarded by this object. The event log and the node have locks of their own, so neither is called while this lock
+    // is held.
     private int rejoinAttempts;
     /** Sessions that have not released all their resources. */
     private int sessionCount = 1;
@@ -176,7 +177,7 @@ public final class GroupLifecycle<F extends GroupFeatures> {
 
     // ---- rejoining
 
-    /** Follows the current session, and earlier ones until they have released their resources. */
+    /** Observes the current session, and earlier ones until they have released their resources. */
     private final class SessionOwner implements GroupSession.Owner {
         @Override
         public void placed() {
@@ -241,7 +242,8 @@ public final class GroupLifecycle<F extends GroupFeatures> {
     /** Empty if the group has been left meanwhile. */
     private Optional<GroupSession<F>> replaceSession(ControlSystem system) {
         synchronized (this) {
-            // The application may have joined again. A further incarnation would replace the one that its links use.
+            // The application may have left and joined again. A further incarnation would replace the one that the new
+            // membership uses.
             if (leaving) {
                 return Optional.empty();
             }

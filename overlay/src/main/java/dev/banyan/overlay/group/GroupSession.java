@@ -113,11 +113,12 @@ public final class GroupSession<F extends GroupFeatures> {
     /** Starts looking for a position in the tree. */
     void start(ControlSystem in) {
         control.edges().open(host.self(), new FromEdges());
-        run(in, Optional.of(host.founder() ? Duration.ZERO : host.settings().settle()));
+        startActors(
+                in, Optional.of(host.founder() ? Duration.ZERO : host.settings().settle()));
     }
 
     /** Starts the actors, for the first time or in a replacement ActorSystem. */
-    private void run(ControlSystem in, Optional<Duration> settle) {
+    private void startActors(ControlSystem in, Optional<Duration> settle) {
         system = in;
         suspended = false;
         hasActors = true;
@@ -170,7 +171,9 @@ public final class GroupSession<F extends GroupFeatures> {
             return;
         }
         boolean knewOthers = known.stream().anyMatch(node -> !node.equals(host.self()));
-        run(next, knewOthers ? Optional.empty() : Optional.of(host.settings().settle()));
+        startActors(
+                next,
+                knewOthers ? Optional.empty() : Optional.of(host.settings().settle()));
         tree.tell(new TreeBuilder.FromHost(new Input.Tick()));
     }
 
@@ -362,7 +365,7 @@ public final class GroupSession<F extends GroupFeatures> {
         return query(core -> core.unreachablePeers(host.nanoClock().getAsLong()));
     }
 
-    /** Why this node has its position in the tree. */
+    /** The reason for this node's current position in the tree. */
     public LastPlacement lastPlacement() {
         return lastPlacement;
     }

@@ -18,7 +18,7 @@ import java.util.SortedMap;
  *
  * @param fanOut maximum number of children; 0 to 1024
  * @param rootPreference the member with the highest value becomes the root
- * @param metered whether the link to the parent stays idle, at a much lower rate
+ * @param metered whether the link to the parent always stays in idle mode, with far less frequent keep-alives
  * @param builder the algorithm that finds nearby members
  * @param directory the settings of the transfer coordinator
  * @param live the message streams of topics
@@ -93,7 +93,7 @@ public record GroupSettings(
                 controlBytesMax);
     }
 
-    /** The longest time to leave a group: a node waits for its streams, its results and its children in turn. */
+    /** The longest time to leave a group: a node waits in turn for its messages and results to be acknowledged, and for its children. */
     public Duration longestLeave() {
         return leaveTimeout.plus(directory.leaveTimeout()).plus(attach.leaveTimeout());
     }

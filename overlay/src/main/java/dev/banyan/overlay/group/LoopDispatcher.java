@@ -57,7 +57,7 @@ final class LoopDispatcher extends MessageDispatcherConfigurator implements Exec
         return () -> new LoopExecutor(loop);
     }
 
-    /** Adapts the loop to an executor service. Shutting it down leaves the loop running, because the link service owns that. */
+    /** Adapts the loop to an executor service. Shutting it down leaves the loop running, because the link service owns the loop. */
     private static final class LoopExecutor extends AbstractExecutorService {
         private final EventLoop loop;
         private volatile boolean shutdown;

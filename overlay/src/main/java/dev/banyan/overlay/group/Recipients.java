@@ -17,7 +17,7 @@ public final class Recipients {
      * The members that have one of the names or labels, and that match the selector if there is one.
      *
      * @param receivers names and labels, perhaps {@link Selector#restrict restricted}
-     * @param labels by member, of the live members whose labels are known
+     * @param labels the known labels of the live members, by member name
      * @return empty, which means all members, only if {@code receivers} is empty
      * @throws OverlayException if no member has one of the labels, or none matches the selector
      */

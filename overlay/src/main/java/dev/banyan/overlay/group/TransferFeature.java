@@ -7,7 +7,7 @@ import dev.banyan.overlay.net.link.OfferedLink;
 
 /** The effects and link events that a group passes to its transfers. On the group's event loop. */
 public interface TransferFeature {
-    /** Starts the feature, if it has not started yet. */
+    /** Returns the executor of the transfer coordinator's effects, and starts the feature if necessary. */
     TransferActions actions();
 
     /** Accepts or refuses a bulk link that a peer has dialled. */
@@ -19,7 +19,7 @@ public interface TransferFeature {
     /** A tree neighbour has announced a transfer; called before the core receives the announcement. */
     void announced(TransferHeader header);
 
-    /** Whether some tree neighbour is connected and has announced all transfers that are on offer. */
+    /** Reports whether some tree neighbour is connected and has announced all transfers that are on offer. */
     void offersKnown(boolean known);
 
     /**

@@ -39,7 +39,7 @@ final class TreeFrames {
             return last;
         }
 
-        /** Created at the first transfer, so that other groups do not load its classes. */
+        /** Created at the first transfer, so that a program without transfers does not load their classes. */
         synchronized CborCodec<TransferMessage> transfers() {
             if (transfers == null) {
                 transfers = TransferSchema.codec(bytesMax);

@@ -88,7 +88,7 @@ final class TreePorts {
         group.tell((core, now) -> core.linkOffered(now, peer, kind.reservation(), request));
     }
 
-    /** An unreadable request is ignored: the peer has no reservation, is refused, and repeats it over the control channel. */
+    /** An unreadable request is ignored: the peer then has no reservation, is refused, and repeats the request over the control channel. */
     private Optional<TreeMessage> read(String request) {
         if (request.isEmpty()) {
             return Optional.empty();
@@ -216,7 +216,7 @@ final class TreePorts {
      * Processes the payload of a frame.
      *
      * @return whether this version knows the type of the message
-     * @throws IOException if it is malformed
+     * @throws IOException if the message is malformed
      */
     boolean received(int number, int type, byte[] bytes) throws IOException {
         try {

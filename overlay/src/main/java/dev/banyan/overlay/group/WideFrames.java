@@ -6,7 +6,7 @@ import java.nio.ByteBuffer;
 import java.util.Set;
 
 /**
- * Decides which broadcast and root-bound frames a member relays. Such a frame starts with a random 8-byte ID, and is
+ * Decides which wide (broadcast or root-bound) frames a member relays. Such a frame starts with a random 8-byte ID, and is
  * relayed without being decoded, so that members of a later version can communicate through this one. Not thread-safe.
  */
 final class WideFrames {

@@ -14,7 +14,7 @@ import java.nio.file.Path;
  * A version that a patch may start from.
  *
  * @param id its cache key or its {@link #fingerprint}
- * @param isNamesake whether it is stored under the very name of the new version
+ * @param isNamesake whether it is stored under exactly the same name as the new version
  */
 record Base(String id, boolean isNamesake, Opener opener) {
     private static final int SAMPLES = 16;
@@ -32,7 +32,10 @@ record Base(String id, boolean isNamesake, Opener opener) {
         return () -> SourceFile.open(path, FileOpener.SYSTEM);
     }
 
-    /** Identifies content by its length and a few samples, in constant time. Confusing two versions costs only the chunks in which they differ. Blocks. */
+    /**
+     * Identifies content by its length and a few samples, in constant time. Blocks.
+     * If two versions have the same fingerprint, the only cost is that the chunks in which they differ are transferred.
+     */
     static String fingerprint(SourceContent content) throws StoreException {
         int length = (int) Math.min(SAMPLE_BYTES, content.sizeBytes());
         byte[] samples = new byte[SAMPLES * length];

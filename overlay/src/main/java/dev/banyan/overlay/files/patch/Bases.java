@@ -67,7 +67,7 @@ record Bases(Patches.Wiring wiring) {
         }
     }
 
-    /** The cache entry of a key. It counts as used, so that the new version does not evict it. */
+    /** The cache entry of a key. Marks the entry as recently used, so that caching the new version does not evict it. */
     Optional<Base> cached(String key) {
         return wiring.cache().get().flatMap(store -> store.find(key)).map(found -> entry(key));
     }

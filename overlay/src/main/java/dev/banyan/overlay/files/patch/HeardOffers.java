@@ -21,7 +21,7 @@ final class HeardOffers {
         }
     }
 
-    /** The last repetition of an offer. */
+    /** The latest copy of an offer, its arrival time, and this member's decision about it. */
     record Heard(Offer offer, long nanos, CompletableFuture<Decision> decision) {}
 
     private final Patches.Wiring wiring;

@@ -13,7 +13,7 @@ import java.util.Optional;
 
 /**
  * The patches that a source can make for one transfer. It is sent to all members as a query; each responds with one byte, the index of the base that it wants,
- * or with none.
+ * or with an empty response if it wants no patch.
  *
  * @param name the name in the receive directory; empty for downloaded content
  * @param target the new version, identified like a {@link Base}
@@ -47,7 +47,7 @@ record Offer(TransferId transfer, String name, String target, PatchPolicy.Source
         choices = List.copyOf(choices);
     }
 
-    /** Whether it concerns the content of this transfer. Offers are not signed, so they must not select an unrelated file as the base. */
+    /** Whether this offer concerns the content of the given transfer. Offers are not signed, so they must not select an unrelated file as the base. */
     boolean describes(TransferHeader header) {
         return header.kind()
                 .cacheKey()
@@ -57,7 +57,7 @@ record Offer(TransferId transfer, String name, String target, PatchPolicy.Source
                         : header.fileName().equals(name));
     }
 
-    /** Whether both differ at most in their refusals. */
+    /** Whether this offer has the same name, target and patch keys as the earlier one. The refusals may differ. */
     boolean repeats(Offer earlier) {
         return name.equals(earlier.name) && target.equals(earlier.target) && keys().equals(earlier.keys());
     }

@@ -12,21 +12,22 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
 /**
- * Asks the source of a transfer for an offer, if this member has a base. It may have joined after the offer, or the source of a download may have no base of its
- * own. On the group's event loop.
+ * Asks the source of a transfer for an offer, if this member has a base. The member may have joined after the offer, or the source
+ * of a download may have no base of its own. On the group's event loop.
  *
  * @param decline receives the reason why no offer will come
  */
 record OfferRequest(Patches.Wiring wiring, HeardOffers offers, TransferHeader header, Consumer<String> decline) {
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
-    /** A query passes through the whole tree, so members ask at random times, and the first one brings the offer to all. */
+    /** A query passes through the whole tree, so members ask at random times, and the first request makes the source send its offer to all. */
     private static final int SPREAD_MILLIS_PER_MEMBER = 10;
 
     private static final int SPREAD_MILLIS_MAX = 5000;
 
     void start(Bases stored) {
-        // The source's conditions are unknown, so this node's own decide whether it should obtain a base.
+        // The source's conditions are unknown, so this node's own link conditions decide whether it should obtain a
+        // base.
         PatchPolicy.Source assumed = new PatchPolicy.Source(
                 false, group().host().isOnLoopback(), group().host().links().upLimitBitsPerSecond());
         Optional<String> objection = header.isOpen() ? offers.objection(header.id(), assumed) : Optional.empty();

@@ -20,10 +20,10 @@ import java.util.function.BooleanSupplier;
 
 /** Runs the codec on the files of transfers, until it is cancelled. Blocking. */
 record PatchFiles(PatchResources resources, BooleanSupplier cancelled) {
-    /** The temporary files grow with the input that is read, so the free space is checked after this much of it. */
+    /** The temporary files grow with the input that is read, so the free space is checked each time this many input bytes have been read. */
     private static final int CHECK_BYTES = 1 << 18;
 
-    /** The size above which a patch is not worth restoring. */
+    /** The size above which a patch is not worth using. */
     static long patchBytesMax(long targetBytes) {
         return targetBytes / 2;
     }

@@ -38,8 +38,8 @@ final class PatchMaker {
     private static final int NAME_CHARS_MAX = 50;
     private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(10);
 
-    /** Members that join together share one repetition of an offer. */
-    private static final Duration GATHER = Duration.ofMillis(200);
+    /** The delay before an offer is repeated, so that members that join together share one repetition. */
+    private static final Duration REPEAT_DELAY = Duration.ofMillis(200);
 
     /** One transfer of this node. */
     static final class Job {
@@ -58,7 +58,7 @@ final class PatchMaker {
         private List<Base> bases;
         private long limitBitsPerSecond;
         private int makingCount;
-        private boolean repeats;
+        private boolean isRepeatScheduled;
         private volatile boolean over;
 
         /** @param content empty if the new version is a cache entry */
@@ -133,9 +133,9 @@ final class PatchMaker {
     }
 
     /**
-     * Repeats an offer for a member that has received none. Returns whether there is one.
+     * Repeats an offer for a member that has received none. Returns whether the transfer has an offer.
      *
-     * @param proposed the cache keys of that member's bases, which count if this node has none
+     * @param proposed the cache keys of that member's bases, which are offered if this node has no base
      */
     boolean repeat(TransferId id, List<String> proposed) {
         Job job = jobs.get(id);
@@ -149,10 +149,10 @@ final class PatchMaker {
                     .toList();
             job.offer = job.offer.with(choices(job.header, job.bases));
         }
-        if (!job.repeats) {
-            job.repeats = true;
-            group.later(GATHER, () -> {
-                job.repeats = false;
+        if (!job.isRepeatScheduled) {
+            job.isRepeatScheduled = true;
+            group.later(REPEAT_DELAY, () -> {
+                job.isRepeatScheduled = false;
                 send(job, job.offer);
             });
         }
@@ -280,12 +280,12 @@ final class PatchMaker {
         }
     }
 
-    /** This node's download is in its cache. */
+    /** Called when the content of this node's download is complete in the cache. */
     void downloaded(TransferId id) {
         Optional.ofNullable(jobs.get(id)).ifPresent(job -> job.complete.complete(null));
     }
 
-    /** Any transfer has ended. */
+    /** Called when a transfer ends, whether it carried a new version, a patch or unrelated content. */
     void ended(TransferId id) {
         Job job = jobs.remove(id);
         if (job != null) {
@@ -307,7 +307,7 @@ final class PatchMaker {
         });
     }
 
-    /** Names the patches from these bases. Any thread. */
+    /** Returns one choice for each base, with the cache key of its patch. Any thread. */
     static List<Offer.Choice> choices(TransferHeader header, List<Base> bases) {
         return bases.stream()
                 .map(base -> new Offer.Choice(base.id(), keyOf(header, base), ""))

@@ -59,7 +59,7 @@ record PatchOffers(Patches.Wiring wiring, Bases stored, PatchMaker maker) implem
         });
     }
 
-    /** The copy cannot wait for the end of the transfer, because the application may then overwrite the file. */
+    /** Keeps a copy as a future base if the transfer is slow. Copies during the transfer, because the file may be overwritten afterwards. */
     private void retainIfSlow(OutgoingTransfer transfer, PatchPolicy.Source self) {
         TransferHeader header = transfer.header();
         Duration delay = PatchPolicy.retentionDelay(self, header.fileBytes());
@@ -138,7 +138,8 @@ record PatchOffers(Patches.Wiring wiring, Bases stored, PatchMaker maker) implem
         Map<String, Base> distinct = new LinkedHashMap<>();
         candidates.forEach(base -> distinct.putIfAbsent(base.id(), base));
         List<Base> bases = distinct.values().stream().limit(Offer.BASES_MAX).toList();
-        // The members may yet name bases of a download, which this node can obtain from them.
+        // A download gets a job even without bases: members may later propose bases, which this node can obtain from
+        // them.
         if (bases.isEmpty() && !subject.header().isOpen()) {
             return Optional.empty();
         }

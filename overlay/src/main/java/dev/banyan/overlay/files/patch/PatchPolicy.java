@@ -10,7 +10,7 @@ import java.util.OptionalLong;
 final class PatchPolicy {
     static final String DISABLED = "banyan.bulk.patch is never";
 
-    /** About the rate at which a layer is diffed and then restored. */
+    /** The approximate rate at which an image layer is diffed and then restored. A faster link gains nothing from a patch. */
     static final long FAST_BITS_PER_SECOND = 400_000_000;
 
     private static final long RATE_VALID_NANOS = Duration.ofDays(1).toNanos();
@@ -36,7 +36,7 @@ final class PatchPolicy {
         this.mode = mode;
     }
 
-    /** This node has received at this rate. A low rate proves nothing, because the sender or a CPU may have been the limit. */
+    /** Records a measured download rate. A low rate proves nothing, because the sender or a CPU may have been the limit. */
     void measured(long nowNanos, long bitsPerSecond) {
         if (bitsPerSecond >= FAST_BITS_PER_SECOND) {
             lastFastNanos = OptionalLong.of(nowNanos);
@@ -62,8 +62,9 @@ final class PatchPolicy {
     }
 
     /**
-     * Returns how long a transfer must have run before its content is worth retaining as a base. That is the time of a patch, which could not shorten a
-     * quicker transfer. It is zero for content that is too small to show the members that their links are fast.
+     * Returns how long a transfer must have run before its content is worth retaining as a base. That is the time to make and apply
+     * a patch, which cannot speed up a quicker transfer. The delay is zero for content that is too small for members to measure
+     * whether their links are fast.
      */
     static Duration retentionDelay(Source source, long bytes) {
         long patchNanos = (long) (bytes * 8e9 / FAST_BITS_PER_SECOND);

@@ -77,12 +77,12 @@ final class PatchReceiver {
         return isAwaitedBase(header) ? PatchSupplier.none(AWAITED_BASE) : new Request(header);
     }
 
-    /** Such content must not wait for a patch, because its source may be waiting for the patch of this node. */
+    /** Whether this node needs the content as a base. It must then not wait for a patch, because the two sources could deadlock. */
     private boolean isAwaitedBase(TransferHeader header) {
         return header.kind().cacheKey().filter(maker::awaitsBase).isPresent();
     }
 
-    /** Whether a patch may take disk space. A plan can also make this node relay one that it has not requested. */
+    /** Whether a patch may take disk space. A stripe plan can also make this node relay a patch that it has not requested. */
     boolean admits(TransferHeader patch) {
         return patch.fileBytes() <= UNREQUESTED_BYTES_MAX
                 || requests.stream()
@@ -143,7 +143,7 @@ final class PatchReceiver {
 
         private void tick() {
             if (!released && !group.isOver()) {
-                // Otherwise this node would take the silence for a stalled download, and claim it.
+                // Otherwise this node would mistake the wait for a stalled download, and take the download over.
                 header.kind()
                         .cacheKey()
                         .ifPresent(target -> transfers.tell((coordinator, now) -> coordinator.fetching(now, target)));

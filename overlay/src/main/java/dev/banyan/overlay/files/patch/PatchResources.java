@@ -35,8 +35,8 @@ public final class PatchResources {
     final Optional<SentVersions> sent;
     final DiskBudget budget;
     /**
-     * By the size of the content: one thread for small and one for large content, which bounds the heap. They are never interrupted, because that
-     * would close the files of a transfer.
+     * Returns the executor for a content size. Having one thread for small and one for large content bounds the heap. Neither is
+     * interrupted, because that would close the files of a transfer.
      */
     final LongFunction<Executor> encoder;
 

@@ -50,7 +50,7 @@ public final class Patches implements PatchHandler {
             Supplier<Optional<Path>> receiveDirectory,
             Supplier<Optional<ContentCache>> cache) {}
 
-    /** The parts that make and apply patches. A node that only receives files without offers does not need them. */
+    /** The parts that make and apply patches. They are created only when this node first offers a patch, or may receive one. */
     private static final class Workers {
         final PatchResources resources;
         final PatchMaker maker;
@@ -72,7 +72,7 @@ public final class Patches implements PatchHandler {
     private final PatchMode mode;
     private final PatchPolicy policy;
     private final Lazy<Workers> workers;
-    private final Set<TransferId> missed = BoundedMap.newSet(MISSED_MAX);
+    private final Set<TransferId> missedOffers = BoundedMap.newSet(MISSED_MAX);
 
     /** Calls {@code wiring} when this node first offers a patch, or may receive one. */
     public Patches(TransferWiring transfers, PatchMode mode, Supplier<Wiring> wiring) {
@@ -109,7 +109,7 @@ public final class Patches implements PatchHandler {
 
     @Override
     public void missedOffer(TransferHeader header) {
-        missed.add(header.id());
+        missedOffers.add(header.id());
     }
 
     @Override
@@ -129,7 +129,7 @@ public final class Patches implements PatchHandler {
         boolean isOffered = workers.ifStarted()
                 .flatMap(started -> started.heard.of(header.id()))
                 .isPresent();
-        return isOffered || missed.contains(header.id()) || header.isOpen()
+        return isOffered || missedOffers.contains(header.id()) || header.isOpen()
                 ? workers.get().receiver.supplier(header)
                 : PatchSupplier.none(PatchReceiver.NO_OFFER);
     }

@@ -44,7 +44,7 @@ final class SentVersions implements StorageArea {
 
     private static final int BLOCK_BYTES = 256 * 1024;
 
-    /** How long a send waits for the copy of its predecessor. */
+    /** How long a send waits for the previous version to finish being copied. */
     private static final int COPY_WAIT_SECONDS = 5;
 
     private record Copy(Path path, String name, long bytes, long millis) {}
@@ -125,7 +125,7 @@ final class SentVersions implements StorageArea {
         return directory.resolve(AtomicFile.TEMPORARY_SUFFIX);
     }
 
-    /** Removes the temporary file of a crash, and applies the limits. On the writer. */
+    /** Removes the temporary file that a crash may have left, and applies the limits. On the writer's thread. */
     void sweep() {
         try {
             Files.deleteIfExists(temporary());
@@ -135,7 +135,7 @@ final class SentVersions implements StorageArea {
         }
     }
 
-    /** Keeps the newest copy of every family before the second newest of any. The family being sent ranks first. */
+    /** Deletes copies beyond the limits. Every family's newest copy has priority over any second newest; the family being sent wins ties. */
     private void prune(long roomBytes, String sentPrefix) throws IOException {
         Map<String, Integer> counts = new HashMap<>();
         List<List<Copy>> byRank = new ArrayList<>();

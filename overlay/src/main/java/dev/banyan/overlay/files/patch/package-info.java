@@ -1,5 +1,5 @@
 /**
- * Patches between versions of the same content. A source offers the bases that it has, members choose one, and each
+ * Patches between versions of the same content. A source offers its bases (earlier versions), members choose one, and each
  * patch is multicast as a shared download. The encoding is in {@code engine.bulk.patch}; the transfer of the new version
  * verifies and stores the restored bytes. A family is a set of names that differ only in a version number.
  */

@@ -18,9 +18,9 @@ public interface ReleaseSender {
     Transfer rollBack(String name, RollbackPlan plan, List<String> selection, SendOptions options, List<String> notes);
 
     /**
-     * Sends a stored version to members that need it for a rollback or a deployment. It is not offered to others afterwards.
+     * Sends a stored version to members that need it for a rollback or a deployment. The transfer is not offered to other members afterwards.
      *
-     * @param name the path of the directory whose version it is
+     * @param name the path of the directory that {@code version} is a version of
      */
     Transfer supply(String fileName, SentDirectory version, Path name, List<String> members);
 }

@@ -33,7 +33,7 @@ public final class ReleaseStamps {
     private final AtomicReference<CompletableFuture<Boolean>> offersKnown =
             new AtomicReference<>(new CompletableFuture<>());
 
-    /** @param applied reads the stored reading of a name's last release or rollback on this node; may block */
+    /** @param applied returns the stored clock reading of a name's last release or rollback on this node; may block */
     public ReleaseStamps(QueryService queries, ToLongFunction<String> applied, StoredClock stored) {
         this.questions = queries.reserved(TOPIC, TopicCodec.text(), TopicCodec.cbor(Long.class));
         this.applied = applied;
@@ -47,7 +47,7 @@ public final class ReleaseStamps {
         return clock.latestMillis();
     }
 
-    /** A transfer with this reading was announced. Does not block. */
+    /** Advances the clock to the clock reading of an announced transfer. Does not block. */
     public void observe(long millis) {
         clock.observe(millis, System.currentTimeMillis());
         stored.raiseLater(millis);
@@ -63,8 +63,9 @@ public final class ReleaseStamps {
     }
 
     /**
-     * The reading for a file that is sent now: higher than those of all transfers on offer, the only ones it is compared with. A node that is
-     * attaching to the tree blocks until it knows those, for a few seconds at most. After that, its wall clock orders the file.
+     * Returns the clock reading for a file that is sent now. It exceeds those of all offered transfers, the only ones it is
+     * compared with. A node that is attaching to the tree blocks until it knows these transfers, for a few seconds at most. After
+     * that timeout, its wall clock orders the file.
      *
      * @param isAlone whether the group has no other member to wait for
      */
@@ -79,7 +80,8 @@ public final class ReleaseStamps {
     }
 
     /**
-     * The reading for a release or rollback that begins now. Blocks until the recipients have answered, for a few seconds at most.
+     * Returns the clock reading for a release or rollback that begins now. Blocks until the recipients have answered, for a few
+     * seconds at most.
      *
      * @param recipients names of members; empty for all
      * @throws OverlayException if this node has left the group

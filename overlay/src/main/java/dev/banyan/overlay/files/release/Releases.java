@@ -62,11 +62,11 @@ public final class Releases {
     private final Retention retention;
 
     /**
-     * Answers the other members from now on.
+     * Registers the responders to other members' queries about versions.
      *
      * @param self the name of this node
-     * @param answerBytesMax longest answer
-     * @param sender of the group's current session
+     * @param answerBytesMax the maximum size of a response
+     * @param sender supplies the sender of the group's current session
      * @param resolver turns names, labels and selectors into names of members
      */
     public Releases(
@@ -111,7 +111,7 @@ public final class Releases {
         }
     }
 
-    /** @param directory a name; empty for all */
+    /** Lists the versions that this node has of the named directory, or of all directories if the name is empty. */
     private List<HeldVersion> held(String directory) {
         Optional<Path> in = storage.directory();
         if (in.isEmpty()) {
@@ -232,9 +232,9 @@ public final class Releases {
     }
 
     /**
-     * Applies a rollback of this node, which does not receive its own transfers. Does not block.
+     * Applies locally a rollback that this node has sent, because a node does not receive its own transfers. Does not block.
      *
-     * @param result receives this node's state, and again when its hook has ended; must not block
+     * @param result receives this node's state after the rollback, and again when the hook has ended; must not block
      */
     public void rollBackHere(TransferHeader rollback, Consumer<MemberState> result) {
         Path directory = storage.directory().orElse(null);

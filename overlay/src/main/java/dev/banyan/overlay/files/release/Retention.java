@@ -16,8 +16,8 @@ import java.util.function.Function;
 import java.util.function.IntSupplier;
 
 /**
- * Compares a new release with what the members retain, so that omitted options neither delete versions nor take the directory to further members.
- * Any thread.
+ * Compares a new release with what the members retain, so that omitted options neither delete versions nor spread the directory to
+ * more members. Any thread.
  */
 public final class Retention {
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
@@ -33,9 +33,9 @@ public final class Retention {
     }
 
     /**
-     * Starts to check a release. The result blocks until the recipients have responded. It returns the number of previous versions to retain:
-     * the one in the options, or else the highest that a recipient has from its last release. It throws an {@link OverlayException} if omitted
-     * recipients would take the directory to further members.
+     * Starts to check a release. The returned supplier blocks until the recipients have responded, and gives the number of previous versions
+     * to retain: the number in the options, or else the highest number in any recipient's last release. It throws an {@link
+     * OverlayException} if no recipients are named and the release would reach members that the last release excluded.
      *
      * @param recipients names of members; empty for all
      */
@@ -81,8 +81,8 @@ public final class Retention {
     }
 
     /**
-     * Queries the members for their versions. If some time out and no other has the directory, the query is repeated with a longer timeout,
-     * because the directory would otherwise be treated as new.
+     * Queries the members for their versions. If some members time out and no other member has the directory, the query is repeated
+     * with a longer timeout, because the directory would otherwise be treated as new.
      */
     static <V> CompletionStage<GatheredAnswers<List<V>>> queryWithRetry(
             Function<Duration, CompletionStage<GatheredAnswers<List<V>>>> query) {

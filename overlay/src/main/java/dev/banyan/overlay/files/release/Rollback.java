@@ -15,7 +15,7 @@ import java.util.Optional;
  * @param includesSelf whether the sender is among the selected members
  */
 public record Rollback(RollbackPlan plan, NodeId self, boolean includesSelf) {
-    /** Combines the results of the other members with the sender's own state, and omits those that do not count. */
+    /** Combines the results of the other members with the sender's own state, and omits the failures of unaffected members. */
     public TransferOutcome results(TransferOutcome others, MemberState own) {
         List<ResultEntry> entries = new ArrayList<>(others.entries());
         if (includesSelf) {

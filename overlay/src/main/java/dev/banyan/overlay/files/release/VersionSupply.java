@@ -33,8 +33,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Obtains the version of a rollback for a member that lacks it, by requesting a supply from a member that has it. The
- * rollback itself activates the version, so its order and its sender's right to start hooks apply. Any thread.
+ * Obtains the version of a rollback for a member that lacks it, by requesting a supply: a transfer that only stores the version. The
+ * rollback itself activates the version, so the rollback's stamp and its sender's right to start hooks apply. Any thread.
  */
 public final class VersionSupply {
     private static final Logger LOG = LoggerFactory.getLogger(VersionSupply.class);
@@ -63,7 +63,7 @@ public final class VersionSupply {
     /**
      * The arrival of a version that this member has requested.
      *
-     * @param contentId authorises the version; empty if its signature must
+     * @param contentId the expected content ID, which authorises the version; empty if the version's signature must authorise it
      * @param sink receives the stream of the version as it arrives
      * @param ended receives the cause of a failure, or nothing after a success; must not block
      */
@@ -118,7 +118,7 @@ public final class VersionSupply {
         Request request =
                 new Request(self, rollback.fileName(), kind.directory().version(), target.content());
         return obtain(rollback, directory, request, holders, 0).exceptionally(failure -> {
-            // The rollback runs into the same fault, and reports it.
+            // The rollback will fail for the same reason, and report it.
             LOG.debug("cannot download the version of {}", rollback.id(), failure);
             return null;
         });
@@ -163,7 +163,7 @@ public final class VersionSupply {
      * Requests a supply once, unless it is awaited already. Completes when its transfer has ended, or has not started in time. Never fails.
      *
      * @param contentId as in {@link Arrival}
-     * @param request completes with whether the transfer may come
+     * @param request sends the request, and completes with whether a transfer can be expected
      */
     public CompletableFuture<Void> await(
             String fileName,
@@ -205,7 +205,7 @@ public final class VersionSupply {
         deployments = acceptor;
     }
 
-    /** A supply for this member was announced. Returns empty if the member does not wait for it. */
+    /** Accepts an announced supply. Returns empty if this member is not waiting for it. */
     public Optional<Arrival> accept(TransferHeader header) {
         return deployments
                 .apply(header)

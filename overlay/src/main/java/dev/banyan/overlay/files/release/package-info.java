@@ -10,7 +10,7 @@
  *   <dt>Stream<dd>A directory as it is transferred: its manifest, followed by the contents of all files.
  *   <dt>Version<dd>One state of a directory, identified by the SHA-256 of its manifest and by its content ID, the SHA-256
  *       of its stream. A member stores numbered copies of versions. A version is good once its hook has succeeded.
- *   <dt>Holder<dd>As a path, the directory that contains the files, manifest and metadata of one copy. As a member, one
+ *   <dt>Holder<dd>As a path, the directory that contains the files, manifest and metadata of one copy. As a member, any member
  *       that has a copy.
  *   <dt>Release<dd>A transfer that stores a version and activates it. A rollback activates a stored version.
  *   <dt>Stamp<dd>The reading of a hybrid logical clock that orders the releases, rollbacks or files of one name.

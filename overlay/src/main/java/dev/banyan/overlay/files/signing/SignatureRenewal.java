@@ -16,7 +16,10 @@ final class SignatureRenewal implements Runnable {
     private final Consumer<TransferSignature> publish;
     private TransferSignature last;
 
-    /** @param statement keeps its expiry, so that no later signature outlives the position in {@link SignedOrders} that prevents its replay */
+    /**
+     * @param statement is signed again with its original expiry, so that no signature outlives the entry in {@link SignedOrders}
+     * that prevents its replay
+     */
     SignatureRenewal(NodeTls tls, byte[] statement, TransferSignature first, Consumer<TransferSignature> publish) {
         this.tls = tls;
         this.statement = statement;

@@ -48,11 +48,11 @@ final class SignedOrders {
     private static final int SOURCES_MAX = 100_000;
     private static final Duration SWEEP_INTERVAL = Duration.ofDays(1);
 
-    /** For a node without a state directory. */
+    /** The number of names that a node without a state directory remembers. */
     private static final int NAMES_IN_MEMORY_MAX = 10_000;
 
     /**
-     * The position of one transfer.
+     * The position of one transfer in the order of its source's transfers of a name.
      *
      * @param done whether it has taken effect
      * @param until when its signature and those of all earlier transfers have expired
@@ -88,7 +88,7 @@ final class SignedOrders {
             return new Position(id, sentMillis, true, until, keyId, certified);
         }
 
-        /** A source numbers a directory only after scanning it, so its clock readings are the true order where both are known. */
+        /** Prefers clock readings to transfer numbers, because a source numbers the transfer of a directory only after scanning it. */
         boolean isBefore(Position other) {
             if (id.incarnation() != other.id.incarnation()) {
                 return id.incarnation() < other.id.incarnation();
@@ -136,7 +136,8 @@ final class SignedOrders {
                 new FieldWriter().text(signed.group()).text(signed.name()).toBytes());
         synchronized (lockOf(key)) {
             List<Position> positions = new ArrayList<>(read(key));
-            // A stolen key may have signed a position that its successor can never exceed.
+            // Drop expired and revoked positions. A stolen key may have signed a position that the source's new key
+            // could never exceed.
             positions.removeIf(one -> one.until().isBefore(clock.instant())
                     || trust.revocationsOf(one.id().source()).stream()
                             .anyMatch(revocation -> revocation.covers(one.keyId(), one.certified())));

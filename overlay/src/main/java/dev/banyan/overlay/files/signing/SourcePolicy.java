@@ -95,7 +95,7 @@ public final class SourcePolicy {
     public record Outgoing(
             Optional<TransferSignature> presigned, Consumer<TransferSignature> publish, CompletionStage<?> ended) {}
 
-    /** Publishes the signature of a transfer of this node, and another one whenever this node's CA is not that of the last. */
+    /** Publishes the signature of a transfer of this node, and a new signature whenever this node moves to another CA. */
     public void keepSigned(String group, TransferHeader exact, byte[] digest, Outgoing transfer) {
         Optional<TransferSignature> first = transfer.presigned().or(() -> sign(group, exact, digest));
         first.ifPresent(transfer.publish());
@@ -169,7 +169,7 @@ public final class SourcePolicy {
             }
         }
 
-        /** Such a signature is no reason to reject the transfer yet, because its successor may be on its way. */
+        /** A signature from an untrusted CA does not reject the transfer yet, because a renewed signature may be on its way. */
         private boolean isOfUntrustedAuthority(TransferSignature signature) {
             try {
                 return !tls.orElseThrow()
@@ -234,7 +234,7 @@ public final class SourcePolicy {
             }
         }
 
-        /** One valid signature is enough. Otherwise, the first one from a trusted CA gives the reason. */
+        /** One valid signature is enough. Otherwise, throws the failure of the first signature, preferring those from a trusted CA. */
         private Accepted verify(TransferHeader exact, byte[] digest) throws StoreException {
             List<StoreException> failures = new ArrayList<>();
             for (TransferSignature signature : signatures.stream()

@@ -19,7 +19,7 @@ public record SourceSettings(NodeNames from, List<String> hookFrom, Duration sig
     /**
      * Reads the section {@code banyan.receive}.
      *
-     * @param deployers may send unless {@code from} lists other nodes; empty if all members may
+     * @param deployers the default senders if {@code from} is not set; empty if all members may send
      */
     public static SourceSettings from(Section receive, Optional<NodeNames> deployers) {
         HookSettings hook = HookSettings.from(receive);
@@ -39,7 +39,7 @@ public record SourceSettings(NodeNames from, List<String> hookFrom, Duration sig
         return new SourceSettings(
                 senders,
                 hook.isUsed() ? hook.from() : List.of(),
-                // Signatures follow the tree, so this must outlast its repair.
+                // Signatures travel along the tree, so this timeout must be longer than a repair of the tree.
                 receive.positiveDuration("signature-timeout", Duration.ofSeconds(30)));
     }
 

@@ -25,11 +25,11 @@ import java.util.Set;
 /**
  * The signed description of a transfer: everything that decides the effect of a transfer on a recipient.
  *
- * @param kind a tag for the kind, followed by its own fields
+ * @param kind a tag for the kind, followed by the fields that are specific to that kind
  * @param digest the digest of all chunk digests, in hexadecimal digits; empty if there is no content
- * @param recipients as announced
+ * @param recipients the recipient names in the announcement
  * @param selected for a selection, a hash of each recipient's name, in Base64; otherwise empty
- * @param sentMillis the source's position in the order of the name
+ * @param sentMillis the clock reading that orders the transfers of this name
  * @param validUntilMillis when the signer's certificate expires; signed, because a relay could attach a later certificate for the same key
  */
 record Statement(
@@ -52,7 +52,7 @@ record Statement(
     private static final String SUPPLY = "supply";
     private static final int LIST_MAX = 1 << 20;
 
-    /** A control frame holds the hashes of 15,000 names. A given other name matches one of 10,000 with a probability of 2 in a million. */
+    /** Lets 15,000 hashes fit into a control frame. Among 10,000 hashes, an unselected name collides with a probability of 2 in a million. */
     private static final int NAME_HASH_BYTES = 4;
 
     static Statement of(String cluster, String group, TransferHeader header, byte[] digest, Instant validUntil) {
@@ -151,7 +151,7 @@ record Statement(
         return bytes == received.bytes && chunkBytes == received.chunkBytes && digest.equals(received.digest);
     }
 
-    /** A recipient of a selection knows only its own name. */
+    /** Tests for a subset instead of equality, because a recipient of a selection knows only its own name. */
     private boolean selectsAllOf(Statement received) {
         Set<Integer> wanted = hashes(received.selected);
         return selected.isEmpty() == wanted.isEmpty() && hashes(selected).containsAll(wanted);
@@ -170,7 +170,7 @@ record Statement(
         return kind.indexOf(RELEASE) == 0;
     }
 
-    /** Whether this is the release of the directory and the content that a supply delivers. */
+    /** Whether this statement describes a release with the same directory name and content as the given supply. */
     boolean isReleaseOf(Statement supply) {
         return isRelease()
                 && cluster.equals(supply.cluster)

@@ -5,10 +5,10 @@ import java.util.function.LongSupplier;
 
 /** Tells whether one thread has had to wait for a CPU, according to the Linux scheduler. Used by that thread only. */
 final class CpuWait {
-    /** The time on a CPU, the time on a run queue, and the number of time slices. */
+    /** The file below /proc with three fields: the time on a CPU, the time on a run queue, and the number of time slices. */
     private static final String STATISTICS = "thread-self/schedstat";
 
-    /** A thread is busy if it waits for more than the elapsed time divided by this. */
+    /** A thread is busy if its wait for a CPU exceeds the elapsed time divided by this number. */
     private static final int BUSY_PARTS = 8;
 
     private final LongSupplier nanoClock;

@@ -11,10 +11,10 @@ import java.util.concurrent.CompletionStage;
 
 /** Supplies the source or the destination of transfers that carry downloaded content. On the group's event loop. */
 public interface FetchHandler {
-    /** This node is to supply content, from the origin or from its cache. */
+    /** Called when the coordinator has chosen this node to supply content, from the origin or from its cache. */
     void granted(CoordinatorEffect.FetchOrigin grant);
 
-    /** Another member is about to download content that may be in this node's cache or, if its client is authorized, elsewhere on this node. */
+    /** Looks for content that another member is about to download: in the cache or, if that member's client is authorized, anywhere here. */
     void lookUp(String key, boolean isAuthorized);
 
     /**

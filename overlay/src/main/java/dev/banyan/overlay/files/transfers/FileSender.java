@@ -56,12 +56,12 @@ import org.apache.pekko.util.ByteString;
 /** Opens the content that the application sends, builds its header and submits it to the group. Any thread. */
 public final class FileSender implements ReleaseSender {
     /**
-     * A chunk of a directory of small files spans many of them, and the first byte waits for a page of chunk digests. With 20,000 files and 8 members, chunks of
-     * 1 MiB took 8 % longer.
+     * Larger chunks delay the start: sending waits for a page of chunk digests, and each chunk spans many small files. With 20,000 files and
+     * 8 members, chunks of 1 MiB took 8 % longer.
      */
     private static final int DIRECTORY_CHUNK_BYTES_MAX = 256 * 1024;
 
-    /** From this many bytes of content for each byte of its manifest, the files of a directory average about 1 MiB. */
+    /** The ratio of a directory's size to its manifest's size at which its files average about 1 MiB, and so count as large. */
     private static final int LARGE_FILES_RATIO = 32_768;
 
     /** The names of recipients may fill a quarter of an announcement, which may also contain a small file. */
@@ -72,7 +72,7 @@ public final class FileSender implements ReleaseSender {
 
     /** The members of the group, as far as this node knows them. */
     public interface Members {
-        /** Their number, including this node. */
+        /** The number of members, including this node. */
         int count();
 
         /** Whether this node has no site label, and has links only to its own LAN. */
@@ -162,7 +162,7 @@ public final class FileSender implements ReleaseSender {
     }
 
     /**
-     * Sends content that a client has uploaded. The transfer closes it; the caller does if this fails.
+     * Sends content that a client has uploaded. The transfer closes the content. If this method fails, the caller must close it.
      *
      * @param directory present if the content is the validated stream of a directory
      * @param notes warnings for the user
@@ -218,7 +218,8 @@ public final class FileSender implements ReleaseSender {
     private Transfer sendDirectory(Path directory, String name, RecipientSet recipients, SendOptions options)
             throws StoreException {
         IntSupplier kept = retention.startCheck(name, recipients.members(), options);
-        // Before the scan, so that a large release does not overtake one that begins while it is read.
+        // Take the stamp before the scan, so that a large release does not supersede a later one that begins during the
+        // scan.
         long stamp = options.rehearsal() ? 0 : stamps.next(name, recipients.members());
         DirectoryOptions selection = options.directory();
         SentDirectory sent = SentDirectory.open(
@@ -257,7 +258,7 @@ public final class FileSender implements ReleaseSender {
     public Transfer supply(String fileName, SentDirectory version, Path name, List<String> to) {
         requireMember(fileName, version.content());
         // Marks the name as sent, which selects small chunks: the recipients probably have another version.
-        isSentAgain(fileName, false);
+        recordSend(fileName, false);
         TransferHeader header = header(
                 fileName,
                 version.content(),
@@ -309,7 +310,8 @@ public final class FileSender implements ReleaseSender {
         requireFileName(fileName, "piped input");
         requireName(fileName, NameRules.current().violation(fileName));
         RecipientSet recipients = recipients(fileName, options);
-        // Now, so that slow input does not overtake a send that begins before its first chunk is complete.
+        // Take the stamp now, so that slow input does not supersede a later send that begins before its first chunk is
+        // complete.
         long stamp = fileStamp();
         FileMetadata metadata = FileMetadata.ofStream(options.streamMode());
         TransferTracer.Caller caller = traces.caller();
@@ -500,7 +502,7 @@ public final class FileSender implements ReleaseSender {
         return fitting(others, Recipients.describe(options.receivers()));
     }
 
-    /** The names, or a selection if they do not fit into an announcement. */
+    /** The recipients as a list of names or, if the names do not fit into an announcement, as a {@link RecipientSet#selection}. */
     private RecipientSet fitting(List<String> names, String description) {
         return bytesOf(names) <= recipientBytesMax()
                 ? new RecipientSet(names)
@@ -543,7 +545,7 @@ public final class FileSender implements ReleaseSender {
                 && wiring.factory().sendsFast();
     }
 
-    /** The whole size if the content has no separate manifest, as an upload. */
+    /** The size of the manifest, or the whole size if the content has no separate manifest, as with an upload. */
     private static long manifestBytes(SourceContent source) {
         return source instanceof DirectoryContent directory ? directory.manifestBytes() : source.sizeBytes();
     }
@@ -555,8 +557,8 @@ public final class FileSender implements ReleaseSender {
                 : settings.preferredChunkBytes(fileBytes, stripes);
     }
 
-    /** Whether this node has sent a file of that name before. Records the name, except in a dry run. */
-    private boolean isSentAgain(String fileName, boolean isDryRun) {
+    /** Records the name, except in a dry run. Returns whether this node has sent a file of that name before. */
+    private boolean recordSend(String fileName, boolean isDryRun) {
         synchronized (sentNames) {
             if (isDryRun) {
                 return sentNames.contains(fileName);
@@ -582,7 +584,7 @@ public final class FileSender implements ReleaseSender {
         try {
             boolean isSmall = isSmall(source.sizeBytes(), recipients, options);
             int stripes = isSmall ? 1 : stripes(source.sizeBytes(), recipients);
-            boolean isAgain = isSentAgain(fileName, options.rehearsal())
+            boolean isAgain = recordSend(fileName, options.rehearsal())
                     || (source.sizeBytes() >= TransferHeader.REUSE_BYTES_MIN && patches.hasSent(fileName));
             int preferred = isAgain
                     ? settings.preferredChunkBytesAgain(source.sizeBytes(), stripes, isFastLan(options))

@@ -57,7 +57,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The transfers of one session: starts and ends their runners, dials and accepts their links, and reports their progress to the group's core. Each
- * runner has an event loop of its own. On the group's event loop only.
+ * runner is assigned to one of the link event loops. This class runs on the group's event loop only.
  */
 public final class GroupTransfers implements TransferFeature, TransferActions, Announcer {
     private static final Logger LOG = LoggerFactory.getLogger(GroupTransfers.class);
@@ -380,7 +380,8 @@ public final class GroupTransfers implements TransferFeature, TransferActions, A
     private void resultsChanged(TransferId id, Optional<TransferOutcome> outcome) {
         Run run = running.get(id);
         if (run != null && outcome.isPresent()) {
-            // Results can overtake the periodic snapshot, and they make the figures final.
+            // Recount now: results can arrive before the next periodic snapshot, and the reported counters are final
+            // after them.
             record(id, run.runner().recount());
         }
         Sending send = sending.get(id);
@@ -542,7 +543,7 @@ public final class GroupTransfers implements TransferFeature, TransferActions, A
             }
             completion.stateChanged(state, this::tellState);
             if (state instanceof MemberState.Failed && completion.isRepeat()) {
-                // It counts as received, but cannot be served from here.
+                // The transfer counts as received, but this node cannot serve its content.
                 linksWanted();
             }
             if (state.isFinal()) {
@@ -619,7 +620,7 @@ public final class GroupTransfers implements TransferFeature, TransferActions, A
 
         @Override
         public void ended() {
-            // Before a successor that waits for this transfer can commit.
+            // Must precede the completion of "closed", which lets a waiting transfer of the same file commit.
             completion.transferEnded();
             closed.complete(null);
             completion.offerEnded();

@@ -18,7 +18,7 @@ interface KindHandler {
      * The inputs for creating a runner.
      *
      * @param content the whole file, if it arrived in the announcement
-     * @param settled completes when this node has the file, or with the reason why it has not
+     * @param settled completes with empty when this node has the file, or else with the reason for the failure
      * @param verification empty unless this node requires a signature
      */
     record Start(

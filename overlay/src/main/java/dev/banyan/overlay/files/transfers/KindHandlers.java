@@ -38,7 +38,7 @@ record KindHandlers(
         return !header.isOpen() && header.source().name().equals(self.name());
     }
 
-    /** For an extra relay: it stores nothing under a name, runs no hook, and does not list the transfer. */
+    /** For a node that a plan uses only as a relay. It stores nothing under a name, runs no hook, and does not list the transfer. */
     private record RelayHandler(TransferId id, SpoolSettings spool, TransferHistory history) implements KindHandler {
         @Override
         public TransferRunner createRunner(Start start) {
@@ -93,7 +93,7 @@ record KindHandlers(
     private class PushHandler implements KindHandler {
         private final boolean isOwn = isOwnSend(header, wiring.self());
 
-        /** Empty also for a transfer of this node or of an earlier incarnation. */
+        /** The receive directory. Empty if there is none, or if this node sent the transfer, in any incarnation. */
         final Optional<Path> directory = isOwn ? Optional.empty() : storage.directory();
 
         @Override
@@ -166,7 +166,7 @@ record KindHandlers(
             return arrival.map(VersionSupply.Arrival::sink).orElse(ContentSink.NONE);
         }
 
-        /** Any holder may supply it; its signature or its content ID decides. */
+        /** Any holder may supply a version, because the version is authorised by its signature or its content ID. */
         @Override
         Optional<String> refusal() {
             return Optional.empty();

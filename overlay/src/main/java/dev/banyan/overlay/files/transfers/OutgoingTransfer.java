@@ -179,7 +179,7 @@ public final class OutgoingTransfer implements Transfer {
         return endReason;
     }
 
-    /** Whether nothing will change any more. */
+    /** Whether the result is final. */
     boolean isDone() {
         return result.isDone();
     }
@@ -223,13 +223,13 @@ public final class OutgoingTransfer implements Transfer {
         return rollback.map(known -> known.plan().version().text());
     }
 
-    /** This node's own part in a rollback has advanced. Returns the last results of the others, to be passed to {@link #update} again. */
+    /** Records this node's own state in a rollback. Returns the other members' last results, to be passed to {@link #update} again. */
     synchronized Optional<TransferOutcome> ownState(MemberState state) {
         ownState = state;
         return Optional.ofNullable(latest);
     }
 
-    /** The results as they count for the command that started the transfer. */
+    /** Adjusts the results for the command: adds this node's rollback state and the expected members, and drops allowed hook skips. */
     synchronized TransferOutcome counted(TransferOutcome others) {
         TransferOutcome all = rollback.map(known -> known.results(others, ownState))
                 .orElse(others)

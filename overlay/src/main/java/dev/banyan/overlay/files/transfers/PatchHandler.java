@@ -16,7 +16,7 @@ import java.util.Optional;
 
 /** Adds patches to the transfers of a session. On the group's event loop, except where noted. */
 public interface PatchHandler {
-    /** Starts the cache key of a transfer that carries a patch, and names the patch format. */
+    /** The prefix of the cache key of a transfer that carries a patch. It names the patch format. */
     String KEY_PREFIX = "patch 1 ";
 
     /** Offers patches for this node's transfers, before they are announced. Any thread; blocks, and never fails. */
@@ -28,7 +28,10 @@ public interface PatchHandler {
         /** Opens the newest retained version that was sent under this name or its family. The caller closes it. Blocks. */
         Optional<SourceContent> lastSent(String name) throws IOException;
 
-        /** Offers patches for a file or a release, and retains it as a base if that can pay. The content stays open until its transfer ends. */
+        /**
+         * Offers patches for a file or a release, and retains it as a base if later patches are likely to save time. The content
+         * stays open until its transfer ends.
+         */
         void sending(OutgoingTransfer transfer, SourceContent content, long limitBitsPerSecond);
 
         /** Offers patches for one of the stored versions of the directory {@code name}. */
@@ -53,7 +56,7 @@ public interface PatchHandler {
                 .isPresent();
     }
 
-    /** A transfer was announced before this node joined the tree, so it has missed the offer. */
+    /** A transfer was announced before this node joined the tree, so this node has missed its offer of patches. */
     void missedOffer(TransferHeader header);
 
     PatchSupplier supplier(TransferHeader header);
@@ -62,15 +65,15 @@ public interface PatchHandler {
 
     TransferRunner receive(TransferRunner.Wiring parts, TransferCore core);
 
-    /** The rate limit of any transfer has changed. */
+    /** Called for every transfer whose rate limit changes. */
     void limited(TransferId id, long bitsPerSecond);
 
     /** This node has received a transfer at this rate. */
     void measured(AccessRate rate);
 
-    /** The state of this node in any transfer has changed. */
+    /** Called for every transfer in which this node's state changes. */
     void stateChanged(TransferHeader header, MemberState state);
 
-    /** Any transfer has ended, or was refused before its start. */
+    /** Called for every transfer that ends, or is refused before its start. */
     void ended(TransferId id);
 }

@@ -33,7 +33,8 @@ final class RecipientResults {
             bytes += verifiedBytes(entry);
             failed += entry.state().isFinal() ? 1 : 0;
         }
-        // The sum includes failed members, and the subtree of a frozen relay until its link is closed.
+        // Cap summedBytes, because it includes failed members, and a frozen relay's subtree until that relay's link is
+        // closed.
         bytes = Math.max(
                 bytes,
                 Math.min(

@@ -7,7 +7,7 @@ import java.util.Optional;
  * The progress of one recipient of a transfer, as known to the source.
  *
  * @param verifiedBytes as last reported
- * @param detail why the recipient did not get the file; empty if it has it or may still get it
+ * @param detail why the recipient did not get the file; empty if the recipient has the file or may still get it
  * @param hook the result of its hook; empty if it runs none for the file
  */
 public record RecipientStatus(

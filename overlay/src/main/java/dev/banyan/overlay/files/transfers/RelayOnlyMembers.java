@@ -14,8 +14,9 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * Members without a receive directory, which are not recipients of a transfer to all members. They report a failure, which every release
- * relays, and the source omits it. The failure counts if the member was selected, or if no other member could receive the transfer.
+ * Members without a receive directory, which are not recipients of a transfer to all members. They report a failure, which nodes of
+ * any Banyan release can relay, and the source omits that failure. The failure counts if the member was selected, or if no other
+ * member could receive the transfer.
  */
 final class RelayOnlyMembers {
     private static final int LISTED_MAX = 20;
@@ -66,7 +67,7 @@ final class RelayOnlyMembers {
         return header.isForAll() && names.size() < outcome.membersCount() ? names : List.of();
     }
 
-    /** A node that started after the transfer may have received it before its application could set a directory. */
+    /** False for a node that started after the transfer, because its application may not have set the receive directory yet. */
     private static boolean isRelayOnly(TransferHeader header, Set<NodeId> ahead, ResultEntry entry) {
         boolean startedLater = header.stamp().isKnown()
                 && entry.node().incarnation() > header.stamp().millis()

@@ -9,9 +9,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** Sums the savings of recipients. */
+/** Sums the bytes that recipients did not have to receive, thanks to compression, reuse and patches. */
 public final class SavingsSum {
-    /** Further reasons are counted together. */
+    /** The maximum number of distinct reasons for not using a patch. Further reasons are counted together. */
     private static final int REASONS_MAX = 16;
 
     private SavingsSum() {}

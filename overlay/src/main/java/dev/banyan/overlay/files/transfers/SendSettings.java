@@ -18,19 +18,19 @@ public record SendSettings(SpoolSettings spool, int chunkBytesMax, int stripes, 
     /** Target number of chunks of a delta transfer, unless that would make them smaller than the minimum. */
     private static final int DELTA_CHUNKS_MAX = 16_384;
 
-    /** The least chunk size of a small group on a LAN. A fresh node needs a quarter less CPU time than with 64 KiB. */
+    /** The minimum chunk size of a small group on a LAN. A freshly started node needs a quarter less CPU time than with 64 KiB. */
     private static final int LAN_CHUNK_BYTES_MIN = 256 * 1024;
 
     /** Twice this size would save a little more CPU time, but double the memory that every recipient needs. */
     private static final int LAN_CHUNK_BYTES_MAX = 2 << 20;
 
-    /** With these bounds, four stripes have two levels, and filling them takes at most 5 % of the transfer. */
+    /** With at most {@link #LAN_RECIPIENTS_MAX} recipients, four stripe trees have two levels, and filling the pipeline takes at most 5 %. */
     private static final int LAN_CHUNKS_MIN = 160;
 
-    /** Filling the stripes with such chunks takes about 20 ms at 1 Gbit/s, which a smaller file does not regain. */
+    /** Filling the pipeline with large chunks takes about 20 ms at 1 Gbit/s, which is more than these chunks save for a smaller file. */
     private static final int LAN_FILE_BYTES_MIN = 8 << 20;
 
-    /** From this size, fine chunks take seconds more on a fast LAN if the content is new, and save only milliseconds if it is not. */
+    /** From this file size on, small chunks take seconds more on a fast LAN if the content is new, and save only milliseconds if it is not. */
     private static final int LAN_DELTA_FILE_BYTES_MIN = 160 << 20;
 
     private static final int LAN_RECIPIENTS_MAX = 20;
@@ -71,8 +71,9 @@ public record SendSettings(SpoolSettings spool, int chunkBytesMax, int stripes, 
     }
 
     private long pipelinedBytes(long fileBytes, int stripes) {
-        // depth x fan-out x chunk <= file / 10, for four levels. A quarter of that with stripes, which together take
-        // only as long as one copy.
+        // depth x fan-out x chunk <= file / 10, for four levels. With stripes the bound is a quarter of that, because
+        // all stripes together take
+        // only as long as sending one copy.
         return fileBytes / (stripes == 1 ? 10L * 4 * Math.max(1, fanOut) : 40L * 4 * stripes);
     }
 

@@ -13,7 +13,7 @@ final class SmallFiles {
     /** The most that a member sends to all its children together; 160 ms at 1 Gbit/s. */
     private static final long UPLOAD_BYTES_MAX = 20_000_000;
 
-    /** A narrower tree is deeper, so it gains nothing for larger files. */
+    /** A smaller fan-out does not raise the size limit of small files, because it makes the tree deeper. */
     private static final int FAN_OUT_MIN = 4;
 
     private static final int CHUNK_BYTES_MAX = 256 * 1024;

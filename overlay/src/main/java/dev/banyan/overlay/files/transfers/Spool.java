@@ -52,7 +52,7 @@ final class Spool {
 
     private static final int READ_BYTES = 64 * 1024;
 
-    /** Input is gathered up to these limits, because only large writes bypass the page cache. */
+    /** Input is gathered up to this size, or for the delay below, because only large writes bypass the page cache. */
     private static final int WRITE_BYTES = 2 << 20;
 
     private static final Executor AFTER_WRITE_DELAY = CompletableFuture.delayedExecutor(
@@ -175,7 +175,7 @@ final class Spool {
         /** Ends the stream when its transfer has ended. */
         private final SharedKillSwitch ending;
 
-        /** Reused, because parts that wait would survive young collections and fill the old generation. */
+        /** Reused, because buffers that wait to be written would survive young collections and fill the old generation. */
         private final ByteBuf gathered = Unpooled.buffer();
 
         private boolean isTimerSet;
@@ -192,7 +192,7 @@ final class Spool {
             this.room = budget.claim(directory().resolve(UUID.randomUUID().toString()), "the spool of " + name);
         }
 
-        /** Gathers a part. An empty one writes what has been gathered. */
+        /** Buffers a part of the input. An empty part flushes the buffer. */
         synchronized Upload write(ByteString part) throws Exception {
             if (timerFailure != null) {
                 throw timerFailure;
@@ -279,7 +279,7 @@ final class Spool {
                 close(failure);
                 return CompletableFuture.failedStage(refusal != null ? refusal : cannot(name, reason, failure));
             }
-            // Read first, because the failure ends the transfer on another thread, possibly at once.
+            // Evaluate this before file.fail, which ends the transfer on another thread, possibly at once.
             boolean transferRan = file.isOpen() && !begun.isDone();
             file.fail(reason);
             if (transferRan) {

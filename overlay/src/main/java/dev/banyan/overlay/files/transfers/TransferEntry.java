@@ -19,7 +19,7 @@ import java.util.function.ToLongFunction;
  * The status of one transfer; immutable.
  *
  * @param directory where the file is stored; empty on the source and on a node that only relays
- * @param snapshot the runner's latest; empty before the first
+ * @param snapshot the runner's latest snapshot; empty before the first
  * @param results the recipients' results, on the source; empty before the first
  * @param hook the result of this node's hook; empty if none runs for the file
  */
@@ -98,7 +98,7 @@ record TransferEntry(
         return counted ? results.map(this::counted) : stage.ended;
     }
 
-    /** A member that joined late and is still receiving has not failed. */
+    /** Derives the source's outcome from the results. A member that joined late and is still receiving has not failed. */
     private Outcome counted(TransferOutcome known) {
         boolean missing = !known.absent().isEmpty()
                 || known.unverified().stream()

@@ -71,7 +71,7 @@ public final class TransferFactory {
     }
 
     /**
-     * Starts a transfer on an event loop of its own.
+     * Starts a transfer on the next link event loop.
      *
      * @param closed the listener completes it in {@link TransferListener#ended}
      */

@@ -261,7 +261,7 @@ public final class TransferHistory {
         change(id, entry -> entry.isOver() ? entry : entry.completed());
     }
 
-    /** Records new results, and keeps the members that are {@link RelayOnlyMembers#ahead} for later ones. */
+    /** Records new results, and remembers the result of {@link RelayOnlyMembers#ahead} for use with later results. */
     synchronized void results(TransferId id, Set<NodeId> ahead, TransferOutcome known) {
         if (!ahead.isEmpty() && entries.containsKey(id)) {
             membersAhead.put(id, ahead);
@@ -287,7 +287,7 @@ public final class TransferHistory {
 
     /**
      * An internal error has ended the session, and with it this node's outgoing transfers. Incoming ones may resume in the next session.
-     * Those that an earlier error interrupted and that have not resumed end now, so that they do not accumulate.
+     * Transfers that an earlier error interrupted, and that have not resumed, are ended now, so that they do not accumulate.
      *
      * @param reason why the outgoing transfers end
      */

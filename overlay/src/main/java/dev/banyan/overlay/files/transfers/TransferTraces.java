@@ -56,7 +56,7 @@ final class TransferTraces {
         begin(header, Optional.empty());
     }
 
-    /** Starts the span of an incoming transfer, if its announcement carried a trace context and it has none yet. */
+    /** Starts the span of an incoming transfer, if its announcement carried a trace context and the transfer has no span yet. */
     void receives(TransferHeader header, Optional<String> parentContext) {
         if (parentContext.isPresent()) {
             begin(header, parentContext);

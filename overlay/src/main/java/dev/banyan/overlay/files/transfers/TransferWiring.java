@@ -17,7 +17,7 @@ import java.util.function.Supplier;
 /**
  * The collaborators of the transfers of one session. Any thread.
  *
- * @param numbers numbers the node's transfers
+ * @param numbers the counter that numbers the node's transfers
  * @param members returns the members that this node knows
  */
 public record TransferWiring(

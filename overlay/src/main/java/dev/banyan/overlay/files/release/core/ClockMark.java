@@ -13,13 +13,13 @@ public record ClockMark(long millis, long wallMillis) {
     /** The mark of a node that has stored none. */
     public static final ClockMark NONE = new ClockMark(0, 0);
 
-    /** Less than a restart takes, and more than synchronised clocks differ. */
+    /** How far a reading may be ahead of the wall clock without a mark. Shorter than a restart, and longer than normal clock skew. */
     private static final long SLACK_MILLIS = 250;
 
     /** How far readings may pass the time of the mark while they follow the wall clock. */
     private static final long INTERVAL_MILLIS = 60_000;
 
-    /** A mark for the highest reading so far. It includes the next readings of a clock that is far ahead, which advances by 1 ms each time. */
+    /** A mark for the highest reading so far. If the clock is far ahead, the mark also covers its next readings, which are 1 ms apart. */
     public static ClockMark of(long readingMillis, long wallMillis) {
         boolean isAhead = readingMillis > wallMillis + SLACK_MILLIS;
         return new ClockMark(isAhead ? readingMillis + SLACK_MILLIS : readingMillis, wallMillis);
@@ -31,7 +31,10 @@ public record ClockMark(long millis, long wallMillis) {
                 || (readingMillis <= nowMillis + SLACK_MILLIS && readingMillis <= wallMillis + INTERVAL_MILLIS);
     }
 
-    /** The reading at which a restarted clock continues. It skips the part of the interval that has passed, or all of it if the wall clock was set back. */
+    /**
+     * The reading at which a restarted clock continues. It skips the elapsed part of the minute after the mark, or the whole minute
+     * if the wall clock was set back.
+     */
     public long resumeMillis(long nowMillis) {
         if (equals(NONE)) {
             return 0;

@@ -10,8 +10,8 @@ import java.util.Optional;
 /**
  * Decides which transfers of single files a member applies: each at most once, and none for which a later one of the same name was announced.
  *
- * <p>Stamps are compared only between transfers that are on offer at the same time. A sender knows those and takes a
- * higher stamp, whereas it may not know that of a transfer that has ended. Not thread-safe.
+ * <p>Stamps are compared only between transfers that are on offer at the same time. A sender knows the stamps of those and takes a
+ * higher stamp, whereas it may not know the stamp of a transfer that has ended. Not thread-safe.
  */
 public final class FileOrder {
     /**
@@ -42,15 +42,15 @@ public final class FileOrder {
     /** Oldest first. */
     private final Map<Key, Outcome> outcomes = new LinkedHashMap<>();
 
-    /** @param outcomesMax outcomes that are remembered; more only while their transfers are all on offer */
+    /** @param outcomesMax the number of outcomes to remember; exceeded only by outcomes of transfers that are still on offer */
     public FileOrder(int outcomesMax) {
         this.outcomesMax = outcomesMax;
     }
 
     /**
-     * A transfer that addresses this member is on offer.
+     * Records that a transfer to this member is on offer.
      *
-     * @param group only senders in one group see each other's transfers
+     * @param group the transfer's group; stamps are compared only within a group, where senders see each other's transfers
      * @param millis its clock reading; 0 if it has none, in which case the order of the announcements decides
      * @return the transfers that are superseded from now on, which may include this one
      */

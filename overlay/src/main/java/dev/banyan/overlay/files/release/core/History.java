@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 public record History(List<Version> versions, int currentNumber, ReleaseStamp applied, List<Integer> goodNumbers) {
     public static final int NONE = 0;
 
-    /** Of a member that never received the directory. */
+    /** The history of a member that never received the directory. */
     public static final History EMPTY = new History(List.of(), NONE, ReleaseStamp.NONE, List.of());
 
     /** A version is kept at least this long after its last use, because programs may still be reading it. */
@@ -44,7 +44,10 @@ public record History(List<Version> versions, int currentNumber, ReleaseStamp ap
         goodNumbers = List.copyOf(goodNumbers);
     }
 
-    /** The ordering rule. A stamp without a clock reading cannot be ordered and takes effect on arrival. */
+    /**
+     * Decides whether the release or rollback with this stamp takes effect. A stamp without a clock reading cannot be ordered and
+     * takes effect on arrival.
+     */
     public Verdict judge(ReleaseStamp stamp) {
         if (stamp.transfer().equals(applied.transfer())) {
             return current().isPresent() ? Verdict.REPEAT : Verdict.APPLY;
@@ -73,7 +76,8 @@ public record History(List<Version> versions, int currentNumber, ReleaseStamp ap
     }
 
     private History activate(int number, ReleaseStamp stamp, long nowMillis) {
-        // Later than every other use, also if the wall clock was set back.
+        // The outgoing version's last use must be later than that of every other version, even if the wall clock was
+        // set back.
         long leftMillis = versions.stream()
                 .mapToLong(version -> version.lastUseMillis() + 1)
                 .reduce(nowMillis, Math::max);
@@ -94,7 +98,7 @@ public record History(List<Version> versions, int currentNumber, ReleaseStamp ap
     /**
      * Records that the hook succeeded.
      *
-     * @param id the 64 digits that the hook was given
+     * @param id the version ID (64 digits) that the hook was given
      */
     public History hookSucceeded(String id) {
         return preferred(versions.stream().filter(version -> version.id().startsWith(id)))
@@ -153,7 +157,7 @@ public record History(List<Version> versions, int currentNumber, ReleaseStamp ap
 
     /**
      * The copies that are pruned once their {@link #GRACE} is over. These are kept: the current copy; one copy of each
-     * of the {@code keepVersions} versions used last; and the last good one. If that is current and
+     * of the {@code keepVersions} versions used last; and the last good version. If that version is current and
      * {@code keepVersions} is positive, the previous good one is kept too, so that failed releases cannot displace
      * every rollback target. If the user has removed the name, nothing is kept.
      */
@@ -167,7 +171,7 @@ public record History(List<Version> versions, int currentNumber, ReleaseStamp ap
                 keepsEarlierGood ? goodNumbers : goodNumbers.stream().limit(1).toList();
         List<VersionId> kept = new ArrayList<>();
         List<Version> surplus = new ArrayList<>();
-        for (Version version : previousByValue(current)) {
+        for (Version version : previousInRetentionOrder(current)) {
             VersionId id = version.id();
             boolean isCopy = id.isExact() && (id.equals(current.id()) || kept.contains(id));
             if (!isCopy && kept.size() < current.keepVersions()) {
@@ -180,9 +184,10 @@ public record History(List<Version> versions, int currentNumber, ReleaseStamp ap
     }
 
     /**
-     * After a release its predecessor comes first, because a restored backup or a cancelled transfer changes the times.
+     * The other copies, most recently used first. Directly after a release, the current version's predecessor comes first regardless,
+     * because a restored backup or a cancelled transfer changes the times of last use.
      */
-    private List<Version> previousByValue(Version current) {
+    private List<Version> previousInRetentionOrder(Version current) {
         Optional<VersionId> first = predecessor()
                 .filter(id -> applied.transfer().equals(current.released().transfer()));
         return versions.stream()

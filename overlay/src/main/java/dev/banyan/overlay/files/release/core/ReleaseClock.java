@@ -7,12 +7,12 @@ import java.time.Duration;
  * observed, so wall clocks only order commands whose senders could not learn of each other. Thread-safe.
  */
 public final class ReleaseClock {
-    /** Far beyond any misconfigured clock. A fixed limit would not do, because a reading at the limit could have no successor. */
+    /** How far a reading may be ahead of the wall clock. An absolute limit would not do, because a reading at it would have no successor. */
     private static final Duration AHEAD_MAX = Duration.ofDays(365_000);
 
     private long latestMillis;
 
-    /** Whether a reading can come from a working node. Others are ignored and rejected, so that no member can exhaust the clock. */
+    /** Whether a reading can come from a working node. Implausible readings are ignored or rejected, so that no member can exhaust the clock. */
     public static boolean isPlausible(long millis, long wallMillis) {
         return millis >= 0 && millis <= wallMillis + AHEAD_MAX.toMillis();
     }

@@ -13,7 +13,7 @@ import java.util.function.Predicate;
 /**
  * The version that a rollback goes to, and how the members' results are to be read.
  *
- * @param offer is announced with the manifest digest
+ * @param offer the part of the plan that the rollback's announcement carries, besides the manifest digest
  * @param unaffected selected members that do not have the directory; their failures do not count
  * @param unchanged selected members on which the version is already current
  */
@@ -63,7 +63,7 @@ public record RollbackPlan(VersionId version, RollbackTarget offer, List<String>
     }
 
     /**
-     * The members that this plan would switch if it applied to all, although the release that it concerns was sent to others.
+     * The members that this plan would switch if it applied to all, although the named or undone release was sent only to other members.
      *
      * @param isNamed whether the user has named the version, rather than asked to undo the latest release
      */
@@ -116,7 +116,7 @@ public record RollbackPlan(VersionId version, RollbackTarget offer, List<String>
         return distinct.get(0);
     }
 
-    /** The version that the latest release replaced on most of the members that run it; of equally common ones the oldest. */
+    /** The version that the latest release replaced on most of the members that run it; in a tie, the oldest version. */
     private static VersionId predecessor(String name, VersionSurvey survey, List<History> running)
             throws RollbackRefusedException {
         if (running.isEmpty()) {
@@ -138,7 +138,7 @@ public record RollbackPlan(VersionId version, RollbackTarget offer, List<String>
                         + "' lists the versions, and --version-id selects one"));
     }
 
-    /** Versions that an earlier release stored have no stamps; a version that another running version replaced is then known to be the earlier one. */
+    /** The most recently released current version. If older nodes stored no stamps, prefers one that no current version replaced, then the most common. */
     private static VersionId latest(VersionSurvey survey, List<History> running) {
         List<VersionId> current =
                 running.stream().map(history -> currentOf(history).id()).toList();
@@ -165,7 +165,7 @@ public record RollbackPlan(VersionId version, RollbackTarget offer, List<String>
     }
 
     /**
-     * A directory that was only ever sent to some members must not spread to the others.
+     * Builds the target to announce. A directory that was only ever sent to some members must not spread to the others.
      *
      * @param isCatchUp whether no selected member has the directory, so that the user evidently wants them to get it
      */

@@ -14,7 +14,7 @@ public record VersionId(String manifest, String content) {
         return !content.isEmpty();
     }
 
-    /** Whether both can be the same version: nothing that is known of them differs. */
+    /** Whether both IDs can denote the same version: the manifest digests are equal, and so are the content IDs if both are known. */
     public boolean matches(VersionId other) {
         return manifest.equals(other.manifest) && (!isExact() || !other.isExact() || content.equals(other.content));
     }

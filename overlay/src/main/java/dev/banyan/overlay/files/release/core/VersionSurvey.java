@@ -21,7 +21,7 @@ public final class VersionSurvey {
         reported.forEach((member, history) -> members.put(member, identified(history)));
     }
 
-    /** One transfer delivers the same bytes to all, so a copy without a content ID shares that of any other copy from its transfer. */
+    /** Fills in missing content IDs from other copies of the same transfer, because a transfer delivers the same bytes to all members. */
     private History identified(History history) {
         List<Version> versions = history.versions().stream()
                 .map(version -> {

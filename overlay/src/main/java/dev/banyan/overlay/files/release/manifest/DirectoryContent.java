@@ -30,7 +30,7 @@ import java.util.function.UnaryOperator;
  * matches the manifest.
  */
 public final class DirectoryContent implements SourceContent {
-    /** Reading a smaller directory again costs less than syncing the data of all other programs. */
+    /** The size above which {@link #flush} pays off. Rereading a smaller directory costs less than syncing the whole file system. */
     private static final long SYNCED_BYTES_MIN = 256 << 20;
 
     /** The timestamp resolutions of CIFS, exFAT and ext3. */
@@ -90,8 +90,8 @@ public final class DirectoryContent implements SourceContent {
     /**
      * Validates a manifest and opens the directory that it describes.
      *
-     * @param manifest is closed with this, or if this fails
-     * @param contentBytes of all files together
+     * @param manifest is closed when the result is closed, or if this method fails
+     * @param contentBytes the total size of all files
      */
     public static DirectoryContent of(
             Path root, FileChannel manifest, long contentBytes, FileOpener opener, CommitGuard.Step onIdentical)

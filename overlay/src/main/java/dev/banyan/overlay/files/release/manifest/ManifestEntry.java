@@ -9,7 +9,7 @@ import java.time.Instant;
  * @param path below the directory, as {@link RawNames raw} bytes separated by '/'; empty for the directory itself
  * @param mode POSIX bits, 0..07777; -1 if the source has none
  * @param sizeBytes 0 unless it is a file
- * @param target raw: the text of a symbolic link, or the first path of a hard link's file
+ * @param target raw: the text of a symbolic link, or, for a hard link, the path of the file's first entry
  * @param owner name or number of the user; empty if it is not sent
  * @param group name or number of the group; empty if it is not sent
  */

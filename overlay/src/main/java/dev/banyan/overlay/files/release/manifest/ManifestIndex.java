@@ -52,8 +52,8 @@ public final class ManifestIndex {
     /**
      * Reads the whole manifest and checks it.
      *
-     * @param contentBytes of all files together
-     * @throws StoreException if it breaks the {@link ManifestRules}, or the files have another number of bytes
+     * @param contentBytes the total size of all files
+     * @throws StoreException if the manifest breaks the {@link ManifestRules}, or its file sizes do not add up to {@code contentBytes}
      */
     public static ManifestIndex of(ManifestReader.Bytes manifest, long manifestBytes, long contentBytes)
             throws IOException {

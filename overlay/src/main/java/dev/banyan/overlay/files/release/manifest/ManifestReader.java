@@ -43,7 +43,7 @@ public final class ManifestReader {
 
     /**
      * @param from the offset of an entry that has its full path
-     * @param end of the manifest
+     * @param end the length of the manifest
      * @param contentAt where the content of that entry begins, in bytes after the manifest
      */
     public ManifestReader(Bytes bytes, long from, long end, long contentAt) {
@@ -67,12 +67,12 @@ public final class ManifestReader {
         return filledTo - buffer.readableBytes();
     }
 
-    /** The next entry must have its whole path. */
+    /** Starts a block, whose first entry must have its full path instead of sharing a prefix with the previous entry. */
     void beginBlock() {
         previous = "";
     }
 
-    /** The offset of the last entry's content, in bytes after the manifest. */
+    /** The offset of the content of the entry that was read last, in bytes after the manifest. */
     public long contentAt() {
         return contentAt;
     }

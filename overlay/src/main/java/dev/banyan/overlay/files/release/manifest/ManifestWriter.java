@@ -20,7 +20,7 @@ import java.util.HexFormat;
  * a path is written in full, so that reading can begin there.
  */
 public final class ManifestWriter {
-    /** Entries from one whole path to the next. */
+    /** The number of entries in a block. Only the first entry of a block is guaranteed to have its full path. */
     static final int BLOCK = 64;
 
     private static final int FLUSH_BYTES = 64 * 1024;

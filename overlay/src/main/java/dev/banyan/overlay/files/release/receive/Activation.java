@@ -9,9 +9,9 @@ import java.util.Optional;
 /**
  * A version that is about to become current through a release or rollback, or that already is.
  *
- * @param target the name
- * @param files root of the version, wherever it is at this moment
- * @param version its ID in 64 digits
+ * @param target the path in the receive directory that links to the current version
+ * @param files the current location of the version's root directory, which may still move
+ * @param version the version ID, as 64 digits
  * @param senders the nodes that released this version and the one that it replaces
  * @param damage in a rollback, how the copy differs from what was sent
  */
@@ -22,7 +22,7 @@ public record Activation(
         SWITCH,
         /** The name already points to this copy. */
         NONE,
-        /** This very transfer took effect earlier, so it has succeeded here even if its bytes cannot be stored or served again. */
+        /** This same transfer took effect earlier, so it has succeeded here even if its bytes cannot be stored or served again. */
         REPEAT
     }
 

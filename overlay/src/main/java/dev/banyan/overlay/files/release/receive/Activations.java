@@ -29,9 +29,9 @@ record Activations(Versions versions, TransferHeader header, Activation.Listener
     }
 
     /**
-     * Checks the order of the transfer.
+     * Compares the transfer's stamp with that of the last applied release or rollback.
      *
-     * @return whether it took effect earlier
+     * @return whether this transfer took effect earlier
      * @throws StoreException if a later release or rollback has taken effect
      */
     boolean isRepeat(History history) throws StoreException {
@@ -146,7 +146,7 @@ record Activations(Versions versions, TransferHeader header, Activation.Listener
                         + targetOf(header).shortText() + " of " + header.fileName() + "; send the directory again"));
     }
 
-    /** Verifies the version of a rollback and makes it current. A modified copy is activated too, because it is the best there is. */
+    /** Verifies the version of a rollback and makes it current. A modified copy is activated too, because this member has no better one. */
     void rollBack() throws IOException {
         versions.requireName();
         isRepeat(versions.history());

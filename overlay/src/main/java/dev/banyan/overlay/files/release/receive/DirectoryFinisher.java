@@ -35,22 +35,22 @@ import org.jspecify.annotations.Nullable;
  */
 final class DirectoryFinisher {
     private static final int PERMISSIONS = 0777;
-    private static final int OWNER_WRITES = 0600;
+    private static final int OWNER_READ_WRITE = 0600;
 
     private final Path root;
     private final ManifestIndex index;
     private final Owners owners;
     private final FileOpener opener;
-    private final Deque<Open> open = new ArrayDeque<>();
+    private final Deque<OpenDirectory> open = new ArrayDeque<>();
     private final Map<ManifestEntry.Kind, Integer> defaultModes = new EnumMap<>(ManifestEntry.Kind.class);
 
     /** A directory whose entries are being processed. */
-    private static final class Open {
+    private static final class OpenDirectory {
         private final ManifestEntry entry;
         private final Path path;
         private long names;
 
-        Open(ManifestEntry entry, Path path) {
+        OpenDirectory(ManifestEntry entry, Path path) {
             this.entry = entry;
             this.path = path;
         }
@@ -63,7 +63,7 @@ final class DirectoryFinisher {
         this.opener = opener;
     }
 
-    /** Tests whether a file has its length, and has had {@link #applyMetadataEarly} since its last write. */
+    /** Tests whether a file has its final length, and {@link #applyMetadataEarly} has run since its last write. */
     @FunctionalInterface
     interface Finished {
         /** Tests a file whose content starts {@code contentAt} bytes after the manifest. */
@@ -75,7 +75,7 @@ final class DirectoryFinisher {
         while (entries.hasNext()) {
             ManifestEntry entry = entries.next();
             if (entry.path().isEmpty()) {
-                open.push(new Open(entry, root));
+                open.push(new OpenDirectory(entry, root));
                 continue;
             }
             leaveUpTo(entry.parent());
@@ -85,7 +85,7 @@ final class DirectoryFinisher {
             }
             Path path = root.resolve(RawNames.toPath(entry.path()));
             switch (entry.kind()) {
-                case DIRECTORY -> open.push(new Open(entry, path));
+                case DIRECTORY -> open.push(new OpenDirectory(entry, path));
                 case FILE -> finishFile(entry, path);
                 case SYMBOLIC_LINK -> {
                     clear(path, entry);
@@ -111,7 +111,7 @@ final class DirectoryFinisher {
     }
 
     private void leave() throws IOException {
-        Open left = open.pop();
+        OpenDirectory left = open.pop();
         long names = 0;
         try (DirectoryStream<Path> files = Files.newDirectoryStream(left.path)) {
             for (Path ignored : files) {
@@ -120,7 +120,7 @@ final class DirectoryFinisher {
         }
         if (names != left.names) {
             requireFilesOf(left.entry);
-            throw sameNames(left.entry.text() + " has " + left.names + " entries, but " + names + " were created");
+            throw nameCollision(left.entry.text() + " has " + left.names + " entries, but " + names + " were created");
         }
         applyMetadata(left.entry, left.path);
     }
@@ -139,12 +139,12 @@ final class DirectoryFinisher {
     /** Deletes a link from an interrupted run. A directory at that path means that two names collide. */
     private static void clear(Path path, ManifestEntry entry) throws IOException {
         if (Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {
-            throw sameNames(entry.text() + " is both a link and a directory");
+            throw nameCollision(entry.text() + " is both a link and a directory");
         }
         Files.deleteIfExists(path);
     }
 
-    private static StoreException sameNames(String detail) {
+    private static StoreException nameCollision(String detail) {
         return StoreException.refused("rejected the directory: " + detail
                 + "; the recipient's file system does not distinguish some of its names, such as a and A");
     }
@@ -162,18 +162,20 @@ final class DirectoryFinisher {
 
     /** Whether the file's mode lets this node read and write it, and has no special bits. */
     private static boolean isPlain(ManifestEntry file, Path path) {
-        return hasMode(file, path) && file.mode() <= PERMISSIONS && (file.mode() & OWNER_WRITES) == OWNER_WRITES;
+        return hasMode(file, path)
+                && file.mode() <= PERMISSIONS
+                && (file.mode() & OWNER_READ_WRITE) == OWNER_READ_WRITE;
     }
 
     private static boolean hasMode(ManifestEntry entry, Path path) {
         return entry.mode() != FileModes.NONE && UnixAttributes.exist(path);
     }
 
-    /** A file that is empty or ends with a hole may be missing or too short. */
+    /** Applies a file's metadata. First creates or extends the file if necessary, as when it is empty or ends with a hole. */
     private void finishFile(ManifestEntry entry, Path path) throws IOException {
         FileStatus status = statusOf(entry, path);
         if (status != null && status.type() != FileStatus.Type.FILE) {
-            throw sameNames(entry.text() + " is both a file and an entry of another type");
+            throw nameCollision(entry.text() + " is both a file and an entry of another type");
         }
         if (status == null || status.sizeBytes() != entry.sizeBytes()) {
             try (FileChannel channel = PrivateFile.open(path, opener)) {
@@ -204,14 +206,14 @@ final class DirectoryFinisher {
         }
     }
 
-    /** Sets the time before the mode, because an unreadable file cannot be given one. */
+    /** Sets the time before the mode, because the time of an unreadable file cannot be set. */
     private void applyMetadata(ManifestEntry entry, Path path) throws IOException {
         owners.apply(path, entry);
         applyTime(entry, path);
         FileModes.set(path, entry.mode() == FileModes.NONE ? defaultMode(entry.kind()) : owners.modeOf(entry));
     }
 
-    /** The umask decides where the manifest has no mode, as when an earlier release has scanned the directory on Windows. */
+    /** The umask decides where the manifest has no mode, as when an older Banyan release has scanned the directory on Windows. */
     private int defaultMode(ManifestEntry.Kind kind) throws IOException {
         Integer mode = defaultModes.get(kind);
         if (mode == null) {

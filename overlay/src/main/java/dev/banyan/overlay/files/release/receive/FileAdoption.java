@@ -32,10 +32,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Prepares the files of an incoming directory that the node has stored elsewhere. The blobs of an image are verified and hard-linked. Other files
- * are cloned or copied, because applications modify them, and are only candidates. Blocking; one thread.
+ * Adopts (reuses) local files that an incoming directory also contains. The blobs of an image are verified and hard-linked. Other files
+ * are cloned or copied, because applications modify them, and are only candidates whose chunks must still be verified. Blocking; one thread.
  *
- * @param versions those of the directory's name
+ * @param versions the stored versions of the incoming directory
  * @param verifiedLayout see {@link ReceivedDirectories#linkingFrom}
  */
 record FileAdoption(TransferHeader header, Versions versions, ContentIndex stored, Optional<Path> verifiedLayout) {
@@ -49,11 +49,11 @@ record FileAdoption(TransferHeader header, Versions versions, ContentIndex store
     /** Unrelated files, such as the shards of a model, often have the same length if it is a multiple of this. */
     private static final int ROUND_BYTES = 1024;
 
-    /** The mode of every file of a pushed image, which a linked blob must not change. */
+    /** The mode of every file of a pushed image, and therefore of every blob that may be linked: hard links share one mode. */
     private static final int BLOB_MODE = 0600;
 
     /**
-     * A file for an entry.
+     * A local file that may have the content of a manifest entry.
      *
      * @param position of the entry's content in the stream
      * @param isLink whether other names share the file, so that it must not be written
@@ -100,9 +100,10 @@ record FileAdoption(TransferHeader header, Versions versions, ContentIndex store
             staged.addAll(cloneAll(found, staging));
         }
         Set<Long> done = staged.stream().map(Source::position).collect(Collectors.toSet());
-        // A delta transfer copies from the previous version, and only what is unchanged.
+        // Files of this directory's own versions are not copied here: the delta transfer copies just their unchanged
+        // parts.
         List<Source> copied = found.stream()
-                .filter(source -> !done.contains(source.position()) && (isImage() || !isOwn(source.file())))
+                .filter(source -> !done.contains(source.position()) && (isImage() || !isInOwnVersions(source.file())))
                 .toList();
         if (!copied.isEmpty() && fits(copied, room)) {
             copied.forEach(source -> copy(source, staging).ifPresent(staged::add));
@@ -110,7 +111,7 @@ record FileAdoption(TransferHeader header, Versions versions, ContentIndex store
         return staged;
     }
 
-    /** The transfer reports a full disk, unless it needs less because it is resumed. */
+    /** Whether the copies fit on the disk. A full disk is left for the transfer to report, because a resumed transfer needs less space. */
     private static boolean fits(List<Source> copied, DirectoryCopy.Room room) {
         try {
             room.require(copied.stream()
@@ -122,7 +123,7 @@ record FileAdoption(TransferHeader header, Versions versions, ContentIndex store
         }
     }
 
-    private boolean isOwn(Path file) {
+    private boolean isInOwnVersions(Path file) {
         return file.startsWith(StoredName.versions(versions.target()))
                 || file.startsWith(StoredName.hiddenVersions(versions.target()));
     }
@@ -170,7 +171,7 @@ record FileAdoption(TransferHeader header, Versions versions, ContentIndex store
                         .or(() -> verified));
     }
 
-    /** Reads nothing if both are links to one file, as the layers that a client has not uploaded again are. */
+    /** Compares two files. Reads nothing if they are hard links to one file, as with layers that a client did not upload again. */
     private static boolean isCopy(Path verified, Path file) {
         try {
             return Files.mismatch(verified, file) < 0;

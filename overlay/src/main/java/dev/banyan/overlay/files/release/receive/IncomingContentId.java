@@ -79,7 +79,7 @@ final class IncomingContentId {
 
     /**
      * Keeps a chunk in memory if there is room. Returns whether the writer should wait because hashing lags although no
-     * chunk is missing. Otherwise one read-back would delay hashing enough to cause the next.
+     * chunk is missing. Without waiting, chunks would have to be read back from disk, which would make hashing lag further.
      */
     private boolean hold(int chunk, ByteBuf bytes) {
         int countMax = WAITING_BYTES_MAX / header.chunkBytes();

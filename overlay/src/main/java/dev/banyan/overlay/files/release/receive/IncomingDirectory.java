@@ -50,13 +50,13 @@ import org.jspecify.annotations.Nullable;
  * <p>Links are created only after the last byte, and every subdirectory is created here, so no write can escape the directory.
  */
 final class IncomingDirectory implements DirectoryCopy {
-    /** The step in which contents are moved, unless a chunk is larger. This much is on disk twice. */
+    /** The bytes that are moved out of the stream file at a time, unless a chunk is larger. Only this much is on disk twice. */
     private static final int MOVE_BYTES = 1 << 20;
 
     /** The average disk overhead of a file or directory. */
     private static final int ENTRY_BYTES = 4096;
 
-    /** A candidate is not adopted if more chunks of its file are already stored. */
+    /** A candidate is not adopted if more than this many chunks of its file have already arrived. */
     private static final int CARRIED_CHUNKS_MAX = 4;
 
     private static final String ADOPTED = "adopted";
@@ -89,7 +89,7 @@ final class IncomingDirectory implements DirectoryCopy {
     private final Map<String, Boolean> adopted = new HashMap<>();
 
     private volatile @Nullable ManifestIndex index;
-    /** Why the contents could not be moved out of the stream file; some are in neither place then. Guarded by the lock. */
+    /** Why the contents could not be moved out of the stream file; some chunks may then be lost. Guarded by the lock. */
     private @Nullable IOException moveFailure;
 
     private @Nullable ChunkFile committed;
@@ -114,7 +114,7 @@ final class IncomingDirectory implements DirectoryCopy {
 
     /**
      * @param holder will contain the manifest and the files
-     * @param storedChunks those that an earlier incarnation has recorded; each is verified again
+     * @param storedChunks the chunks that an earlier incarnation has recorded; each is verified again
      * @param ownersAllowed whether files may get the owners of the originals
      */
     IncomingDirectory(
@@ -155,7 +155,7 @@ final class IncomingDirectory implements DirectoryCopy {
 
     @Override
     public void write(long position, ByteBuf bytes) throws IOException {
-        boolean mayPlace = false;
+        boolean isManifestComplete = false;
         lock.readLock().lock();
         try {
             requireIntact();
@@ -166,13 +166,13 @@ final class IncomingDirectory implements DirectoryCopy {
                 stream.write(position, bytes);
                 mark(inStream, position, bytes.readableBytes());
                 synchronized (inStream) {
-                    mayPlace = position < release.manifestBytes() && hasWholeManifest();
+                    isManifestComplete = position < release.manifestBytes() && hasWholeManifest();
                 }
             }
         } finally {
             lock.readLock().unlock();
         }
-        if (mayPlace) {
+        if (isManifestComplete) {
             lock.writeLock().lock();
             try {
                 placeIfPossible();
@@ -184,7 +184,7 @@ final class IncomingDirectory implements DirectoryCopy {
         id.add(position, bytes);
     }
 
-    /** The blobs that an earlier run has linked must not be written, whatever kind of transfer resumes the copy. An image adopts them again. */
+    /** Deletes the hard links to blobs that an earlier run made, so that no resumed transfer writes through them. An image relinks them. */
     private void unlinkBlobs(ManifestIndex known) throws IOException {
         for (ManifestReader entries = known.read(); entries.hasNext(); ) {
             ManifestEntry entry = entries.next();
@@ -312,7 +312,7 @@ final class IncomingDirectory implements DirectoryCopy {
     }
 
     /**
-     * Works backwards, truncating the stream file. In an update that file holds nearly the whole release by now, because
+     * Works backwards, truncating the stream file. In an update, the stream file holds nearly the whole release by now, because
      * the chunks of the previous version are reused before the changed manifest arrives.
      */
     private void moveContents(ManifestIndex known) throws IOException {
@@ -377,7 +377,7 @@ final class IncomingDirectory implements DirectoryCopy {
         }
     }
 
-    /** The entries are read from the disk again for each chunk, and one flipped bit turns {@code .env} into {@code /env}. */
+    /** Checks the path on every use, because entries are reread from disk for each chunk, and one flipped bit turns {@code .env} into {@code /env}. */
     private Path pathOf(ManifestEntry file) throws IOException {
         Path path = root.resolve(RawNames.toPath(file.path()));
         if (!path.normalize().startsWith(root.normalize())) {

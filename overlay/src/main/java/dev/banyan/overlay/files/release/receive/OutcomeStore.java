@@ -15,12 +15,12 @@ import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Stores each {@link StoredOutcome} in a file of its own. A fault is only logged: it costs the protection after a restart. Blocking. */
+/** Stores each {@link StoredOutcome} in a file of its own. I/O errors are only logged; a restart may then reapply a transfer. Blocking. */
 record OutcomeStore(Path directory) {
     private static final Logger LOG = LoggerFactory.getLogger(OutcomeStore.class);
     private static final String SUFFIX = ".json";
 
-    /** Far longer than a transfer is on offer. */
+    /** How long a damaged outcome file is kept: far longer than a transfer is on offer. */
     private static final Duration DAMAGED_KEEP = Duration.ofDays(7);
 
     /** All outcomes, oldest first. Deletes the unreadable files, except those that {@link #has} still needs. */
@@ -55,7 +55,7 @@ record OutcomeStore(Path directory) {
         return outcomes;
     }
 
-    /** Whether a transfer has a stored outcome. The name of a damaged file still shows that. */
+    /** Whether a transfer has a stored outcome. A damaged file counts too, because its name identifies the transfer. */
     boolean has(FileOrder.Key key) {
         return Files.exists(fileOf(key));
     }

@@ -18,7 +18,7 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Writes the files of an incoming directory, and notices if another program modifies one: by its change time while it is
- * incomplete, and by its size and modification time afterwards. Only files that lack a chunk take memory. Blocking; thread-safe.
+ * incomplete, and by its size and modification time afterwards. Only incomplete files use memory. Blocking; thread-safe.
  */
 final class PartialFiles {
     private final FileOpener opener;
@@ -65,7 +65,8 @@ final class PartialFiles {
         try (FileChannel channel = PrivateFile.open(path, opener);
                 DirectFile direct = DirectFile.open(path, channel, position + bytes.readableBytes(), opener)) {
             if (file.sizeBytes() > DirectFile.CACHED_BYTES) {
-                // Only direct writes wait for the disk, and so last for most of the transfer.
+                // Only direct writes need this protection: they wait for the disk, so one is in progress for most of
+                // the transfer.
                 ChangeWatch.setReadOnly(path);
             }
             SparseFile content = new SparseFile(direct, file.sizeBytes());

@@ -59,7 +59,7 @@ public final class ReceiveCompletion implements Activation.Listener {
         }
     }
 
-    /** Decides whether the file may be committed. */
+    /** Returns the guard that decides whether the file may be committed. */
     public CommitGuard admission() {
         return Objects.requireNonNullElse(delivery, CommitGuard.ALWAYS);
     }
@@ -123,7 +123,7 @@ public final class ReceiveCompletion implements Activation.Listener {
         return unchanged || repeatedFile().isPresent();
     }
 
-    /** Whether the transfer took effect here earlier, so that a failure to store it again is no failure. */
+    /** Whether the transfer took effect here earlier, so that it counts as successful even if it cannot be stored again. */
     public boolean isRepeat() {
         Activation known = activation;
         return repeatedFile().isPresent() || (known != null && known.change() == Activation.Change.REPEAT);
@@ -132,7 +132,7 @@ public final class ReceiveCompletion implements Activation.Listener {
     /**
      * Runs the hook once the copy is complete.
      *
-     * @param next receives this member's state, and again when the hook has ended; must not block
+     * @param next receives this member's state now, and again when the hook has ended; must not block
      */
     public void stateChanged(MemberState state, Consumer<MemberState> next) {
         Hooks.PendingRun pending = hook;
@@ -178,8 +178,8 @@ public final class ReceiveCompletion implements Activation.Listener {
     }
 
     /**
-     * Without its hook, the application does not learn of the new content. A rollback needs the hook only if it ran for one of the
-     * two versions.
+     * Reports a skipped hook, because the application then does not learn of the new content. A rollback needs the hook only if it ran for
+     * the restored or the replaced version.
      */
     private Optional<HookRun> skippedHook() {
         Activation known = activation;

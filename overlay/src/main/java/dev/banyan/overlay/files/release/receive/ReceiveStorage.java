@@ -22,7 +22,7 @@ public record ReceiveStorage(
         Hooks hooks,
         DiskPool disk,
         Supplier<Optional<Path>> currentDirectory) {
-    /** The start of {@link #NO_DIRECTORY} in every release. Sources match on it, so it must not change. */
+    /** The start of {@link #NO_DIRECTORY} in every Banyan release. Sources match on it, so it must not change. */
     public static final String NO_DIRECTORY_PREFIX = "no receive directory is set:";
 
     /** The result that a member without a receive directory reports. */

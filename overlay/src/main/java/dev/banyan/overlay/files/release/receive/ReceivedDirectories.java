@@ -44,7 +44,8 @@ public final class ReceivedDirectories implements DirectoryStore {
     /** The longest name that common file systems accept. */
     private static final int NAME_BYTES_MAX = 255;
     /**
-     * With its separator, no longer than the affixes of the hidden versions directory, so every valid name has room.
+     * The digits of the version ID in a supply's name. With the '@', they add no more to a name than its hidden versions directory does,
+     * so the supply name of every valid directory fits the length limit.
      */
     private static final int SUPPLY_DIGITS = 9;
 
@@ -108,7 +109,7 @@ public final class ReceivedDirectories implements DirectoryStore {
         return reservations;
     }
 
-    /** The file name of a {@link TransferKind.Supply}. It differs from the directory's, so that it ends no transfer of that name. */
+    /** The file name of a {@link TransferKind.Supply}. It differs from the directory's name, so that a supply does not end a release. */
     public static String supplyName(String name, VersionId version) {
         return supplyName(name, version.text());
     }
@@ -221,7 +222,7 @@ public final class ReceivedDirectories implements DirectoryStore {
                 TransferKind.Directory.of(activations.header()).directory();
         Versions versions = activations.versions();
         Optional<StoredVersion> known = versions.take(new VersionId(directory.version(), ""));
-        // Files that the application has added call for a fresh copy only if the release is a new one.
+        // Files that the application has added require a fresh copy, unless the release is a repeat.
         if (known.isEmpty() || !(activations.isRepeat(versions.history()) || isUnmodified(known.get(), directory))) {
             return Optional.empty();
         }
@@ -249,7 +250,7 @@ public final class ReceivedDirectories implements DirectoryStore {
         }
     }
 
-    /** Whether its names, modes, times and links still match the manifest. */
+    /** Whether the version's names, modes, times and links still match the manifest. */
     private static boolean isUnmodified(StoredVersion version, DirectoryHeader release) throws IOException {
         try (FileChannel manifest = Scratch.open(version.directory(), "check", "")) {
             return DirectoryScan.of(version.files(), DirectoryScan.Selection.ALL, release.withOwners(), manifest)
@@ -285,7 +286,7 @@ public final class ReceivedDirectories implements DirectoryStore {
         pruning.schedule(activations.versions());
     }
 
-    /** Whether this member must download the version of a rollback before it can follow. */
+    /** Whether this member must download the version of a rollback before it can apply the rollback. */
     public boolean needsSupply(Path receiveDirectory, TransferHeader rollback, String member) throws IOException {
         Activations activations = activations(receiveDirectory.resolve(rollback.fileName()), rollback);
         activations.versions().requireName();

@@ -45,8 +45,8 @@ public final class ReceivedFiles {
     /**
      * Reads the stored outcomes and clock reading. Blocking.
      *
-     * @param directory for both, created when needed; if empty, they last as long as the process
-     * @param disk stores outcomes that arise on an event loop; may refuse
+     * @param directory stores the outcomes and the clock, and is created when needed; if empty, they last only as long as the process
+     * @param disk stores outcomes that arise on an event loop; may reject a task
      */
     public ReceivedFiles(Optional<Path> directory, Executor disk) {
         this(directory, disk, OUTCOMES_MAX);
@@ -69,7 +69,7 @@ public final class ReceivedFiles {
         return clock;
     }
 
-    /** A file that addresses this member is on offer until {@link Delivery#ended}. Does not block. */
+    /** Records that a file is offered to this member, until {@link Delivery#ended}. Does not block. */
     public Delivery announced(String group, Path directory, TransferHeader header) {
         // Not resolved as a path, because the store has yet to check the name.
         FileOrder.Key key = new FileOrder.Key(
@@ -209,7 +209,7 @@ public final class ReceivedFiles {
             }
         }
 
-        /** Stores the result of the hook, which must outlast the file. Blocking. */
+        /** Stores the result of the hook, so that it is still known if the file is later modified or removed. Blocking. */
         public void hookEnded(HookRun run) {
             HookRun before;
             synchronized (ReceivedFiles.this) {

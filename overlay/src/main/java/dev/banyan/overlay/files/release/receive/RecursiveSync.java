@@ -38,7 +38,7 @@ final class RecursiveSync {
 
     private @Nullable Process running;
 
-    /** The program is missing or has failed. The kernel reports a write error only once, so a retry proves nothing. */
+    /** The {@code sync} program is missing or has failed. The kernel reports a write error only once, so a retry proves nothing. */
     private boolean failed;
 
     RecursiveSync(Path root, FileOpener opener) {
@@ -56,7 +56,7 @@ final class RecursiveSync {
     }
 
     void await(ManifestIndex index) throws IOException {
-        if (index.entries() <= ONE_BY_ONE_MAX || !allAtOnce()) {
+        if (index.entries() <= ONE_BY_ONE_MAX || !syncFileSystem()) {
             ManifestReader entries = index.read();
             while (entries.hasNext()) {
                 ManifestEntry entry = entries.next();
@@ -72,7 +72,7 @@ final class RecursiveSync {
         }
     }
 
-    private synchronized boolean allAtOnce() {
+    private synchronized boolean syncFileSystem() {
         startProgram();
         awaitProgram();
         return !failed;

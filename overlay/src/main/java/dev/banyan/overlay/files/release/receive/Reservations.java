@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 
-/** The names that follow a deployment in any group of a node. No file, release or rollback may change them. Thread-safe; no method blocks. */
+/** The names that a deployment manages in any group of a node. No file, release or rollback may change them. Thread-safe; no method blocks. */
 public final class Reservations {
     /** The deployed names of one group. */
     @FunctionalInterface

@@ -16,8 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stores one {@link ClockMark} for all groups of a node, so that a send after a restart follows those that the node knew before. A fault is
- * only logged: it costs that protection. Any thread.
+ * Stores one {@link ClockMark} for all groups of a node, so that a send after a restart is ordered after all sends that the node knew before.
+ * I/O errors are only logged, and void that guarantee. Any thread.
  */
 public final class StoredClock {
     private static final Logger LOG = LoggerFactory.getLogger(StoredClock.class);
@@ -39,7 +39,7 @@ public final class StoredClock {
      * Reads the mark. Blocking.
      *
      * @param directory created when needed; if empty, nothing is stored
-     * @param disk stores readings that arise on an event loop; may refuse
+     * @param disk stores readings that arise on an event loop; may reject a task
      */
     public StoredClock(Optional<Path> directory, Executor disk, InstantSource wall) {
         this.directory = directory;
@@ -70,7 +70,7 @@ public final class StoredClock {
         return resumeMillis;
     }
 
-    /** Makes a reading outlast a restart. Blocks if that takes a write. */
+    /** Ensures that the clock resumes at or above this reading after a restart. Blocks if the mark must be written. */
     public void raise(long millis) {
         if (isDue(millis)) {
             write(millis);

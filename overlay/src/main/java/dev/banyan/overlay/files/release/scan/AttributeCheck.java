@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Finds file capabilities, ACLs and extended attributes, none of which are sent. Java 17 cannot read the first two, so this runs {@code getfattr},
- * or else {@code getcap} and {@code getfacl}. They are packaged with the programs that set these attributes. Blocking; one thread.
+ * or else {@code getcap} and {@code getfacl}. These are installed wherever the programs that set such attributes are. Blocking; one thread.
  */
 public final class AttributeCheck {
     private static final Logger LOG = LoggerFactory.getLogger(AttributeCheck.class);
@@ -32,7 +32,7 @@ public final class AttributeCheck {
     private static final String CAPABILITY = "security.capability";
     private static final String ACL = "system.posix_acl_";
 
-    /** Not SELinux labels and the like: every file has one, and the recipient's policy assigns its own. */
+    /** The attributes to report. Omits SELinux labels and the like: every file has one, and the recipient's policy assigns its own. */
     private static final String NAMES = "^(security\\.capability$|system\\.posix_acl_|user\\.|trusted\\.)";
 
     private static final Pattern OCTAL = Pattern.compile("\\\\([0-3][0-7]{2})");
@@ -95,7 +95,7 @@ public final class AttributeCheck {
 
     private void attributeLine(String line) {
         if (line.startsWith(FILE_HEADING)) {
-            current = headed(line);
+            current = fileInHeading(line);
             currentHasAcl = false;
         } else if (line.equals(CAPABILITY)) {
             capabilities.add(current);
@@ -111,11 +111,11 @@ public final class AttributeCheck {
 
     private void aclLine(String line) {
         if (line.startsWith(FILE_HEADING)) {
-            acls.add(headed(line));
+            acls.add(fileInHeading(line));
         }
     }
 
-    private static String headed(String line) {
+    private static String fileInHeading(String line) {
         return name(OCTAL.matcher(line.substring(FILE_HEADING.length()))
                 .replaceAll(escape -> "\\" + (char) Integer.parseInt(escape.group(1), 8)));
     }
@@ -165,7 +165,7 @@ public final class AttributeCheck {
         }
     }
 
-    /** getcap is in a directory that the PATH of ordinary users lacks. */
+    /** Searches the PATH and the sbin directories, because getcap is not on the PATH of ordinary users. */
     private static Optional<Path> find(String program) {
         return Stream.concat(
                         Stream.of(System.getenv().getOrDefault("PATH", "").split(File.pathSeparator)),

@@ -29,14 +29,14 @@ public final class DirectoryScan {
     private static final int SPECIAL_BITS = 06000;
 
     private static final int OPEN_TO_ALL = 0755;
-    /** Excluded paths that are remembered, to find links to them. */
+    /** The maximum number of excluded paths that are remembered in order to find links to them. */
     private static final int EXCLUDED_MAX = 10_000;
 
     private final Path root;
     private final boolean withOwners;
     private final SentModes modes;
     private final ManifestWriter manifest;
-    /** Files with several hard links, until all of those are found. */
+    /** Files with several hard links, until all their links have been found. */
     private final Map<FileStatus.Identity, Linked> linked = new HashMap<>();
     /** Directories that have excluded entries. */
     private final Set<String> partial = new HashSet<>();
@@ -81,7 +81,7 @@ public final class DirectoryScan {
      * The result of a scan.
      *
      * @param version SHA-256 of the manifest
-     * @param contentBytes of all files together
+     * @param contentBytes the total size of all files
      * @param excluded the first {@value #EXCLUDED_MAX} raw paths that the selection excluded
      * @param devices sockets, pipes and devices, which are not in the manifest
      * @param specialCount files whose setuid or setgid bit is not in the manifest
@@ -249,7 +249,7 @@ public final class DirectoryScan {
 
     /**
      * Checks that the manifest matched the directory when its last name was read. The time of a directory with excluded
-     * entries is ignored, because they may change it.
+     * entries is ignored, because changes to those entries may update it.
      */
     private void requireUnchanged(FileChannel file) throws IOException {
         ManifestReader reader = ManifestReader.of(file);

@@ -24,7 +24,7 @@ public final class EmptyContent {
 
     private EmptyContent() {}
 
-    /** Whether a file has no bytes, or is a compressed stream of none. */
+    /** Whether a file has no bytes, or decompresses to no bytes. */
     public static boolean isFile(SourceContent content) throws IOException {
         return content.sizeBytes() == 0
                 || (content.sizeBytes() <= COMPRESSED_BYTES_MAX

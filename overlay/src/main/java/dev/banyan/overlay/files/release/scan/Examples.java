@@ -29,7 +29,7 @@ final class Examples {
         }
     }
 
-    /** As in {@code PROBLEM: a, b and 3 more; ADVICE}; empty without findings. The advice may be empty. */
+    /** Returns a text of the form {@code PROBLEM: a, b and 3 more; ADVICE}; empty without findings. The advice may be empty. */
     Optional<String> warning(String problem, String advice) {
         long more = count - first.size();
         return count == 0

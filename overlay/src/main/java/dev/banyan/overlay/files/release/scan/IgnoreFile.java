@@ -13,11 +13,11 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/** Reads an ignore file. One that exists and cannot be read fails the send, because the secrets that it excludes could not be recalled. */
+/** Reads an ignore file. An unreadable file fails the send, because secrets that it should have excluded cannot be taken back. */
 final class IgnoreFile {
     private static final int BYTES_MAX = 1 << 20;
 
-    /** A carriage return that ends a set is part of a pattern. */
+    /** A carriage return before the "]" of a bracket expression belongs to the pattern, and does not end the line. */
     private static final Pattern LINE_END = Pattern.compile("\r\n|\n|\r(?!])");
 
     private IgnoreFile() {}

@@ -8,9 +8,9 @@ import java.util.regex.Pattern;
 /**
  * One line of a {@code .gitignore} (https://git-scm.com/docs/gitignore). Names are raw, so a character is a byte.
  *
- * @param regex matches the path below the ignore file's directory if {@code isPath}, and else the last name
+ * @param regex matches the path below the ignore file's directory if {@code isPath}, and otherwise its last component
  * @param isException whether matches are included again
- * @param isAnyName whether the last name of the pattern is only a wildcard
+ * @param isAnyName whether the last component of the pattern is only a wildcard
  * @param suffix the literal end of every match, which rules out most paths faster than the regex
  */
 record IgnorePattern(
@@ -67,7 +67,7 @@ record IgnorePattern(
         return slashes % 2 == 1;
     }
 
-    /** @param path below the directory of the file */
+    /** @param path relative to the ignore file's directory */
     boolean matches(String path, boolean isDirectory) {
         return (isDirectory || !onlyDirectories)
                 && path.endsWith(suffix)

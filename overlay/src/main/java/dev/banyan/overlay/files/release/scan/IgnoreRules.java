@@ -102,7 +102,7 @@ final class IgnoreRules implements DirectoryScan.Selection {
         for (String line : IgnoreFile.lines(file)) {
             number++;
             if (line.startsWith("#")) {
-                continue; // A comment. Options have none.
+                continue; // A comment. Handled here, because "#" has no special meaning in options.
             }
             String location = RawNames.text(path.isEmpty() ? FILE : path + "/" + FILE) + ":" + number;
             checks.patterns().line(location, path, line);
@@ -138,7 +138,7 @@ final class IgnoreRules implements DirectoryScan.Selection {
         return path.substring(path.lastIndexOf('/') + 1);
     }
 
-    /** Notepad appends ".txt" and Explorer hides it. */
+    /** Whether a name is a misspelling of {@value #FILE}. For example, Notepad appends ".txt", which Explorer hides. */
     private static boolean isMisnamed(String name) {
         return switch (name.toLowerCase(Locale.ROOT)) {
             case FILE -> !name.equals(FILE);
@@ -147,7 +147,7 @@ final class IgnoreRules implements DirectoryScan.Selection {
         };
     }
 
-    /** Whether a line includes or excludes the path. Empty if none matches, or only an ignore file's {@code !*}. */
+    /** True if a line includes the path, false if one excludes it. Empty if no line matches, or the match is an ignore file's {@code !*}. */
     private Optional<Boolean> explicitDecision(String path, boolean isDirectory) {
         Optional<IgnorePattern> line = options.match(path, isDirectory);
         for (IgnoreRules rules = this; line.isEmpty() && rules != null; rules = rules.outer) {

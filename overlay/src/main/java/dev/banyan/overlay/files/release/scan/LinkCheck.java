@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 
 /** Finds symbolic links that will not lead where they do on the sender, since recipients keep each version in a directory of its own. */
 final class LinkCheck {
-    /** Links that are followed in one path, as in Linux; more are a loop. */
+    /** The maximum number of links followed in one path, as in Linux. More indicate a loop. */
     private static final int HOPS_MAX = 40;
 
     private final Path root;
@@ -83,7 +83,7 @@ final class LinkCheck {
                 }
                 String target = RawNames.ofTarget(Files.readSymbolicLink(file));
                 if (target.startsWith("/")) {
-                    break; // That link is checked itself.
+                    break; // The absolute link is checked separately, as an entry of its own.
                 }
                 String[] names = target.split("/", 0);
                 for (int index = names.length - 1; index >= 0; index--) {

@@ -13,13 +13,13 @@ import java.util.stream.Stream;
  * a node that shares its machine with others, protect it too.
  */
 final class NodeState {
-    /** Other entries may be an application's files, a receive directory or cached downloads. */
+    /** The entries of a state directory that must not be sent. Others may be an application's files, a receive directory or cached downloads. */
     private static final Set<String> PRIVATE_ENTRIES =
             Set.of("identity", "issuer", "access", "admin.token", "records", "topics");
 
     private NodeState() {}
 
-    /** Whether a node has used this directory for its state, or has been set up to. */
+    /** Whether a node has used this directory for its state, or has been set up to use it. */
     static boolean isIn(Path directory) {
         return Stream.of("lock.jvm", "identity/key.pem", "issuer/issuer.key")
                 .anyMatch(marker -> Files.exists(directory.resolve(marker), LinkOption.NOFOLLOW_LINKS));
@@ -34,7 +34,7 @@ final class NodeState {
         }
     }
 
-    /** @param relation ends before the words "the state directory" */
+    /** @param relation the part of the message that precedes the words "the state directory" */
     static StoreException refusal(Path sent, String relation, String advice) {
         return new StoreException(
                 StoreException.Kind.IO,

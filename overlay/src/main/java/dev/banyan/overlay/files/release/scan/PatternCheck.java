@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
 
 /** Finds ignore patterns that probably do not do what their author meant. They fail the send, because a file that was sent by mistake cannot be recalled. One thread. */
 final class PatternCheck {
-    /** Patterns with a path that are kept until the scan has ended. */
+    /** The maximum number of patterns with a path that are kept for checking at the end of the scan. */
     private static final int ANCHORED_MAX = 1000;
 
     /** A form that other tools accept and that has another meaning here. */
@@ -42,7 +42,7 @@ final class PatternCheck {
     private final Examples doubtful = new Examples();
     private final List<Anchored> anchored = new ArrayList<>();
 
-    /** The value of {@code --exclude} or {@code --include}. */
+    /** Checks the value of {@code --exclude} or {@code --include}. */
     void option(String name, String glob, boolean isException) {
         String location = name + " '" + glob + "'";
         if (!hasMistake(location, glob) && glob.replace("\\,", "").contains(",")) {
@@ -51,7 +51,7 @@ final class PatternCheck {
         remember(location, "", RawNames.ofText(glob), isException, true);
     }
 
-    /** A raw line of the ignore file in {@code directory}. */
+    /** Checks a raw line of the ignore file in {@code directory}. */
     void line(String location, String directory, String line) {
         if (!line.isBlank() && !hasMistake(location, RawNames.decoded(line)) && line.startsWith("!")) {
             remember(location, directory, line.substring(1), true, false);

@@ -20,28 +20,29 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the secrets that a directory probably contains by accident: credential files that Git ignores or that only a directory
- * above protects, private keys that their owner has hidden from other users, and Banyan's tokens and backups. Only private files and those with a typical name
- * are read. One scan; one thread.
+ * Finds the secrets that a directory probably contains by accident: credential files that Git ignores or that only a parent
+ * of the sent directory protects, private keys that their owner has hidden from other users, and Banyan's tokens and backups. Only
+ * private files and those with a typical name are read. Used for one scan, on one thread.
  */
 public final class SecretCheck {
     private static final Pattern CREDENTIALS = Pattern.compile("\\.env\\..*|.*\\.(env|key|p12|pfx|jks|keystore)"
             + "|\\.(envrc|netrc|npmrc|pypirc|pgpass|git-credentials)|id_(rsa|dsa|ecdsa|ed25519)");
-    /** Usually public, or protected by a password. */
+    /** Key stores, which are usually public or protected by a password. */
     private static final Pattern KEY_STORE = Pattern.compile(".*\\.(key|p12|pfx|jks|keystore)");
 
     private static final Pattern SAMPLE = Pattern.compile(".*\\b(example|sample|template|dist)\\b.*");
     private static final Pattern KEY_NAME = Pattern.compile(".*\\.(key|pem)|id_(rsa|dsa|ecdsa|ed25519)");
     private static final Pattern KEY = Pattern.compile("-----BEGIN [A-Z ]*PRIVATE KEY-----");
-    private static final Pattern OWN_NAME = Pattern.compile("(.*[._-])?(token(\\.txt)?|backup)");
-    private static final Pattern OWN = Pattern.compile("^banyan-issuer-backup |banyan(-access)?1\\.[\\w-]{40}");
+    private static final Pattern BANYAN_SECRET_NAME = Pattern.compile("(.*[._-])?(token(\\.txt)?|backup)");
+    private static final Pattern BANYAN_SECRET =
+            Pattern.compile("^banyan-issuer-backup |banyan(-access)?1\\.[\\w-]{40}");
     /** Published packages, whose keys are test data. */
     private static final Pattern DEPENDENCY = Pattern.compile("(^|/)(node_modules|vendor|site-packages)/");
 
-    /** Enough for a key that follows its certificate chain. */
+    /** The bytes read from a file with a typical name: enough for a key that follows its certificate chain. */
     private static final int HEAD_BYTES = 32 * 1024;
 
-    /** For the other files, which may be all of a large directory. */
+    /** The bytes read from any other private file. Small, because every file of a large directory may be private. */
     private static final int START_BYTES = 512;
 
     private static final int OTHERS_READ = 04;
@@ -65,7 +66,7 @@ public final class SecretCheck {
     public static boolean isSecret(SourceContent content) throws StoreException {
         String text =
                 content.sizeBytes() > HEAD_BYTES ? "" : new String(content.readAll(), StandardCharsets.ISO_8859_1);
-        return KEY.matcher(text).find() || OWN.matcher(text).find();
+        return KEY.matcher(text).find() || BANYAN_SECRET.matcher(text).find();
     }
 
     /** @param path raw path of a regular file below the root, which no pattern includes explicitly */
@@ -75,7 +76,8 @@ public final class SecretCheck {
         boolean isCredential =
                 CREDENTIALS.matcher(name).matches() && !SAMPLE.matcher(name).matches();
         boolean isKeyName = KEY_NAME.matcher(name).matches();
-        boolean isTypical = isCredential || isKeyName || OWN_NAME.matcher(name).matches();
+        boolean isTypical =
+                isCredential || isKeyName || BANYAN_SECRET_NAME.matcher(name).matches();
         if (!isTypical && !isPrivate) {
             return;
         }
@@ -84,7 +86,7 @@ public final class SecretCheck {
             head = new String(in.readNBytes(isTypical ? HEAD_BYTES : START_BYTES), StandardCharsets.ISO_8859_1);
         }
         boolean isKey = isKeyName ? KEY.matcher(head).find() : KEY.matcher(head).lookingAt();
-        if (OWN.matcher(head).find()) {
+        if (BANYAN_SECRET.matcher(head).find()) {
             found.add(RawNames.text(path) + " (a Banyan token or backup)");
         } else if ((isCredential || isKey) && !DEPENDENCY.matcher(path).find()) {
             if (isIgnored(file)) {
@@ -128,7 +130,7 @@ public final class SecretCheck {
         return tracked.contains(path.toString());
     }
 
-    /** The root itself does not count, because Git ignores most build directories. */
+    /** Whether Git ignores the file or a parent below the root. The root itself does not count, because Git ignores most build directories. */
     private boolean isIgnored(Path file) throws IOException {
         for (Path at = file; at != null && !at.equals(root); at = at.getParent()) {
             if (matchesGitPattern(at, !at.equals(file))) {

@@ -17,7 +17,7 @@ final class SendWarnings {
      *
      * @param root real path of the directory
      * @param given its path as the user wrote it
-     * @param manifest as the scan wrote it
+     * @param manifest the manifest that the scan wrote
      */
     static List<String> of(Path root, Path given, FileChannel manifest, DirectoryScan.Found found) throws IOException {
         Path absolute = given.toAbsolutePath().normalize();

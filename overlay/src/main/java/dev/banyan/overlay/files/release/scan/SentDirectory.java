@@ -21,16 +21,17 @@ import java.util.stream.Stream;
 /**
  * A directory that is to be sent.
  *
- * @param content its stream, read from the files as it leaves
+ * @param content its stream, read from the files while it is sent
  * @param header describes the version to the recipients
  * @param notes warnings for the person who sends it
- * @param signature of a stored version that arrived signed
+ * @param signature the original signature, if this is a stored version that arrived signed
  */
 public record SentDirectory(
         SourceContent content, DirectoryHeader header, List<String> notes, Optional<ReleaseSignature> signature) {
 
     /**
-     * Reads all names of a directory. Refuses a node's state, and {@linkplain SecretCheck secrets} that are not included explicitly.
+     * Scans a directory and writes its manifest. Refuses a node's state, and {@linkplain SecretCheck secrets} that are not included
+     * explicitly.
      *
      * @param exclude patterns in {@code .gitignore} syntax
      * @param include exceptions to {@code exclude}

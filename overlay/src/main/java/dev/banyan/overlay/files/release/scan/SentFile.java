@@ -17,7 +17,7 @@ public record SentFile(SourceFile content, List<String> notes) {
     /**
      * Opens a file. A symbolic link is followed.
      *
-     * @param executable patterns, each of which must match its name
+     * @param executable patterns that mark the file as executable; each must match the file's name
      */
     public static SentFile open(Path file, List<String> executable) throws StoreException {
         SourceFile content = SourceFile.open(file, FileOpener.SYSTEM);
@@ -25,7 +25,7 @@ public record SentFile(SourceFile content, List<String> notes) {
             NodeState.requireOutside(file);
             SentModes modes = new SentModes(executable);
             int mode = modes.ofFile(file, RawNames.of(file), content.metadata().mode());
-            // Any other file without a mode follows the umask of each recipient.
+            // A non-executable file from a system without modes gets its mode from each recipient's umask.
             if (SentModes.isExecutable(mode)) {
                 content.announceMode(mode);
             }

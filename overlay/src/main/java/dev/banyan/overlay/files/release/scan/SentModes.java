@@ -18,7 +18,7 @@ import java.util.Set;
 /**
  * Chooses the modes that are sent. The sender can name executable files. Where its system has no modes, scripts and Linux programs are recognized by
  * their first bytes, and everything gets the mode that the usual umask would give it. These modes are written into the manifest, so they are the same on
- * all recipients of any release. One scan; one thread.
+ * all recipients, whichever Banyan release they run. Used for one scan, on one thread.
  */
 final class SentModes {
     private static final int DIRECTORY = 0755;
@@ -52,8 +52,8 @@ final class SentModes {
 
     /** @param path raw, below the directory that is sent */
     int ofFile(Path file, String path, int ownMode) throws IOException {
-        boolean isNamed = isNamed(path);
-        if (!isNamed && ownMode != FileModes.NONE) {
+        boolean isMarkedExecutable = isMarkedExecutable(path);
+        if (!isMarkedExecutable && ownMode != FileModes.NONE) {
             return ownMode;
         }
         String head;
@@ -64,14 +64,14 @@ final class SentModes {
             windowsScripts.add(RawNames.text(path));
         }
         int mode = ownMode == FileModes.NONE ? FILE : ownMode;
-        return isNamed || head.startsWith(SCRIPT) || head.startsWith(ELF)
+        return isMarkedExecutable || head.startsWith(SCRIPT) || head.startsWith(ELF)
                 ? mode | OWNER_EXECUTES | (mode & ALL_READ) >> 2
                 : mode;
     }
 
-    /** A further name of a file gets the mode of the first. */
+    /** A hard link gets the mode of the file's first path. */
     int ofHardLink(Path file, String path, String firstPath, int ownMode) throws IOException {
-        if (isNamed(path) && !isNamed(firstPath) && (ownMode & OWNER_EXECUTES) == 0) {
+        if (isMarkedExecutable(path) && !isMarkedExecutable(firstPath) && (ownMode & OWNER_EXECUTES) == 0) {
             throw new StoreException(
                     StoreException.Kind.IO,
                     "--executable matches " + RawNames.text(path) + ", a hard link to " + RawNames.text(firstPath)
@@ -84,15 +84,15 @@ final class SentModes {
         return (mode & OWNER_EXECUTES) != 0;
     }
 
-    private boolean isNamed(String path) {
-        boolean isNamed = false;
+    private boolean isMarkedExecutable(String path) {
+        boolean isMarkedExecutable = false;
         for (Map.Entry<String, IgnorePattern> pattern : patterns.entrySet()) {
             if (matches(pattern.getValue(), path)) {
                 unmatched.remove(pattern.getKey());
-                isNamed = true;
+                isMarkedExecutable = true;
             }
         }
-        return isNamed;
+        return isMarkedExecutable;
     }
 
     private static boolean matches(IgnorePattern pattern, String file) {

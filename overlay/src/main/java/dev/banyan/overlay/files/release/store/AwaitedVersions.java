@@ -7,8 +7,8 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The versions that have just been stored or chosen, and are not yet current or pinned. Eviction spares both kinds.
- * Pruning spares a chosen version by its time of use. A stored version needs this list, because its time comes from the
+ * The versions that have just been stored, or chosen by {@link Versions#take}, and are not yet current or pinned. Eviction spares both kinds.
+ * Pruning spares a chosen version because its last use is recent. A stored version needs this list, because its time comes from the
  * file system's clock, which may differ from the node's. Shared by all nodes of the JVM; thread-safe.
  */
 final class AwaitedVersions {
@@ -36,7 +36,7 @@ final class AwaitedVersions {
         ENTRIES.put(version.directory(), new Entry(System.nanoTime(), hasArrived));
     }
 
-    /** The history or a pin protects the version from now on. */
+    /** Call once the history or a pin protects the version. */
     static void remove(StoredVersion version) {
         ENTRIES.remove(version.directory());
     }

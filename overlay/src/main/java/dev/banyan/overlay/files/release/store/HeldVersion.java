@@ -14,6 +14,8 @@ import java.util.Optional;
 /**
  * A member's report of one of its versions. The fields are those of {@link VersionMetadata}.
  *
+ * @param present whether it is the current version
+ * @param names the number of entries below the directory
  * @param sinceMillis when it arrived or was replaced, in milliseconds since 1970
  * @param content empty if unknown; the same for {@code beforeContent}
  * @param keepVersions empty from a node of 0.3.0
@@ -57,7 +59,7 @@ public record HeldVersion(
                         metadata.transfer(),
                         metadata.source(),
                         metadata.contentBytes(),
-                        metadata.entries() - 1, // The directory itself is one.
+                        metadata.entries() - 1, // Excludes the entry of the directory itself.
                         metadata.withOwners(),
                         version.lastUse().toEpochMilli(),
                         metadata.content(),

@@ -22,7 +22,7 @@ public final class HiddenFiles {
      * Names the files for an operator; empty if there are none. A file that the replaced version has shipped too is not named, because it is usually a
      * template that the operator has filled in.
      *
-     * @param version one whose shared paths are linked
+     * @param version a version whose shared paths are linked
      */
     public static Optional<String> describe(StoredVersion version, Optional<StoredVersion> replaced)
             throws IOException {
@@ -54,7 +54,7 @@ public final class HiddenFiles {
     private static boolean isShipped(Path file, Path relative, Optional<StoredVersion> version) {
         return version.filter(other -> {
                     Path original = new SharedPaths(other.directory()).original(relative);
-                    // Without a file of its own, the path leads into the shared storage.
+                    // If that version has no such file, the path leads into the shared storage.
                     return Files.isRegularFile(original, LinkOption.NOFOLLOW_LINKS) && isCopy(file, original);
                 })
                 .isPresent();

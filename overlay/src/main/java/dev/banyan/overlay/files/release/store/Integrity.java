@@ -30,14 +30,14 @@ public final class Integrity {
     private final FileOpener opener;
     private final ContentId id = new ContentId();
     /** False if only metadata can be compared: the version has no content ID, or its modes forbid this node to read it. */
-    private boolean hashes;
+    private boolean comparesDigest;
     /** The first file with a new modification time; the likely cause of a different digest. */
     private Optional<String> touched = Optional.empty();
 
     private Integrity(StoredVersion version, FileOpener opener) {
         this.version = version;
         this.opener = opener;
-        this.hashes = version.metadata().id().isExact();
+        this.comparesDigest = version.metadata().id().isExact();
     }
 
     /** Describes the first modification found; empty if the version is intact. Reads all its files. */
@@ -106,11 +106,11 @@ public final class Integrity {
             } catch (NoSuchFileException e) {
                 return Optional.of(entry.text() + " is missing");
             } catch (AccessDeniedException e) {
-                hashes = false;
+                comparesDigest = false;
             }
         }
         Optional<String> suspect = touched.map(file -> file + " was modified");
-        if (!hashes) {
+        if (!comparesDigest) {
             return suspect;
         }
         return id.finish().equals(version.metadata().content())
@@ -139,7 +139,7 @@ public final class Integrity {
         if (touched.isEmpty() && !DirectoryContent.isTimeOf(entry.modified(), status.modified())) {
             touched = Optional.of(entry.text());
         }
-        if (hashes && entry.sizeBytes() > 0) {
+        if (comparesDigest && entry.sizeBytes() > 0) {
             try (FileChannel file = opener.openNoFollow(path)) {
                 id.add(ManifestReader.Bytes.of(file), 0, entry.sizeBytes());
             }

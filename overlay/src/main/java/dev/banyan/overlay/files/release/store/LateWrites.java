@@ -15,8 +15,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Files that an application wrote to a version after their path had been copied to the shared storage, and before its restart. They are saved rather than
- * merged, because the new version may have the shared file open. Blocking.
+ * Files that an application wrote to a version after their path had been copied to the shared storage, and before the application
+ * restarted. They are set aside rather than merged, because the new version may have the shared file open. Blocking.
  *
  * @param holder the directory of the version
  */
@@ -95,7 +95,7 @@ record LateWrites(Path holder, SharedStorage storage) {
         // The status change time, unlike the modification time, also reveals a file that was moved here.
         boolean isChanged = FileStatus.changed(own).toEpochMilli() >= sinceMillis;
         if (Files.isDirectory(own, LinkOption.NOFOLLOW_LINKS)) {
-            // It may have been moved here, which does not change the times of its files.
+            // The directory may have been moved here, which does not change the times of its files.
             try (DirectoryStream<Path> children = Files.newDirectoryStream(own)) {
                 for (Path child : children) {
                     save(files, relative.resolve(child.getFileName()), isChanged ? Long.MIN_VALUE : sinceMillis);

@@ -17,8 +17,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Deletes surplus versions when they are due. Any thread.
  *
- * @param clock wall clock, as that of the file system
- * @param disk runs the deletions; may refuse
+ * @param clock a wall clock, because it is compared with file times
+ * @param disk runs the deletions; may reject a task
  * @param discarded see {@code banyan.storage.discard}
  */
 public record Pruning(InstantSource clock, Executor disk, Pins pins, List<String> discarded) {
@@ -26,10 +26,10 @@ public record Pruning(InstantSource clock, Executor disk, Pins pins, List<String
     /** Pruning runs this long after the grace period has ended. */
     private static final Duration SLACK = Duration.ofSeconds(5);
 
-    /** The names with a version that waits for a process to end, each with one timer. */
+    /** The names with a surplus version that a process still uses. Each has exactly one retry scheduled. */
     private static final Set<Path> IN_USE = ConcurrentHashMap.newKeySet();
 
-    /** Prunes in the background, because a large version takes long and a transfer must not wait for that. */
+    /** Prunes in the background, because deleting a large version takes long and a transfer must not wait for that. */
     public void schedule(Versions versions) {
         disk.execute(() -> run(versions));
         runLater(versions);

@@ -32,7 +32,7 @@ public final class ReceivedArea implements StorageArea {
     private final Pruning pruning;
     private final VersionIndex index = new VersionIndex(this::names);
 
-    /** @param directories returns distinct ones */
+    /** @param directories returns the receive directories, without duplicates */
     public ReceivedArea(Supplier<List<Path>> directories, Pruning pruning) {
         this.directories = directories;
         this.pruning = pruning;

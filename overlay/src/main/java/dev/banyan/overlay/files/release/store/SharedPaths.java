@@ -44,7 +44,7 @@ public record SharedPaths(Path holder) {
     private static final String LIST = "shared";
     private static final String DISPLACED = "displaced-";
 
-    /** The location of a path of the manifest. */
+    /** Where the sent copy of a manifest path is: in {@code shipped} if a link has replaced it, and otherwise in {@code files}. */
     Path original(Path relative) {
         Path shipped = holder.resolve(SHIPPED);
         boolean isMoved = shipped.toFile().exists()
@@ -145,8 +145,8 @@ public record SharedPaths(Path holder) {
     }
 
     /**
-     * Links these paths for a migration. A path that the running version does not share yet leads into that version, because a copy would diverge before the
-     * switch. {@link #link} replaces such links.
+     * Links these paths for a migration. A path that the running version does not share yet is linked into that version, because a
+     * copy would diverge before the switch. {@link #link} replaces such links.
      */
     public void linkProvisionally(SharedStorage shared, List<String> paths, Optional<StoredVersion> running)
             throws IOException {
@@ -162,7 +162,8 @@ public record SharedPaths(Path holder) {
                 unlink(Path.of(path), storage);
             }
         }
-        // Before the list is written, because a path in it must be unlinked before the version can run without it.
+        // Check before writing the list: a listed path with an invalid parent could not be unlinked, which would block
+        // the version.
         requireParents(Versions.filesIn(holder), paths);
         if (!before.equals(paths)) {
             JsonFile.write(holder.resolve(LIST), paths);
@@ -240,7 +241,7 @@ public record SharedPaths(Path holder) {
         }
     }
 
-    /** A build may have made the directory that contains the path read-only. */
+    /** Runs the step while the path's parent is writable. A build may have made that directory read-only. */
     static void whileWritable(Path path, CommitGuard.Step step) throws IOException {
         File parent = Objects.requireNonNull(path.getParent()).toFile();
         boolean isOpened = !parent.canWrite() && parent.setWritable(true);

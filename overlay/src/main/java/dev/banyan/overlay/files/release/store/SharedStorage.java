@@ -55,7 +55,7 @@ public final class SharedStorage {
         return root;
     }
 
-    /** Fails if a path cannot be shared without losing data or using that of a sender, who need not be a deployer. */
+    /** Fails if a path cannot be shared without losing data or using data from a sender, who need not be a deployer. */
     public void require(String path, Optional<StoredVersion> running) throws IOException {
         Path files = running.map(StoredVersion::files).orElse(null);
         if (files != null
@@ -107,14 +107,14 @@ public final class SharedStorage {
         }
     }
 
-    /** Whether the data of a path is still in the running version. A file that is as it was sent yields to existing storage. */
+    /** Whether the data of a path is still in the running version. False for an unmodified file that the shared storage already has. */
     boolean isInUse(Path relative, StoredVersion running) throws IOException {
         return isPlain(running.files(), relative)
                 && !(Files.exists(root.resolve(relative))
                         && ignored(running, relative).contains(relative));
     }
 
-    /** Whether a path that nobody supplies is created as a directory. */
+    /** Whether a shared path is created as a directory if no version contains it. */
     static boolean isDirectory(String path) {
         return path.endsWith("/")
                 || !String.valueOf(Path.of(path).getFileName()).contains(".");
@@ -130,7 +130,7 @@ public final class SharedStorage {
         return Files.exists(files.resolve(relative));
     }
 
-    /** A version's own files yield to existing storage, unless that exists only as the parent of a narrower shared path. */
+    /** The version's unmodified files, which are not merged into existing storage. Empty if a narrower path was shared before. */
     private Set<Path> ignored(StoredVersion version, Path relative) throws IOException {
         boolean isWidened = new SharedPaths(version.directory())
                 .linked().stream().anyMatch(path -> Path.of(path).startsWith(relative));
@@ -196,7 +196,7 @@ public final class SharedStorage {
         return saved;
     }
 
-    /** Moves the rest of a pruned version here, and returns its new path. */
+    /** Moves the remaining files of a pruned version into the shared storage, and returns their new directory. */
     Path keepUnshared(Path files) throws IOException {
         Path all = root.resolve(UNSHARED);
         if (isSent() || Files.isSymbolicLink(all)) {

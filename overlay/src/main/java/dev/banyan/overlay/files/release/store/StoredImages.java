@@ -28,13 +28,13 @@ public final class StoredImages {
         return NAME.matcher(name).matches();
     }
 
-    /** The part of such a name that shows the repository; any other name as it is. */
+    /** Returns the repository part of a name that {@link #name} has made. Any other name is returned unchanged. */
     public static String readable(String name) {
         Matcher parts = NAME.matcher(name);
         return parts.matches() ? parts.group(1) : name;
     }
 
-    /** The SHA-256 that an entry's path states, in hexadecimal digits; empty if it is no blob. */
+    /** The SHA-256 that an entry's path states, in hexadecimal digits; empty if the entry is not a blob. */
     public static Optional<String> digestOf(ManifestEntry entry) {
         Matcher blob = BLOB.matcher(entry.path());
         return entry.kind() == ManifestEntry.Kind.FILE && blob.matches()

@@ -52,7 +52,7 @@ public record StoredVersion(int number, Path directory, VersionMetadata metadata
         return opener.open(Versions.manifestIn(directory), Set.of(StandardOpenOption.READ));
     }
 
-    /** The stream in which it arrived; the caller closes it. */
+    /** Opens the version as the stream in which it arrived. The caller closes the stream. */
     public DirectoryContent open(FileOpener opener, CommitGuard.Step onIdentical) throws IOException {
         return DirectoryContent.of(files(), openManifest(opener), metadata.contentBytes(), opener, onIdentical)
                 .located(new SharedPaths(directory)::original, true);
@@ -90,9 +90,9 @@ public record StoredVersion(int number, Path directory, VersionMetadata metadata
         }
     }
 
-    /** Makes {@link #linkTarget} a file in the version, or the whole version if the name is empty. */
+    /** Sets {@link #linkTarget} to the named file in the version, or to the whole version if the name is empty. */
     public void exposeFile(String name) throws IOException {
-        // A rollback must work on a full disk.
+        // Write only if something changes, because a rollback must work on a full disk.
         if (!linkTarget().equals(files().resolve(name))) {
             mark(FILE, Optional.of(name).filter(text -> !text.isEmpty()));
         }

@@ -37,7 +37,7 @@ public final class UnsharedFiles {
     private static final int NAMED_MAX = 3;
 
     /** A directory of the manifest whose entries are being read. */
-    private record Open(String rawPath, Path relative, boolean isExamined, Set<Path> sentNames) {}
+    private record OpenDirectory(String rawPath, Path relative, boolean isExamined, Set<Path> sentNames) {}
 
     private final Path holder;
     private final Path files;
@@ -48,11 +48,11 @@ public final class UnsharedFiles {
     private final Set<Path> copied = new HashSet<>();
     private long count;
 
-    /** Whether a sent file has its length, but another time. */
+    /** Whether some sent file still has its original length, but a different modification time. */
     private boolean hasTouched;
 
     private boolean ignoresTimes;
-    private boolean deletesOthers;
+    private boolean deletesSentAndDiscarded;
 
     private UnsharedFiles(Path holder, List<String> discarded, FileOpener opener) {
         this.holder = holder;
@@ -73,7 +73,7 @@ public final class UnsharedFiles {
         return found.count == 0 ? Optional.empty() : Optional.of(found.names());
     }
 
-    /** Moves them out of a version that is about to be deleted. Can be repeated after a crash. */
+    /** Moves the unshared files out of a version that is about to be deleted. Can be repeated after a crash. */
     static void setAside(Path holder, SharedStorage storage, List<String> discarded, FileOpener opener)
             throws IOException {
         UnsharedFiles found = new UnsharedFiles(holder, discarded, opener);
@@ -81,7 +81,7 @@ public final class UnsharedFiles {
             return;
         }
         for (Path displaced : new SharedPaths(holder).displaced()) {
-            open(found.files);
+            makeAccessible(found.files);
             AtomicFile.at(found.files.resolve(displaced.getFileName()), opener).moveFrom(displaced);
         }
         String names;
@@ -91,11 +91,11 @@ public final class UnsharedFiles {
                 return;
             }
             names = found.names();
-            found.deletesOthers = true;
+            found.deletesSentAndDiscarded = true;
             found.traverse();
         } catch (IOException e) {
             names = "files that cannot be compared with those that were sent (" + e + ")";
-            open(found.files);
+            makeAccessible(found.files);
         }
         if (Files.exists(found.files)) {
             LOG.warn(
@@ -132,7 +132,7 @@ public final class UnsharedFiles {
     private void traverse() throws IOException {
         count = 0;
         named.clear();
-        Deque<Open> open = new ArrayDeque<>();
+        Deque<OpenDirectory> open = new ArrayDeque<>();
         try (FileChannel manifest = opener.open(Versions.manifestIn(holder), Set.of(StandardOpenOption.READ))) {
             ManifestReader entries = ManifestReader.of(manifest);
             open.push(enter(entries.next().path(), Path.of("")));
@@ -158,7 +158,9 @@ public final class UnsharedFiles {
                 }
                 if (entry.kind() == ManifestEntry.Kind.DIRECTORY) {
                     open.push(
-                            isSent ? enter(entry.path(), relative) : new Open(entry.path(), relative, false, Set.of()));
+                            isSent
+                                    ? enter(entry.path(), relative)
+                                    : new OpenDirectory(entry.path(), relative, false, Set.of()));
                 } else if (isSent) {
                     dispose(relative);
                 }
@@ -169,15 +171,15 @@ public final class UnsharedFiles {
         }
     }
 
-    private Open enter(String rawPath, Path relative) {
-        if (deletesOthers) {
-            open(files.resolve(relative));
+    private OpenDirectory enter(String rawPath, Path relative) {
+        if (deletesSentAndDiscarded) {
+            makeAccessible(files.resolve(relative));
         }
-        return new Open(rawPath, relative, true, new HashSet<>());
+        return new OpenDirectory(rawPath, relative, true, new HashSet<>());
     }
 
-    /** A build may have made a directory read-only. */
-    private static void open(Path directory) {
+    /** Gives the owner full access to a directory, which a build may have made read-only. */
+    private static void makeAccessible(Path directory) {
         File file = directory.toFile();
         if (!(file.setReadable(true) && file.setWritable(true) && file.setExecutable(true))) {
             LOG.debug("{} belongs to another user", directory);
@@ -209,7 +211,7 @@ public final class UnsharedFiles {
         return isSame;
     }
 
-    private void leave(Open directory) {
+    private void leave(OpenDirectory directory) {
         if (directory.isExamined()) {
             examineEntries(directory.relative(), directory.sentNames());
         }
@@ -221,9 +223,9 @@ public final class UnsharedFiles {
             entries.filter(path -> !sentNames.contains(path.getFileName()))
                     .forEach(path -> examine(relative.resolve(path.getFileName())));
         } catch (IOException | UncheckedIOException e) {
-            written(relative);
+            countUnshared(relative);
         }
-        if (deletesOthers && !directory.toFile().delete()) {
+        if (deletesSentAndDiscarded && !directory.toFile().delete()) {
             LOG.debug("{} has files to keep", directory);
         }
     }
@@ -239,13 +241,13 @@ public final class UnsharedFiles {
         } else if (Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {
             examineEntries(relative, Set.of());
         } else if (isLink || Files.isRegularFile(path)) {
-            written(relative);
+            countUnshared(relative);
         } else {
             dispose(relative);
         }
     }
 
-    private void written(Path relative) {
+    private void countUnshared(Path relative) {
         if (count++ < NAMED_MAX) {
             named.add(relative.toString());
         }
@@ -253,7 +255,7 @@ public final class UnsharedFiles {
 
     private void dispose(Path relative) {
         try {
-            if (deletesOthers) {
+            if (deletesSentAndDiscarded) {
                 RecursiveDelete.delete(files.resolve(relative));
             }
         } catch (IOException e) {

@@ -89,7 +89,8 @@ final class VersionIndex {
             ManifestReader entries = Integrity.entries(version, manifest);
             while (entries.hasNext() && files.size() < FILES_PER_VERSION_MAX) {
                 ManifestEntry entry = entries.next();
-                // An application may modify the files of other versions, so these are never hard-linked by digest.
+                // Only image blobs are indexed by digest. An application may modify any other file, so it must not be
+                // hard-linked.
                 Optional<String> digest = versions.holdsImages() ? StoredImages.digestOf(entry) : Optional.empty();
                 if (digest.isPresent() || entry.sizeBytes() >= ContentIndex.FILE_BYTES_MIN) {
                     files.add(new IndexedFile(version.original(entry), entry.sizeBytes(), digest));

@@ -77,7 +77,7 @@ public final class VersionLayout {
         this.hidden = StoredName.hiddenVersions(target);
     }
 
-    /** The names under which directories were received there, including those whose link was removed. */
+    /** The names under which directories were received into this directory, including those whose link was removed. */
     public static List<String> names(Path receiveDirectory) throws IOException {
         return list(receiveDirectory, StoredName::isVersions).stream()
                 .map(StoredName::ofVersions)
@@ -139,7 +139,7 @@ public final class VersionLayout {
         return home;
     }
 
-    /** Creates a directory durably, as {@link #openToAll} leaves it. Missing parents get the default permissions. */
+    /** Creates a directory durably, with the permissions of {@link #openToAll}. Missing parents get the default permissions. */
     static void createOpenToAll(Path directory) throws IOException {
         AtomicFile.at(Objects.requireNonNull(directory.getParent())).createDirectories();
         AtomicFile.at(directory).withSetup(VersionLayout::openToAll).createDirectories();
@@ -167,12 +167,12 @@ public final class VersionLayout {
         JsonFile.write(createHome().resolve(STATE), state, opener);
     }
 
-    /** The file of the name's {@code DeploymentFile}, which need not exist. */
+    /** The path of the name's {@code DeploymentFile}. The file need not exist. */
     public Path deploymentFile() throws IOException {
         return home().resolve(DEPLOYMENT);
     }
 
-    /** The entries of all directories whose names have this form. */
+    /** The entries of the versions directories whose file names match the pattern. */
     List<Path> entries(Pattern form) throws IOException {
         List<Path> found = new ArrayList<>();
         for (Path directory : directories()) {
@@ -200,7 +200,7 @@ public final class VersionLayout {
     /**
      * Deletes the directories that hold nothing any more. Files of other programs stay.
      *
-     * @param withState whether the name has no version left, so that its state goes too
+     * @param withState whether the name has no version left, so that its state file is deleted too
      */
     void deleteEmpty(boolean withState) throws IOException {
         for (Path directory : directories()) {

@@ -17,9 +17,9 @@ import java.util.Optional;
  * with {@code before}.
  *
  * @param version SHA-256 of the manifest
- * @param transfer that brought it
+ * @param transfer the ID of the transfer that delivered the version
  * @param source node that sent it
- * @param contentBytes of all files together
+ * @param contentBytes the total size of all files
  * @param entries the number of manifest entries
  * @param keepVersions previous versions to keep while this one is current
  * @param withOwners whether files have the owners of the originals

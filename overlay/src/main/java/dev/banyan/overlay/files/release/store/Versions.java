@@ -37,7 +37,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Stores the {@link History} of one directory name in its {@link VersionLayout}. A version is complete when it gets its number. Blocking; a
- * caller that changes something after reading the history holds {@link #lock} for both.
+ * caller that changes something after reading the history holds {@link #lock} across the read and the change.
  */
 public final class Versions {
     private static final Logger LOG = LoggerFactory.getLogger(Versions.class);
@@ -178,7 +178,8 @@ public final class Versions {
         // The state is written after the link, and not at all by older nodes.
         ReleaseStamp released = current.map(Version::released).orElse(ReleaseStamp.NONE);
         if (!state.applied().isKnown() && isCurrentUnreadable(all)) {
-            // Both records of the order are lost, but none of the replaced versions may return.
+            // The state file and the current version's metadata are lost. Use a stamp after all stored releases, so
+            // that none is reapplied.
             released = all.stream()
                     .map(version -> version.asVersion().released())
                     .max(Comparator.naturalOrder())
@@ -210,7 +211,7 @@ public final class Versions {
                 "version " + number + " of " + target + " was removed during the transfer; send the directory again");
     }
 
-    /** As {@link History#find}, for a use that comes soon: the version is not pruned until then. */
+    /** As {@link History#find}, and protects the version from pruning and eviction for {@link History#GRACE}. */
     public Optional<StoredVersion> take(VersionId id) throws IOException {
         synchronized (lock()) {
             List<StoredVersion> all = all();
@@ -257,11 +258,11 @@ public final class Versions {
     /**
      * Moves a complete version into the layout.
      *
-     * @param holder of its files and manifest, in the same file system
+     * @param holder the directory that contains its files and manifest, in the same file system
      */
     public StoredVersion add(Path holder, VersionMetadata metadata) throws IOException {
         VersionLayout.openToAll(holder);
-        // Also syncs the holder, with its mode and its other names.
+        // Also syncs the holder, including its mode and its other entries.
         JsonFile.write(holder.resolve(ABOUT), metadata, opener);
         Path home = layout.createHome();
         for (int number = nextNumber(); ; number++) {
@@ -388,7 +389,7 @@ public final class Versions {
         }
     }
 
-    /** The history then has no current version, as if the user had removed the name, and would keep none for a rollback. */
+    /** Whether the name links to a version with unreadable metadata. The history then has no current version, and all look surplus. */
     private boolean isCurrentUnreadable(List<StoredVersion> all) throws IOException {
         return currentOf(all).isEmpty()
                 && StoredName.linkedVersion(target).filter(Files::exists).isPresent();
@@ -410,7 +411,7 @@ public final class Versions {
             return List.of();
         }
         History history = historyOf(all);
-        // A successful hook has moved the application to the current version, and none runs from an image.
+        // A successful hook has moved the application to the current version, and no application runs from an image.
         boolean isVacated = holdsImages()
                 || history.current().isEmpty()
                 || history.goodNumbers().indexOf(history.currentNumber()) == 0;
@@ -423,7 +424,7 @@ public final class Versions {
                 .toList();
     }
 
-    /** Deletes a version if it is still {@link #evictable}, and returns whether it has. */
+    /** Deletes a version if it is still {@link #evictable}, and returns whether it was deleted. */
     boolean evict(StoredVersion version, Pruning pruning, Supplier<OpenFiles> open) throws IOException {
         synchronized (lock()) {
             if (!evictable(pruning.clock().instant(), pruning.pins(), open).contains(version)) {
@@ -440,7 +441,7 @@ public final class Versions {
         return true;
     }
 
-    /** Whether the name is a repository. Its blobs may be hard links to cache entries, and then have other times than their manifests state. */
+    /** Whether the name is a repository. Its blobs may be hard links to cache entries, whose times differ from those in the manifest. */
     public boolean holdsImages() {
         return StoredImages.isName(String.valueOf(target.getFileName()));
     }
@@ -510,7 +511,8 @@ public final class Versions {
                     if (!holdsImages()) {
                         UnsharedFiles.setAside(path, new SharedStorage(target, opener), discarded, opener);
                     }
-                    // First, because the manifest tells the application's files from the others after a crash.
+                    // Delete the files first: after a crash, the manifest is needed to tell the application's files
+                    // from the sent ones.
                     RecursiveDelete.delete(filesIn(path));
                     RecursiveDelete.delete(path);
                 } catch (IOException e) {
