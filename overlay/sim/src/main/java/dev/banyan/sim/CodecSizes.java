@@ -62,11 +62,11 @@ public final class CodecSizes implements WireSizes {
     }
 
     @SuppressWarnings("ReferenceEquality") // comparing by identity is fast; an equal object is merely encoded again
-    private int bytesOf(Object item, int hash, Supplier<StateMessage> alone) {
+    private int bytesOf(Object item, int hash, Supplier<StateMessage> messageWithOnlyItem) {
         int slot = hash & (measured.length - 1);
         Measured cached = measured[slot];
         if (cached == null || cached.item != item) {
-            cached = new Measured(item, state.encode(alone.get()).length - noChangesBytes);
+            cached = new Measured(item, state.encode(messageWithOnlyItem.get()).length - noChangesBytes);
             measured[slot] = cached;
         }
         return cached.bytes;

@@ -119,14 +119,14 @@ public record NetworkShape(String name, List<Host> hosts, double loss, List<Rate
 
     /**
      * Generates a random network without loss in which all recipients are awaited. Uplinks are log-uniform from 1 to 30
-     * Mbit/s. A downlink has 30 to 50 Mbit/s with a probability of 90 %, and otherwise 10 to 30. It is never slower
+     * Mbit/s. A downlink has 30 to 50 Mbit/s with a probability of 90 %, and otherwise 10 to 30. A downlink is never slower
      * than the host's uplink. One-way delays between hosts are 3 to 75 ms. The file is just large enough for a
      * {@linkplain #boundSeconds lower bound} of 20 s on the transfer time.
      *
      * @param hostCount the number of hosts, including the source; at least 2
      */
     public static NetworkShape random(long seed, int hostCount) {
-        return sized("random-" + seed, drawHosts(new SplittableRandom(seed), hostCount), List.of());
+        return withFileSizedForBound("random-" + seed, drawHosts(new SplittableRandom(seed), hostCount), List.of());
     }
 
     /**
@@ -141,7 +141,7 @@ public record NetworkShape(String name, List<Host> hosts, double loss, List<Rate
             changes.add(new RateChange(
                     Duration.ofMillis(random.nextLong(2_000, 15_000)), random.nextInt(hostCount), drawRates(random)));
         }
-        return sized("changing-" + seed, hosts, changes);
+        return withFileSizedForBound("changing-" + seed, hosts, changes);
     }
 
     private static List<Host> drawHosts(SplittableRandom random, int count) {
@@ -158,7 +158,7 @@ public record NetworkShape(String name, List<Host> hosts, double loss, List<Rate
         return new Rates(uplink, Math.max(uplink, downlink));
     }
 
-    private static NetworkShape sized(String name, List<Host> hosts, List<RateChange> changes) {
+    private static NetworkShape withFileSizedForBound(String name, List<Host> hosts, List<RateChange> changes) {
         NetworkShape network = new NetworkShape(name, hosts, 0, changes, 1);
         return network.withFileBytes((long) network.deliverableBytes(RANDOM_BOUND_SECONDS) + 1);
     }

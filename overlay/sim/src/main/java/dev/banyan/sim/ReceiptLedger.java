@@ -33,8 +33,9 @@ final class ReceiptLedger {
     }
 
     /**
+     * @param end the stream offset at which the message ends
      * @param membersByRoot the subscribers that must have the message, for each node that the publisher could take for
-     *     the root: the root of its tree, and the origin of its last acknowledgements. They differ after a change of root
+     *     the root: the root of its tree, and the root that last sent it low watermarks. The two differ after a root change
      */
     private record Expected(long end, Map<NodeId, List<NodeId>> membersByRoot) {}
 
@@ -54,7 +55,7 @@ final class ReceiptLedger {
         subscribed.computeIfAbsent(index, node -> new TreeSet<>()).add(key);
     }
 
-    private long subscribersOf(String topic) {
+    private long subscriberCount(String topic) {
         return subscribed.values().stream()
                 .filter(keys -> keys.stream().anyMatch(key -> TopicFilter.selects(key, topic)))
                 .count();
@@ -83,7 +84,7 @@ final class ReceiptLedger {
     }
 
     /**
-     * Whether every node on the known path from the root to the member waits for that member. A node does not if its
+     * Whether every node on the known path from the root to the member waits for that member. A node does not wait if its
      * child on that path has not requested the topic, or is excluded.
      */
     private boolean isWaitedFor(SimNode root, StreamId stream, NodeId member) {
@@ -92,12 +93,12 @@ final class ReceiptLedger {
         }
         SimNode at = root;
         for (int steps = 0; steps < group.indexBound() && !at.id().equals(member); steps++) {
-            LiveInspection knows = at.live().inside();
-            Optional<NodeId> child = knows.childTowards(member);
+            LiveInspection inspection = at.live().inside();
+            Optional<NodeId> child = inspection.childTowards(member);
             if (child.isEmpty()) {
                 return true;
             }
-            if (!knows.wants(stream.topic(), child.get()) || knows.isExcluded(stream, child.get())) {
+            if (!inspection.wants(stream.topic(), child.get()) || inspection.isExcluded(stream, child.get())) {
                 return false;
             }
             Optional<SimNode> next = group.node(child.get());
@@ -110,12 +111,12 @@ final class ReceiptLedger {
     }
 
     void received(LiveEffect.ReceiptReady receipt) {
-        Expected of = expected.remove(new Message(receipt.stream(), receipt.number()));
-        if (of == null) {
+        Expected expectation = expected.remove(new Message(receipt.stream(), receipt.number()));
+        if (expectation == null) {
             violation = Optional.of("unrequested or duplicate acknowledgement: " + receipt);
             return;
         }
-        long subscribers = subscribersOf(receipt.stream().topic());
+        long subscribers = subscriberCount(receipt.stream().topic());
         if (receipt.members() > subscribers && violation.isEmpty()) {
             violation = Optional.of(receipt + " although only " + subscribers + " nodes have subscribed");
         }
@@ -126,17 +127,18 @@ final class ReceiptLedger {
                 receipt.departed().stream().map(Departed::member).toList();
         Optional<List<NodeId>> awaited = group.node(receipt.stream().publisher())
                 .flatMap(publisher -> publisher.live().inside().floorsBy())
-                .map(of.membersByRoot()::get);
+                .map(expectation.membersByRoot()::get);
         if (awaited.isEmpty() && violation.isEmpty()) {
             violation = Optional.of(receipt + " although its root is not one of "
-                    + of.membersByRoot().keySet());
+                    + expectation.membersByRoot().keySet());
         }
         for (NodeId member : awaited.orElse(List.of())) {
             group.node(member).filter(node -> !departed.contains(member)).ifPresent(node -> {
                 StreamStatus status = node.live().inside().status(receipt.stream());
                 boolean wants = node.isReadyFor(receipt.stream().topic());
-                boolean has =
-                        status == null ? node.live().inside().isDead(receipt.stream()) : status.have() >= of.end();
+                boolean has = status == null
+                        ? node.live().inside().isDead(receipt.stream())
+                        : status.have() >= expectation.end();
                 // A member that has unsubscribed in the meantime need not have the message.
                 if (wants && !has && violation.isEmpty()) {
                     violation = Optional.of(receipt + " although " + member + " has " + status);

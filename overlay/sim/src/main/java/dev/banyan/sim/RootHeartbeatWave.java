@@ -14,12 +14,12 @@ import java.util.TreeSet;
 
 /**
  * Speeds up the simulation of beacons, which would be most of the events in a large, stable tree. While the network is
- * quiescent, this class delivers each one to the whole tree in one event.
+ * quiescent, this class delivers each beacon to the whole tree in one event.
  *
  * <p>A sender is the root, or a node that still receives beacons as ordinary messages, such as a child of the root
  * whose link is suspect. The descendants of a sender follow one {@link RootHeartbeatStream}. For each beacon, this
  * class visits only the nodes whose state changes, such as those that start to follow the stream and those below a node
- * whose delay from the root has changed. Such a beacon arrives without the network delay, but has the same content as a
+ * whose delay from the root has changed. A beacon delivered this way arrives without the network delay, but has the same content as a
  * real one, counts as the same traffic and reaches the same nodes.
  */
 final class RootHeartbeatWave {
@@ -40,12 +40,12 @@ final class RootHeartbeatWave {
     /** The stream of each sender. */
     private final TreeMap<NodeId, Source> streams = new TreeMap<>();
     /** The indices of the nodes that follow a stream and whose children the next heartbeat must visit. */
-    private final TreeSet<Integer> waiting = new TreeSet<>();
-    /** The nodes that have forwarded the current beacon. None does so twice, so a cycle of parents causes no loop. */
+    private final TreeSet<Integer> toRevisit = new TreeSet<>();
+    /** The nodes that have forwarded the current beacon. None forwards it twice, even if the parents form a cycle. */
     private final TreeSet<Integer> visited = new TreeSet<>();
 
     /** The heartbeats per second that the metrics count for each node that follows a stream, by index. */
-    private final TreeMap<Integer, Double> counted = new TreeMap<>();
+    private final TreeMap<Integer, Double> countedRates = new TreeMap<>();
 
     /** The heartbeat interval of the current sender. */
     private long intervalNanos;
@@ -83,17 +83,17 @@ final class RootHeartbeatWave {
         }
         RootHeartbeatStream stream = source.stream();
         if (stream.sent(beacon.number(), group.simulation().nowNanos())) {
-            watch(from, source, sender.attachment().heartbeatSlackNanos());
+            endStreamIfSilent(from, source, sender.attachment().heartbeatSlackNanos());
         }
         visited.clear();
 
         intervalNanos = sender.attachment().heartbeatIntervalNanos();
         deliver(sender, child, SimNames.index(child), stream);
-        deliverBelowWaiting(stream);
+        deliverToRevisitedChildren(stream);
     }
 
     /** Ends the stream if no further heartbeat is sent before the timeout, so that its followers detect the silence. */
-    private void watch(NodeId from, Source source, long slackNanos) {
+    private void endStreamIfSilent(NodeId from, Source source, long slackNanos) {
         RootHeartbeatStream stream = source.stream();
         long sentNanos = stream.atNanos();
         group.simulation().at(sentNanos + timeoutNanos + slackNanos, "silence of " + from, () -> {
@@ -106,14 +106,14 @@ final class RootHeartbeatWave {
         });
     }
 
-    private void deliverBelowWaiting(RootHeartbeatStream stream) {
-        for (int index : List.copyOf(waiting)) {
+    private void deliverToRevisitedChildren(RootHeartbeatStream stream) {
+        for (int index : List.copyOf(toRevisit)) {
             SimNode node = group.nodeAt(index);
             RootHeartbeatStream followed = node == null ? null : node.attachment().stream();
             if (node == null || followed == null) {
-                waiting.remove(index);
+                toRevisit.remove(index);
             } else if (followed == stream) {
-                waiting.remove(index);
+                toRevisit.remove(index);
                 deliverToChildren(node, stream);
             }
         }
@@ -123,7 +123,7 @@ final class RootHeartbeatWave {
         NodeId parent = node.attachment().parent().orElse(null);
         node.forEachTreePeer((peer, index) -> {
             if (!peer.equals(parent) && !deliver(node, peer, index, stream)) {
-                waiting.add(node.index());
+                toRevisit.add(node.index());
             }
         });
     }
@@ -150,16 +150,16 @@ final class RootHeartbeatWave {
             return false;
         }
         boolean wasFollowing = node.attachment().stream() != null;
-        boolean news = node.hear(stream, from);
+        boolean stateChanged = node.hear(stream, from);
         double perSecond =
                 SECOND_NANOS / Math.max(intervalNanos, node.attachment().heartbeatIntervalNanos());
-        double before = wasFollowing ? counted.getOrDefault(index, 0.0) : 0;
+        double before = wasFollowing ? countedRates.getOrDefault(index, 0.0) : 0;
         if (node.attachment().stream() == stream && perSecond != before) {
-            counted.put(index, perSecond);
-            count(from, node, perSecond - before);
-            news = true;
+            countedRates.put(index, perSecond);
+            addCountedRate(from, node, perSecond - before);
+            stateChanged = true;
         }
-        if (news) {
+        if (stateChanged) {
             visited.add(index);
             group.simulation().wakeChanged(index);
             deliverToChildren(node, stream);
@@ -169,14 +169,14 @@ final class RootHeartbeatWave {
 
     /** Makes the next beacon visit the children of a node that has a new child, or a link with a new delay or rate. */
     void revisitChildren(int node) {
-        waiting.add(node);
+        toRevisit.add(node);
     }
 
     /** Called when the node stops following its stream. */
     void left(SimNode node) {
         leave(node);
         // If the parent still follows the stream, the next heartbeat adds this node again.
-        node.attachment().parent().ifPresent(parent -> waiting.add(SimNames.index(parent)));
+        node.attachment().parent().ifPresent(parent -> toRevisit.add(SimNames.index(parent)));
     }
 
     /** Detaches a node from its stream, together with all descendants that follow the stream through it. */
@@ -185,7 +185,7 @@ final class RootHeartbeatWave {
         if (carrier == null) {
             return;
         }
-        count(carrier, node, -counted.getOrDefault(node.index(), 0.0));
+        addCountedRate(carrier, node, -countedRates.getOrDefault(node.index(), 0.0));
         group.simulation().wakeChanged(node.index());
         node.forEachTreePeer((peer, index) -> {
             SimNode child = group.nodeAt(index);
@@ -196,7 +196,7 @@ final class RootHeartbeatWave {
     }
 
     /** Changes the heartbeat rate in the metrics of both ends of a link, except for an end whose process has exited. */
-    private void count(SimNode from, SimNode to, double perSecondMore) {
+    private void addCountedRate(SimNode from, SimNode to, double perSecondMore) {
         Simulation simulation = group.simulation();
         if (group.nodeAt(from.index()) == from) {
             simulation.carryFrom(from.index(), COUNTED, COUNTED_BYTES, perSecondMore);

@@ -24,6 +24,7 @@ public final class SimDisk {
     private static final long OPEN_NANOS = 1_000_000;
 
     private final Rates rates;
+    // The times at which the three queues become empty.
     private long digestFreeNanos;
     private long storeFreeNanos;
     private long compareFreeNanos;
@@ -67,11 +68,11 @@ public final class SimDisk {
     }
 
     /** Sets the data that the node already has of the files that it receives from now on. */
-    public void leave(Leftover what) {
-        leftover = what;
+    public void leave(Leftover existingData) {
+        leftover = existingData;
     }
 
-    /** Gives the node an earlier version of each file that it receives from now on, which contains these chunks. */
+    /** Gives the node an earlier version, containing the given chunks, of each file that it receives from now on. */
     public void leaveFormer(BitSet chunks) {
         former = Optional.of((BitSet) chunks.clone());
     }

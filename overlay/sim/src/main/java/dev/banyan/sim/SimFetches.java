@@ -54,7 +54,7 @@ public final class SimFetches {
         return downloads.containsKey(key) && !cached.contains(key);
     }
 
-    /** Handles a client's request for content, which a preload also sends to all members. */
+    /** Handles a client's request for content. If {@code preloads} is set, the content is also sent to all members. */
     void want(String key, boolean preloads) {
         FetchRequest.Mode mode = preloads ? FetchRequest.Mode.PRELOAD : FetchRequest.Mode.DOWNLOAD;
         request(new FetchRequest(key, origin.contentBytes(), "origin", mode));
@@ -83,7 +83,8 @@ public final class SimFetches {
         } else if (core.mayDownload(effect.key()) && origin.probe(shell.id, effect.probeBytes())) {
             shell.after(
                     origin.nanosFor(shell.id, effect.probeBytes()),
-                    () -> transfers.tell((directory, now) -> directory.takeOver(now, effect.key(), effect.grant())));
+                    () -> transfers.tell(
+                            (coordinator, now) -> coordinator.takeOver(now, effect.key(), effect.grant())));
         }
     }
 
@@ -118,7 +119,7 @@ public final class SimFetches {
         shell.after(0, () -> {
             announce(header);
             transfers.transfer(header.id()).ifPresent(transfer -> transfer.grown(header.chunkCount()));
-            transfers.tell((directory, now) -> directory.fetched(now, fetch.key()));
+            transfers.tell((coordinator, now) -> coordinator.fetched(now, fetch.key()));
         });
     }
 
@@ -130,7 +131,7 @@ public final class SimFetches {
     private void apply(List<FetchEffect> effects) {
         EffectRunner runner = new EffectRunner();
         effects.forEach(effect -> effect.accept(runner));
-        // Defer the calls to the transfer coordinator. It may have triggered this method, and it is not reentrant.
+        // Defer the calls to the transfer coordinator, which is not reentrant and may have triggered this method.
         runner.calls.forEach(call -> shell.after(0, () -> transfers.tell(call)));
     }
 
@@ -148,7 +149,7 @@ public final class SimFetches {
     }
 
     private void announce(TransferHeader header) {
-        transfers.tell((directory, now) -> directory.send(now, header, 0, Optional.empty()));
+        transfers.tell((coordinator, now) -> coordinator.send(now, header, 0, Optional.empty()));
     }
 
     /** Downloads the first missing chunk, unless the {@link FetchCore} has stopped the download. */
@@ -186,7 +187,7 @@ public final class SimFetches {
         public void startDownload(FetchEffect.StartDownload effect) {
             TransferHeader header = header(new OriginFetch(effect.key(), effect.grant(), effect.preloads()));
             downloads.put(effect.key(), header);
-            origin.begun();
+            origin.downloadStarted();
             shell.after(0, () -> {
                 if (core.isDownload(header)) {
                     announce(header);

@@ -7,7 +7,7 @@ import java.util.TreeMap;
 
 /**
  * Decides which dials and datagrams reach a simulated node. Datagrams model mail links, which work in both directions.
- * A datagram therefore arrives if its sender can dial this node, or if this node has recently opened a mail link to it.
+ * A datagram therefore arrives if its sender can dial this node, or if this node has recently opened a mail link to the sender.
  */
 final class SimFirewall {
     /** The reason of a rejected dial. */
@@ -50,7 +50,7 @@ final class SimFirewall {
         }
     }
 
-    /** Whether a datagram from the node passes. One that passes only through this node's mail link keeps that alive. */
+    /** Whether a datagram from the given node arrives. If it needs a mail link that this node opened, it keeps that link alive. */
     boolean admits(long nowNanos, int from) {
         return accepts(from)
                 || usedNanos.computeIfPresent(from, (node, used) -> nowNanos - used < IDLE_NANOS ? nowNanos : null)

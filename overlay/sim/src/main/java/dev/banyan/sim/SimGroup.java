@@ -58,7 +58,7 @@ public final class SimGroup {
         }
     }
 
-    private static final int ROUNDS_WITHOUT_NEWS_MAX = 10;
+    private static final int UNCHANGED_ROUNDS_MAX = 10;
 
     private final SimGroupSettings settings;
     private final BuilderFactory builders;
@@ -72,7 +72,7 @@ public final class SimGroup {
     private final List<@Nullable SimNode> nodes = new ArrayList<>();
     private final List<SimNode.Observer> observers = new ArrayList<>();
     /** The node indices by incarnation, which is unique within the group. Faster than parsing a node's ID. */
-    private int[] addresses = new int[64];
+    private int[] indexByIncarnation = new int[64];
 
     /** The state that each node has saved for its next start, by index. */
     private final TreeMap<Integer, RememberedNetwork> remembered = new TreeMap<>();
@@ -81,12 +81,12 @@ public final class SimGroup {
 
     private SimValues values = SimValues.IGNORED;
     private SimTraffic traffic = SimTraffic.IGNORED;
-    private IntFunction<Site> labels = index -> Site.NONE;
+    private IntFunction<Site> siteByIndex = index -> Site.NONE;
     private IntPredicate metered = index -> false;
     private SimReachability network = SimReachability.FULL;
     private int incarnations;
-    private long ages;
-    private int roundsWithoutNews;
+    private long lastJoinOrder;
+    private int unchangedRounds;
 
     /** Creates an empty group at virtual time 0. */
     public SimGroup(long seed, SimGroupSettings settings, SimDelay delay, BuilderFactory builders, WireSizes sizes) {
@@ -98,7 +98,7 @@ public final class SimGroup {
                 this::changed,
                 simulation::isCalm,
                 new RootHeartbeatWave(this, settings.attach()),
-                this::address,
+                this::indexOf,
                 starting -> starting.newLive(book, receipts),
                 sizes,
                 origin,
@@ -138,7 +138,7 @@ public final class SimGroup {
         cores = List.copyOf(coreNodes);
     }
 
-    /** Starts a node, replacing any at this index. {@code rootPreference} is part of the node's {@link Rank}. */
+    /** Starts a node, replacing any node at this index. {@code rootPreference} is part of the node's {@link Rank}. */
     public NodeId join(int index, int rootPreference) {
         incarnations++;
         boolean edge = !cores.isEmpty() && !cores.contains(index);
@@ -161,16 +161,16 @@ public final class SimGroup {
             throw new IllegalStateException("an edge node needs seeds; call useEdgeNodes first");
         }
         int index = SimNames.index(id);
-        if (incarnations == addresses.length) {
-            addresses = Arrays.copyOf(addresses, 2 * incarnations);
+        if (incarnations == indexByIncarnation.length) {
+            indexByIncarnation = Arrays.copyOf(indexByIncarnation, 2 * incarnations);
         }
-        addresses[incarnations] = index;
+        indexByIncarnation[incarnations] = index;
         Member self = new Member(
                         id,
-                        Rank.of(rootPreference, settings.fanOut(), ++ages, id),
+                        Rank.of(rootPreference, settings.fanOut(), ++lastJoinOrder, id),
                         settings.fanOut(),
                         Integer.toString(index))
-                .in(labels.apply(index))
+                .in(siteByIndex.apply(index))
                 .with(new Connectivity("", metered.test(index)));
         RandomGenerator random = new SplittableRandom(simulation.seed() * 31 + incarnations);
         SimNode node = new SimNode(
@@ -279,7 +279,7 @@ public final class SimGroup {
 
     /** Sets the site of each node that starts from now on, by index. */
     public void labelSites(IntFunction<Site> sites) {
-        labels = sites;
+        siteByIndex = sites;
     }
 
     /** Sets which of the nodes that start from now on have {@code banyan.link.metered}, by index. */
@@ -374,8 +374,8 @@ public final class SimGroup {
         observers.forEach(o -> o.changed(now, node, event));
     }
 
-    private int address(NodeId id) {
-        return addresses[(int) id.incarnation()];
+    private int indexOf(NodeId id) {
+        return indexByIncarnation[(int) id.incarnation()];
     }
 
     private void refreshContacts() {
@@ -387,13 +387,13 @@ public final class SimGroup {
         });
     }
 
-    /** Whether to send the core nodes their contacts: after a change, and periodically to renew the random part. */
+    /** Whether to send the core nodes their contacts: after a change, and periodically to draw new random contacts. */
     private boolean areContactsDue() {
-        boolean news = membership.takeChanged() || ++roundsWithoutNews >= ROUNDS_WITHOUT_NEWS_MAX;
-        if (news) {
-            roundsWithoutNews = 0;
+        boolean due = membership.takeChanged() || ++unchangedRounds >= UNCHANGED_ROUNDS_MAX;
+        if (due) {
+            unchangedRounds = 0;
         }
-        return news;
+        return due;
     }
 
     private void sendContacts() {

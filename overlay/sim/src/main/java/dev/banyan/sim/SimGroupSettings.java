@@ -41,7 +41,7 @@ public record SimGroupSettings(
     private static final Duration CONTACTS_EVERY = Duration.ofSeconds(2);
     private static final SimDisk.Rates DISK = new SimDisk.Rates(1_500_000_000L, 800_000_000L, 5_000_000L);
 
-    /** Returns the settings of the builder NICE. */
+    /** Returns the settings of the NICE tree builder. */
     public NiceSettings nice() {
         return builder.nice();
     }

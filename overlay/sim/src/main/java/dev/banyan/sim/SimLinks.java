@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * Manages the open links of one simulated node and detects their failure, as the Netty handlers do for a real node.
  *
  * <p>On a quiescent network, a link rests once its round-trip time is known. A link that is suspect, or has just
- * returned to the full rate, rests only after the peer has responded.
+ * returned from infrequent keep-alives to normal pings, rests only after the peer has responded.
  */
 final class SimLinks {
     /** The component that uses a link. It is notified of changes in the link's liveness. */
@@ -28,7 +28,9 @@ final class SimLinks {
         void dead(long link);
     }
 
+    /** A representative ping, which the traffic metrics count in place of the skipped pings. */
     private static final SimWire.Ping COUNTED = new SimWire.Ping(0, false);
+
     private static final double SECOND_NANOS = 1e9;
 
     private static final class Open {
@@ -52,9 +54,9 @@ final class SimLinks {
 
     private final BooleanSupplier calm;
     /** Whether the rate of skipped pings must be recomputed, because the resting links may have changed. */
-    private boolean restChanged;
+    private boolean restingLinksChanged;
 
-    private double countedPerSecond;
+    private double skippedPingsPerSecond;
     /** The cached earliest deadline of any link; stale if {@link #wakeChanged} is set. */
     private long wakeNanos = Long.MAX_VALUE;
 
@@ -83,16 +85,16 @@ final class SimLinks {
     }
 
     private void forget(long link) {
-        if (open.removeIf(at -> at.link == link)) {
-            restChanged = true;
+        if (open.removeIf(state -> state.link == link)) {
+            restingLinksChanged = true;
             wakeChanged = true;
         }
     }
 
     void send(long link, Object message, int bytes) {
-        Open at = find(link);
-        if (at != null) {
-            at.liveness.sent(shell.now());
+        Open state = find(link);
+        if (state != null) {
+            state.liveness.sent(shell.now());
             wakeChanged = true;
             shell.add(new SimEffect.SendOnLink(link, message, bytes));
         }
@@ -100,58 +102,58 @@ final class SimLinks {
 
     /** See {@link LinkLiveness#pace}. */
     void pace(long link, long keepAliveNanos) {
-        Open at = find(link);
-        if (at != null) {
-            at.liveness.pace(shell.now(), keepAliveNanos, new SplittableRandom(shell.id.digest()).nextInt());
-            if (at.resting && at.liveness.isWaking()) {
-                at.resting = false;
-                at.liveness.resume(shell.now());
+        Open state = find(link);
+        if (state != null) {
+            state.liveness.pace(shell.now(), keepAliveNanos, new SplittableRandom(shell.id.digest()).nextInt());
+            if (state.resting && state.liveness.isWaking()) {
+                state.resting = false;
+                state.liveness.resume(shell.now());
             }
-            restChanged = true;
+            restingLinksChanged = true;
             wakeChanged = true;
         }
     }
 
     /** Whether the link is resting, so that the network neither loses nor holds back a message on it. */
     boolean isResting(long link) {
-        Open at = find(link);
-        return at != null && at.resting;
+        Open state = find(link);
+        return state != null && state.resting;
     }
 
     /** Records that data has arrived on the link. */
     void received(long link) {
-        Open at = find(link);
-        if (at != null) {
-            at.liveness.received(shell.now());
+        Open state = find(link);
+        if (state != null) {
+            state.liveness.received(shell.now());
             wakeChanged = true;
         }
     }
 
     void pinged(long link, SimWire.Ping ping) {
-        Open at = find(link);
-        if (at == null) {
+        Open state = find(link);
+        if (state == null) {
             return;
         }
         wakeChanged = true;
         if (!ping.echo()) {
             send(link, new SimWire.Ping(ping.sentNanos(), true), SimWire.Ping.BYTES);
-        } else if (at.liveness.ponged(shell.now(), ping.sentNanos()).isPresent()) {
-            long rtt = at.liveness.rttNanos().orElse(0);
-            if (rtt != at.reportedRttNanos) {
-                at.reportedRttNanos = rtt;
-                at.owner.rtt(link, rtt);
+        } else if (state.liveness.ponged(shell.now(), ping.sentNanos()).isPresent()) {
+            long rtt = state.liveness.rttNanos().orElse(0);
+            if (rtt != state.reportedRttNanos) {
+                state.reportedRttNanos = rtt;
+                state.owner.rtt(link, rtt);
             }
         }
     }
 
     /** Resumes pings when the network stops being quiescent, as if resting links had received data until now. */
     void disturbed(long nowNanos) {
-        for (Open at : open) {
-            if (at.resting) {
-                at.resting = false;
-                restChanged = true;
+        for (Open state : open) {
+            if (state.resting) {
+                state.resting = false;
+                restingLinksChanged = true;
                 wakeChanged = true;
-                at.liveness.resume(nowNanos);
+                state.liveness.resume(nowNanos);
             }
         }
     }
@@ -160,8 +162,8 @@ final class SimLinks {
         if (nextWakeNanos() <= shell.now()) {
             checkLiveness();
         }
-        if (restChanged) {
-            restChanged = false;
+        if (restingLinksChanged) {
+            restingLinksChanged = false;
             countSkippedPings();
         }
     }
@@ -172,8 +174,8 @@ final class SimLinks {
             perSecond +=
                     open.get(i).resting ? framesPerSecond(open.get(i).liveness.keepAliveNanos()) : 0;
         }
-        if (perSecond != countedPerSecond) {
-            countedPerSecond = perSecond;
+        if (perSecond != skippedPingsPerSecond) {
+            skippedPingsPerSecond = perSecond;
             shell.add(new SimEffect.SendSteadily(COUNTED, SimWire.Ping.BYTES, perSecond));
         }
     }
@@ -195,38 +197,41 @@ final class SimLinks {
 
     private void checkLiveness() {
         wakeChanged = true;
-        for (Open at : List.copyOf(open)) {
-            if (!at.resting && at.liveness.nextWakeNanos() <= shell.now()) {
-                for (LinkLiveness.Action action : at.liveness.due(shell.now())) {
-                    run(at, action);
+        for (Open state : List.copyOf(open)) {
+            if (!state.resting && state.liveness.nextWakeNanos() <= shell.now()) {
+                for (LinkLiveness.Action action : state.liveness.due(shell.now())) {
+                    run(state, action);
                 }
             }
         }
     }
 
-    private void run(Open at, LinkLiveness.Action action) {
+    private void run(Open state, LinkLiveness.Action action) {
         switch (action) {
-            case PING -> restOrPing(at, false);
-            case KEEP_ALIVE -> restOrPing(at, true);
-            case SUSPECT -> at.owner.suspected(at.link, true);
-            case RECOVER -> at.owner.suspected(at.link, false);
+            case PING -> restOrPing(state, false);
+            case KEEP_ALIVE -> restOrPing(state, true);
+            case SUSPECT -> state.owner.suspected(state.link, true);
+            case RECOVER -> state.owner.suspected(state.link, false);
             case GIVE_UP -> {
-                close(at.link, "silent");
-                at.owner.dead(at.link);
+                close(state.link, "silent");
+                state.owner.dead(state.link);
             }
         }
     }
 
-    private void restOrPing(Open at, boolean keepAlive) {
-        if (at.reportedRttNanos > 0 && !at.liveness.suspect() && !at.liveness.isWaking() && calm.getAsBoolean()) {
-            at.resting = true;
-            restChanged = true;
+    private void restOrPing(Open state, boolean keepAlive) {
+        if (state.reportedRttNanos > 0
+                && !state.liveness.suspect()
+                && !state.liveness.isWaking()
+                && calm.getAsBoolean()) {
+            state.resting = true;
+            restingLinksChanged = true;
         } else if (keepAlive && !calm.getAsBoolean()) {
-            send(at.link, new SimWire.Ping(LinkLiveness.UNSOLICITED, true), SimWire.Ping.BYTES);
+            send(state.link, new SimWire.Ping(LinkLiveness.UNSOLICITED, true), SimWire.Ping.BYTES);
         } else {
             // On a quiescent network, a keep-alive is replaced with a ping. The other end may be resting, in which case
             // it sends only replies. This end would otherwise receive nothing, and suspect the peer.
-            send(at.link, new SimWire.Ping(shell.now(), false), SimWire.Ping.BYTES);
+            send(state.link, new SimWire.Ping(shell.now(), false), SimWire.Ping.BYTES);
         }
     }
 
@@ -241,9 +246,9 @@ final class SimLinks {
     private long earliestWakeNanos() {
         long next = Long.MAX_VALUE;
         for (int i = 0; i < open.size(); i++) {
-            Open at = open.get(i);
-            if (!at.resting) {
-                next = Math.min(next, at.liveness.nextWakeNanos());
+            Open state = open.get(i);
+            if (!state.resting) {
+                next = Math.min(next, state.liveness.nextWakeNanos());
             }
         }
         return next;
@@ -251,9 +256,9 @@ final class SimLinks {
 
     private @Nullable Open find(long link) {
         for (int i = 0; i < open.size(); i++) {
-            Open at = open.get(i);
-            if (at.link == link) {
-                return at;
+            Open state = open.get(i);
+            if (state.link == link) {
+                return state;
             }
         }
         return null;

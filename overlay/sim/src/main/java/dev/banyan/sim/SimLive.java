@@ -15,7 +15,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
-/** Simulates publish/subscribe on one node: the real core, with logs of offsets and with simulated applications. */
+/** Simulates publish/subscribe on one node: the real core, with simulated applications and logs that store no content. */
 public final class SimLive {
     /** A scenario's command to a node's applications; see the methods of {@link SimGroup}. */
     sealed interface Command {
@@ -34,7 +34,7 @@ public final class SimLive {
 
     private static final long SECOND_NANOS = 1_000_000_000L;
     /** The durations of successive iterations of the simulated event loop, used cyclically. */
-    private static final long[] TURNS_NANOS = {0, 300_000, 0, 4_000_000};
+    private static final long[] ITERATION_NANOS = {0, 300_000, 0, 4_000_000};
 
     private final SimShell shell;
     private final GroupCore group;
@@ -44,24 +44,24 @@ public final class SimLive {
     private final ReceiptLedger receipts;
     private final SimLogs logs = new SimLogs();
     private final TreeMap<StreamId, SimPublisher> publishers = new TreeMap<>();
-    private final TreeMap<Long, App> apps = new TreeMap<>();
-    private final TreeMap<Long, SimWire.LiveData> handles = new TreeMap<>();
+    private final TreeMap<Long, SubscribingApp> apps = new TreeMap<>();
+    private final TreeMap<Long, SimWire.LiveData> dataByHandle = new TreeMap<>();
     private final List<LiveEffect> events = new ArrayList<>();
     private final Runner runner = new Runner();
-    private long turns;
+    private long iterations;
     private long lastHandle;
     private long receivedBytes;
     private boolean runScheduled;
     private boolean leaving;
 
-    private static final class App {
+    private static final class SubscribingApp {
         final SimSubscriber subscriber;
         long bytesPerSecond = Long.MAX_VALUE;
         long consumedBytes;
-        long waiting;
+        long unconsumedBytes;
         boolean consuming;
 
-        App(SimSubscriber subscriber) {
+        SubscribingApp(SimSubscriber subscriber) {
             this.subscriber = subscriber;
         }
     }
@@ -98,9 +98,9 @@ public final class SimLive {
         return apps.values().stream().map(app -> app.subscriber).toList();
     }
 
-    /** Whether this node has a ready subscription to the topic that has not failed or been terminated. */
+    /** Whether this node has a subscription to the topic that is ready, and has neither failed nor been terminated. */
     boolean isReadyFor(String topic) {
-        for (App app : apps.values()) {
+        for (SubscribingApp app : apps.values()) {
             if (app.subscriber.covers(topic) && app.subscriber.readySinceNanos() >= 0 && !app.subscriber.wasCut()) {
                 return true;
             }
@@ -125,7 +125,7 @@ public final class SimLive {
 
     /** Describes a violation in the deliveries, the acknowledgements or the logs; empty if there is none. */
     Optional<String> violation() {
-        for (App app : apps.values()) {
+        for (SubscribingApp app : apps.values()) {
             if (app.subscriber.violation().isPresent()) {
                 return app.subscriber.violation();
             }
@@ -146,17 +146,17 @@ public final class SimLive {
         } else if (message instanceof SimWire.LiveData data) {
             receivedBytes += data.bytes();
             long handle = ++lastHandle;
-            handles.put(handle, data);
+            dataByHandle.put(handle, data);
             streams().add((core, now) -> core.dataReceived(now, link, data.alias(), data.from(), data.bytes(), handle));
             runSoon();
         }
     }
 
-    /** Processes received data in a batch after a varying delay, as a real event loop first reads all sockets. */
+    /** Processes received data in a batch after a varying delay, because a real event loop first reads all its sockets. */
     private void runSoon() {
         if (!runScheduled) {
             runScheduled = true;
-            shell.after(TURNS_NANOS[(int) (turns++ % TURNS_NANOS.length)], () -> {
+            shell.after(ITERATION_NANOS[(int) (iterations++ % ITERATION_NANOS.length)], () -> {
                 runScheduled = false;
                 streams().run(shell.now());
             });
@@ -193,10 +193,12 @@ public final class SimLive {
             SimPublisher publisher = publishers.get(close.stream());
             if (publisher != null) {
                 publisher.closing = true;
-                write(publisher);
+                writeToLog(publisher);
             }
         } else if (command instanceof Command.Subscribe subscribe) {
-            apps.put(subscribe.number(), new App(new SimSubscriber(subscribe.number(), subscribe.topic(), book)));
+            apps.put(
+                    subscribe.number(),
+                    new SubscribingApp(new SimSubscriber(subscribe.number(), subscribe.topic(), book)));
             tell((core, now) ->
                     core.subscribed(now, subscribe.number(), subscribe.topic(), subscribe.start(), subscribe.policy()));
             tell((core, now) -> core.granted(now, subscribe.number(), SimSubscriber.AHEAD_BYTES));
@@ -204,7 +206,7 @@ public final class SimLive {
             apps.remove(unsubscribe.number());
             tell((core, now) -> core.unsubscribed(now, unsubscribe.number()));
         } else if (command instanceof Command.Pace pace) {
-            App app = apps.get(pace.number());
+            SubscribingApp app = apps.get(pace.number());
             if (app != null) {
                 app.bytesPerSecond = pace.bytesPerSecond();
                 consume(app);
@@ -226,10 +228,10 @@ public final class SimLive {
                 tell((core, now) -> core.receiptAsked(now, publish.stream(), end.number(), end.offset()));
             }
         }
-        write(publisher);
+        writeToLog(publisher);
     }
 
-    private void write(SimPublisher publisher) {
+    private void writeToLog(SimPublisher publisher) {
         long bytes = publisher.takeWritable();
         if (bytes > 0) {
             logs.append(publisher.stream, bytes);
@@ -247,15 +249,15 @@ public final class SimLive {
     }
 
     /** Consumes an application's delivered bytes at its configured rate, and grants credit for more. */
-    private void consume(App app) {
-        if (app.consuming || app.bytesPerSecond == 0 || app.waiting == 0) {
+    private void consume(SubscribingApp app) {
+        if (app.consuming || app.bytesPerSecond == 0 || app.unconsumedBytes == 0) {
             return;
         }
         if (app.bytesPerSecond == Long.MAX_VALUE) {
-            consumed(app, app.waiting);
+            consumed(app, app.unconsumedBytes);
             return;
         }
-        long bytes = Math.min(app.waiting, Math.max(1, app.bytesPerSecond / 10));
+        long bytes = Math.min(app.unconsumedBytes, Math.max(1, app.bytesPerSecond / 10));
         app.consuming = true;
         shell.after(bytes * SECOND_NANOS / app.bytesPerSecond, () -> {
             app.consuming = false;
@@ -264,8 +266,8 @@ public final class SimLive {
         });
     }
 
-    private void consumed(App app, long bytes) {
-        app.waiting -= bytes;
+    private void consumed(SubscribingApp app, long bytes) {
+        app.unconsumedBytes -= bytes;
         app.consumedBytes += bytes;
         long grant = app.consumedBytes + SimSubscriber.AHEAD_BYTES;
         shell.after(0, () -> tell((core, now) -> core.granted(now, app.subscriber.number, grant)));
@@ -313,7 +315,7 @@ public final class SimLive {
 
         @Override
         public void append(LiveEffect.Append effect) {
-            SimWire.LiveData data = handles.remove(effect.handle());
+            SimWire.LiveData data = dataByHandle.remove(effect.handle());
             if (data == null || data.bytes() != effect.skip() + effect.bytes()) {
                 throw new IllegalStateException("appends data that was not received: " + effect);
             }
@@ -326,7 +328,7 @@ public final class SimLive {
 
         @Override
         public void drop(LiveEffect.Drop effect) {
-            handles.remove(effect.handle());
+            dataByHandle.remove(effect.handle());
         }
 
         @Override
@@ -348,8 +350,8 @@ public final class SimLive {
         public void publisherMay(LiveEffect.PublisherMay effect) {
             SimPublisher publisher = publishers.get(effect.stream());
             if (publisher != null) {
-                publisher.mayUntil = effect.until();
-                shell.after(0, () -> write(publisher));
+                publisher.creditEndOffset = effect.until();
+                shell.after(0, () -> writeToLog(publisher));
             }
         }
 
@@ -388,10 +390,10 @@ public final class SimLive {
         @Override
         public void deliver(LiveEffect.Deliver effect) {
             logs.check(effect.stream(), effect.from(), effect.bytes());
-            App app = apps.get(effect.subscription());
+            SubscribingApp app = apps.get(effect.subscription());
             if (app != null) {
                 app.subscriber.delivered(effect);
-                app.waiting += effect.bytes();
+                app.unconsumedBytes += effect.bytes();
                 consume(app);
             }
         }

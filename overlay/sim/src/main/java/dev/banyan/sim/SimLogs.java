@@ -5,9 +5,11 @@ import dev.banyan.overlay.engine.live.core.StreamId;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** The logs of one simulated node. Each is only a start and an end offset, without content. */
+/** The logs of one simulated node. They track only offsets, and store no content. */
 final class SimLogs {
+    /** The start offset (element 0) and the end offset (element 1) of each log. */
     private final TreeMap<StreamId, long[]> logs = new TreeMap<>();
+
     private Optional<String> violation = Optional.empty();
 
     void begin(StreamId stream, long at) {
@@ -25,6 +27,7 @@ final class SimLogs {
         append(stream, bytes);
     }
 
+    /** Returns the offset at which the log ends. */
     long have(StreamId stream) {
         return log(stream)[1];
     }

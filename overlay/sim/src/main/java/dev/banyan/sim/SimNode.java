@@ -59,15 +59,15 @@ public final class SimNode implements SimProcess {
      * The collaborators that all nodes of a group share.
      *
      * @param calm whether the network is quiescent
-     * @param addresses maps the id of any current or former node to its index
-     * @param lives creates the live streams of a node that publishes, subscribes or forwards messages
+     * @param indexOf maps the id of any current or former node to its index
+     * @param liveFactory creates the live streams of a node that publishes, subscribes or forwards messages
      */
     record Surroundings(
             Observer observer,
             BooleanSupplier calm,
             RootHeartbeatWave beacons,
-            ToIntFunction<NodeId> addresses,
-            Function<SimNode, SimLive> lives,
+            ToIntFunction<NodeId> indexOf,
+            Function<SimNode, SimLive> liveFactory,
             WireSizes sizes,
             SimOrigin origin,
             Supplier<SimValues> values,
@@ -90,7 +90,7 @@ public final class SimNode implements SimProcess {
     /** The parent through which this node follows a heartbeat stream; null if beacons arrive as messages. */
     private @Nullable SimNode carrier;
 
-    private long turnsSeen;
+    private long lastPlaceTurns;
     private boolean placeTouched;
     /** Created on first use, so that large groups without live streams have no overhead. */
     private @Nullable SimLive live;
@@ -126,7 +126,7 @@ public final class SimNode implements SimProcess {
                 builder,
                 links,
                 surroundings.beacons(),
-                surroundings.addresses(),
+                surroundings.indexOf(),
                 settings.network().linkBuffers().lowWaterBytes());
         this.group = new GroupCore(
                 self, attachment, settings.group(), new GroupCore.Host(tree, () -> tree, tree, this::newLive));
@@ -139,7 +139,7 @@ public final class SimNode implements SimProcess {
     }
 
     private StreamHost newLive() {
-        SimLive created = surroundings.lives().apply(this);
+        SimLive created = surroundings.liveFactory().apply(this);
         live = created;
         return created.host();
     }
@@ -188,13 +188,13 @@ public final class SimNode implements SimProcess {
         return shell.index;
     }
 
-    /** Follows a heartbeat stream through a parent, and returns whether to repeat this call on the children. */
+    /** Follows a heartbeat stream through a parent, and returns whether the node's children must be updated too. */
     boolean hear(RootHeartbeatStream stream, SimNode from) {
-        boolean news = attachment().hear(stream, from.id(), from.attachment().delayNanos());
-        if (news) {
+        boolean changed = attachment().hear(stream, from.id(), from.attachment().delayNanos());
+        if (changed) {
             carrier = from;
         }
-        return news;
+        return changed;
     }
 
     /** Whether this node follows a heartbeat stream through the given node. */
@@ -259,8 +259,8 @@ public final class SimNode implements SimProcess {
             // A task may schedule further tasks that are already due.
         }
         long turns = attachment().placeTurns();
-        placeTouched = turns != turnsSeen;
-        turnsSeen = turns;
+        placeTouched = turns != lastPlaceTurns;
+        lastPlaceTurns = turns;
         if (placeTouched && carrier != null && attachment().stream() == null) {
             surroundings.beacons().left(this);
         }
@@ -364,7 +364,7 @@ public final class SimNode implements SimProcess {
 
         @Override
         public Boolean linkRefused(SimEvent.LinkRefused event) {
-            gone(
+            linkEnded(
                     event.link(),
                     "refused: " + event.reason(),
                     false,
@@ -374,11 +374,11 @@ public final class SimNode implements SimProcess {
 
         @Override
         public Boolean linkClosed(SimEvent.LinkClosed event) {
-            gone(event.link(), event.cause(), event.processGone(), false);
+            linkEnded(event.link(), event.cause(), event.processGone(), false);
             return true;
         }
 
-        private void gone(long link, String cause, boolean processGone, boolean refused) {
+        private void linkEnded(long link, String cause, boolean processGone, boolean refused) {
             if (!tree.closed(link, cause, processGone)) {
                 transfers.closed(link, processGone, refused);
             }

@@ -14,7 +14,7 @@ public final class SimOrigin {
     private @Nullable NodeId silenced;
     private long sentBytes;
     private int fetchCount;
-    /** For the key that identifies an item, the member that last received data of that item, and when. */
+    /** The member that last received data of each item, and when, by cache key. */
     private final TreeMap<String, Served> served = new TreeMap<>();
 
     /** The rates, in bytes per second, of the members whose downloads are slower than the others. */
@@ -71,7 +71,7 @@ public final class SimOrigin {
         return chunkBytes;
     }
 
-    void begun() {
+    void downloadStarted() {
         fetchCount++;
     }
 
@@ -80,14 +80,14 @@ public final class SimOrigin {
         return (long) (bytes * (1e9 / slowRates.getOrDefault(member, bytesPerSecond)));
     }
 
-    /** Sends a member up to this many bytes for one second, and returns whether it has received them all. */
+    /** Simulates a speed test: sends up to {@code bytes} for one second, and returns whether the member received them all. */
     boolean probe(NodeId member, long bytes) {
         long received = Math.min(bytes, slowRates.getOrDefault(member, bytesPerSecond));
         sentBytes += received;
         return received == bytes;
     }
 
-    /** Sends bytes to a member. Returns false if it is {@linkplain #silence silenced}; the caller should then retry. */
+    /** Sends bytes to a member. Returns false if the member is {@linkplain #silence silenced}; the caller should then retry. */
     boolean send(String key, NodeId member, int bytes) {
         if (member.equals(silenced)) {
             return false;

@@ -17,7 +17,7 @@ public final class SimPublisher {
     private int audience;
     private int receiptsAsked;
     long written;
-    long mayUntil;
+    long creditEndOffset;
     boolean closing;
 
     SimPublisher(StreamId stream) {
@@ -67,12 +67,12 @@ public final class SimPublisher {
         unwritten.put(end.number(), end);
     }
 
-    /** Marks as many waiting bytes as the credit allows as written, and returns their number. */
+    /** Consumes as many waiting bytes as the credit allows, and returns their number. The caller appends them to the log. */
     long takeWritable() {
         if (unwritten.isEmpty() || failure.isPresent()) {
             return 0;
         }
-        long bytes = Math.min(unwritten.lastEntry().getValue().offset(), mayUntil) - written;
+        long bytes = Math.min(unwritten.lastEntry().getValue().offset(), creditEndOffset) - written;
         if (bytes <= 0) {
             return 0;
         }

@@ -7,7 +7,7 @@ public interface SimReachability {
     /** Every node reaches every other. */
     SimReachability FULL = (from, to) -> true;
 
-    /** Whether a connection attempt arrives. Otherwise it is dropped silently. */
+    /** Whether a connection attempt arrives. An attempt that does not arrive is dropped silently. */
     boolean canDial(int from, int to);
 
     /** The public address from which {@code to} sees the connections of {@code from}; empty if no NAT router translates them. */

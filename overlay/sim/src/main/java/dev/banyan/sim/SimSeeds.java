@@ -33,7 +33,7 @@ final class SimSeeds implements SeedCore.Actions {
             SimReachability network,
             boolean metered) {}
 
-    /** A cluster that always admits edge nodes. A real core node waits until it has joined. */
+    /** A cluster that always admits edge nodes. A real core node admits them only after it has joined the cluster. */
     private record OpenCluster(List<Core> cores) implements CoreCluster {
         @Override
         public boolean hasEdges() {

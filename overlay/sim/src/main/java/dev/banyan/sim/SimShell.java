@@ -22,7 +22,7 @@ final class SimShell {
 
     private final PriorityQueue<Task> tasks = new PriorityQueue<>();
     private final Effects<SimEffect> effects = new Effects<>();
-    private long nextNanos = Long.MAX_VALUE;
+    private long nextTaskNanos = Long.MAX_VALUE;
     private long nowNanos;
     private long lastLink;
     private long taskCount;
@@ -71,22 +71,22 @@ final class SimShell {
     /** Schedules a task. With a delay of 0, it runs as soon as the node has handled the current event. */
     void after(long delayNanos, Runnable action) {
         tasks.add(new Task(nowNanos + delayNanos, taskCount++, action));
-        nextNanos = Math.min(nextNanos, nowNanos + delayNanos);
+        nextTaskNanos = Math.min(nextTaskNanos, nowNanos + delayNanos);
     }
 
-    /** Runs the earliest task if it is due, and returns whether it was. */
+    /** Runs the earliest task if it is due, and returns whether a task ran. */
     boolean runDueTask() {
-        if (nextNanos > nowNanos) {
+        if (nextTaskNanos > nowNanos) {
             return false;
         }
         Task due = tasks.remove();
         Task next = tasks.peek();
-        nextNanos = next == null ? Long.MAX_VALUE : next.atNanos();
+        nextTaskNanos = next == null ? Long.MAX_VALUE : next.atNanos();
         due.action().run();
         return true;
     }
 
     long nextWakeNanos() {
-        return nextNanos;
+        return nextTaskNanos;
     }
 }

@@ -43,15 +43,15 @@ public final class SimSites implements SimTraffic {
                     regions * zones + " sites need at least as many members, was " + members);
         }
         this.zones = zones;
-        List<Integer> lots = new ArrayList<>();
+        List<Integer> weightedSites = new ArrayList<>();
         for (int site = 0; site < regions * zones; site++) {
             String region = (zones == 1 ? "site-" : "region-") + (site / zones + 1);
             sites.add(Site.labelled(zones == 1 ? region : region + "/zone-" + (site % zones + 1)));
-            lots.addAll(Collections.nCopies(WEIGHTS[site % WEIGHTS.length], site));
+            weightedSites.addAll(Collections.nCopies(WEIGHTS[site % WEIGHTS.length], site));
         }
         SplittableRandom random = new SplittableRandom(seed);
         this.siteOfMember = IntStream.range(0, members)
-                .map(member -> member < sites.size() ? member : lots.get(random.nextInt(lots.size())))
+                .map(member -> member < sites.size() ? member : weightedSites.get(random.nextInt(weightedSites.size())))
                 .toArray();
     }
 
@@ -131,8 +131,8 @@ public final class SimSites implements SimTraffic {
                         .attachment()
                         .root()
                         .map(root -> namesOf(siteOf(SimNames.index(root.id()))))
-                        .filter(own -> treeEntries(group).entrySet().stream()
-                                .allMatch(entry -> entry.getValue() <= (own.contains(entry.getKey()) ? 0 : 1)))
+                        .filter(rootScopes -> treeEntries(group).entrySet().stream()
+                                .allMatch(entry -> entry.getValue() <= (rootScopes.contains(entry.getKey()) ? 0 : 1)))
                         .isPresent();
     }
 

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A simulated subscribing application. It checks that each stream arrives in order and without duplicates, and that
- * messages are skipped only with a gap.
+ * skipped messages are always reported as a gap.
  */
 public final class SimSubscriber {
     /** The credit beyond the bytes that the application has consumed. */
@@ -113,7 +113,7 @@ public final class SimSubscriber {
         readySinceNanos = nowNanos;
     }
 
-    /** The time of the subscriber's last interruption; -1 if there was none. */
+    /** The time of the last {@link LiveEffect.SubscriptionInterrupted} for this subscriber; -1 if there was none. */
     public long interruptedNanos() {
         return interruptedNanos;
     }

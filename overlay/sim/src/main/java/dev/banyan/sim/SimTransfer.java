@@ -22,14 +22,14 @@ import java.util.random.RandomGenerator;
  * memory and in the file.
  */
 public final class SimTransfer implements SimLinks.Owner {
-    private static final class Bulk {
+    private static final class BulkLink {
         final long link;
         final int number;
         final NodeId peer;
-        long writtenBytes;
-        final List<Integer> unsent = new ArrayList<>();
+        long bufferedBytes;
+        final List<Integer> unsentChunks = new ArrayList<>();
 
-        Bulk(long link, int number, NodeId peer) {
+        BulkLink(long link, int number, NodeId peer) {
             this.link = link;
             this.number = number;
             this.peer = peer;
@@ -52,7 +52,7 @@ public final class SimTransfer implements SimLinks.Owner {
     private final SimLinks simLinks;
     private final SimDisk disk;
     /**
-     * The data of this file that was on disk before the transfer. If the file is downloaded from an external server,
+     * The data of this file that was on disk before the transfer. If the file is downloaded from an origin,
      * this is the node's cached copy, and chunks are added to it as they are stored.
      */
     private final SimDisk.Leftover leftover;
@@ -61,14 +61,14 @@ public final class SimTransfer implements SimLinks.Owner {
     private final TransferCore core;
     private boolean batchOpen;
     private long wakeNanos = UNKNOWN;
-    private final CoreInspection inside;
+    private final CoreInspection inspection;
     private final boolean isSource;
     private final long lowWaterBytes;
     private final SimTransfers transfers;
     private final EffectRunner runner = new EffectRunner();
-    private final TreeMap<Long, Bulk> byLink = new TreeMap<>();
-    private final TreeMap<Integer, Bulk> byNumber = new TreeMap<>();
-    private final TreeMap<Long, SimWire.Chunk> handles = new TreeMap<>();
+    private final TreeMap<Long, BulkLink> byLink = new TreeMap<>();
+    private final TreeMap<Integer, BulkLink> byNumber = new TreeMap<>();
+    private final TreeMap<Long, SimWire.Chunk> chunkByHandle = new TreeMap<>();
     private final BitSet inMemory = new BitSet();
     private final BitSet inFile = new BitSet();
     private long lastHandle;
@@ -84,7 +84,7 @@ public final class SimTransfer implements SimLinks.Owner {
     private boolean diskChecked;
     /** Whether a complete file exists at the destination, and its chunks compared so far match the incoming file. */
     private boolean comparing;
-    /** Whether the search for reusable chunks in an earlier version of the file is waiting for all digest pages. */
+    /** Whether the node awaits all digest pages, in order to search an earlier version of the file for reusable chunks. */
     private boolean searching;
 
     private int pagesKept;
@@ -107,7 +107,7 @@ public final class SimTransfer implements SimLinks.Owner {
                 core.header().kind().isCompleteAtStart() ? core.header().chunkCount() : 0;
         this.random = random;
         this.core = core;
-        this.inside = new CoreInspection(core);
+        this.inspection = new CoreInspection(core);
         this.isSource = isSource;
         this.lowWaterBytes = lowWaterBytes;
         this.transfers = transfers;
@@ -116,23 +116,23 @@ public final class SimTransfer implements SimLinks.Owner {
     /**
      * Starts the transfer. A recipient first looks for existing data on its disk.
      *
-     * @param content whether the message that announced the transfer contained the whole file
+     * @param inlineContent whether the message that announced the transfer contained the whole file
      */
-    void begin(boolean content) {
+    void begin(boolean inlineContent) {
         if (isSource) {
             diskChecked = true;
             shell.after(0, () -> execute(core.tick(shell.now())));
         } else {
-            shell.after(disk.openNanos(), () -> opened(content));
+            shell.after(disk.openNanos(), () -> opened(inlineContent));
         }
     }
 
-    private void opened(boolean content) {
+    private void opened(boolean inlineContent) {
         TransferHeader header = core.header();
         diskChecked = true;
         if (disk.keepsNothing()) {
             execute(core.storeFailed(shell.now(), "no receive directory"));
-        } else if (content) {
+        } else if (inlineContent) {
             inFile.set(0, header.chunkCount());
             execute(core.recovered(shell.now(), Bitmap.all(header.chunkCount()), Bitmap.all(header.pageCount())));
         } else if (disk.former().isPresent() && header.supportsDelta()) {
@@ -161,7 +161,7 @@ public final class SimTransfer implements SimLinks.Owner {
 
     /** The chunks that this node has verified; for a pure relay, the chunks in memory. */
     public Bitmap verifiedChunks() {
-        return inside.verifiedChunks();
+        return inspection.verifiedChunks();
     }
 
     /** The longest time between two received chunks, in nanoseconds; 0 before the second chunk. */
@@ -181,8 +181,8 @@ public final class SimTransfer implements SimLinks.Owner {
 
     /** Describes how the transfer's memory use exceeds its window; empty if it does not. */
     Optional<String> overBound() {
-        if (inside.unstoredBytes() > core.windowBytes()) {
-            return Optional.of(core.header().id() + " has " + inside.unstoredBytes() + " bytes not stored, window "
+        if (inspection.unstoredBytes() > core.windowBytes()) {
+            return Optional.of(core.header().id() + " has " + inspection.unstoredBytes() + " bytes not stored, window "
                     + core.windowBytes());
         }
         long held = 0;
@@ -223,7 +223,7 @@ public final class SimTransfer implements SimLinks.Owner {
                 || frame instanceof BulkFrame.Decline;
     }
 
-    /** Like {@link #batch}, but defers the decision until another kind of call, or for {@link #GATHER_NANOS}. */
+    /** Like {@link #batch}, but defers the decision until a call that is not gossip, or for at most {@link #GATHER_NANOS}. */
     private void gather(TransferCore.Call call) {
         long dueNanos = Math.min(nextWakeNanos(), shell.now() + GATHER_NANOS);
         execute(core.batch(shell.now(), call));
@@ -262,7 +262,7 @@ public final class SimTransfer implements SimLinks.Owner {
 
     void opened(long link, NodeId peer, LinkRole role) {
         closeLinksTo(peer, "replaced");
-        Bulk bulk = new Bulk(link, ++lastNumber, peer);
+        BulkLink bulk = new BulkLink(link, ++lastNumber, peer);
         byLink.put(link, bulk);
         byNumber.put(bulk.number, bulk);
         simLinks.opened(link, this);
@@ -275,7 +275,7 @@ public final class SimTransfer implements SimLinks.Owner {
     }
 
     void closed(long link, boolean lost) {
-        Bulk bulk = byLink.remove(link);
+        BulkLink bulk = byLink.remove(link);
         if (bulk != null) {
             simLinks.closed(link);
             byNumber.remove(bulk.number);
@@ -289,7 +289,7 @@ public final class SimTransfer implements SimLinks.Owner {
     }
 
     void closeLinksTo(NodeId peer, String reason) {
-        for (Bulk bulk : List.copyOf(byLink.values())) {
+        for (BulkLink bulk : List.copyOf(byLink.values())) {
             if (bulk.peer.equals(peer)) {
                 simLinks.close(bulk.link, reason);
                 closed(bulk.link, false);
@@ -298,7 +298,7 @@ public final class SimTransfer implements SimLinks.Owner {
     }
 
     void received(long link, Object message) {
-        Bulk bulk = byLink.get(link);
+        BulkLink bulk = byLink.get(link);
         if (bulk == null) {
             return;
         }
@@ -314,7 +314,7 @@ public final class SimTransfer implements SimLinks.Owner {
             }
             lastChunkNanos = shell.now();
             transfers.chunkReceived(bulk.peer, chunk.bytes());
-            handles.put(++lastHandle, chunk);
+            chunkByHandle.put(++lastHandle, chunk);
             execute(core.chunkReceived(shell.now(), bulk.number, chunk.index(), chunk.bytes(), lastHandle));
         }
     }
@@ -325,7 +325,7 @@ public final class SimTransfer implements SimLinks.Owner {
         makeAwaitedPage();
     }
 
-    /** At the source, reports that the pipe from which the file is read has ended, and the file's total length. */
+    /** At the source, reports the end of the piped input and its total length. */
     void ended(long fileBytes) {
         execute(core.streamEnded(shell.now(), BulkFrame.End.of(fileBytes, DIGEST)));
     }
@@ -349,11 +349,11 @@ public final class SimTransfer implements SimLinks.Owner {
 
     /** Reports the link's waiting chunks as sent, because its send buffer has drained to {@link #lowWaterBytes}. */
     void drained(long link, long unsentBytes) {
-        Bulk bulk = byLink.get(link);
+        BulkLink bulk = byLink.get(link);
         if (bulk != null) {
-            bulk.writtenBytes = unsentBytes;
-            List<Integer> sent = List.copyOf(bulk.unsent);
-            bulk.unsent.clear();
+            bulk.bufferedBytes = unsentBytes;
+            List<Integer> sent = List.copyOf(bulk.unsentChunks);
+            bulk.unsentChunks.clear();
             sent.forEach(index -> execute(core.sendDone(shell.now(), bulk.number, index)));
         }
     }
@@ -365,7 +365,7 @@ public final class SimTransfer implements SimLinks.Owner {
 
     @Override
     public void suspected(long link, boolean suspected) {
-        Bulk bulk = byLink.get(link);
+        BulkLink bulk = byLink.get(link);
         if (bulk != null) {
             execute(core.linkSuspected(shell.now(), bulk.number, suspected));
         }
@@ -377,9 +377,9 @@ public final class SimTransfer implements SimLinks.Owner {
     }
 
     private void send(int number, Object message, int bytes) {
-        Bulk bulk = byNumber.get(number);
+        BulkLink bulk = byNumber.get(number);
         if (bulk != null) {
-            bulk.writtenBytes += bytes;
+            bulk.bufferedBytes += bytes;
             simLinks.send(bulk.link, message, bytes);
         }
     }
@@ -405,7 +405,7 @@ public final class SimTransfer implements SimLinks.Owner {
         @Override
         public void sendChunk(TransferEffect.SendChunk effect) {
             int index = effect.index();
-            Bulk bulk = byNumber.get(effect.link());
+            BulkLink bulk = byNumber.get(effect.link());
             if (bulk == null) {
                 return;
             }
@@ -417,8 +417,8 @@ public final class SimTransfer implements SimLinks.Owner {
             boolean corrupt = disk.corruptChance() > 0 && random.nextDouble() < disk.corruptChance();
             int wireBytes = SimWire.FRAME_BYTES + shell.sizes.chunk(bytes);
             send(effect.link(), new SimWire.Chunk(index, bytes, corrupt), wireBytes);
-            if (bulk.writtenBytes > lowWaterBytes) {
-                bulk.unsent.add(index);
+            if (bulk.bufferedBytes > lowWaterBytes) {
+                bulk.unsentChunks.add(index);
             } else {
                 shell.after(0, () -> batch((current, now) -> current.sendDone(now, effect.link(), index)));
             }
@@ -426,7 +426,7 @@ public final class SimTransfer implements SimLinks.Owner {
 
         @Override
         public void verify(TransferEffect.Verify effect) {
-            SimWire.Chunk chunk = handles.remove(effect.handle());
+            SimWire.Chunk chunk = chunkByHandle.remove(effect.handle());
             int index = effect.index();
             if (chunk == null || inMemory.get(index) || inFile.get(index)) {
                 throw new IllegalStateException("chunk " + index + " is verified twice");
@@ -454,14 +454,14 @@ public final class SimTransfer implements SimLinks.Owner {
                 if (!(core.memberState() instanceof MemberState.Failed)) {
                     inMemory.clear(index);
                     inFile.set(index);
-                    keep(index);
+                    addToCachedCopy(index);
                 }
                 batch((current, now) -> current.chunkStored(now, index));
             });
         }
 
         /** Adds a chunk of content from the origin to the node's cached copy, which outlives the transfer. */
-        private void keep(int index) {
+        private void addToCachedCopy(int index) {
             if (core.header().kind().cacheKey().isPresent()) {
                 leftover.chunks().set(index);
             }
@@ -477,7 +477,7 @@ public final class SimTransfer implements SimLinks.Owner {
             pagesKept++;
             if (searching && pagesKept == core.header().pageCount()) {
                 searching = false;
-                shell.after(disk.compareNanos(shell.now(), core.header().fileBytes()), this::searched);
+                shell.after(disk.compareNanos(shell.now(), core.header().fileBytes()), this::earlierVersionSearched);
             }
             int first = core.header().firstChunk(effect.page());
             int chunks = core.header().pageChunks(effect.page());
@@ -490,7 +490,7 @@ public final class SimTransfer implements SimLinks.Owner {
             }
         }
 
-        private void searched() {
+        private void earlierVersionSearched() {
             found(disk.former().orElseThrow(), core.header().chunkCount());
             execute(core.mayHave(shell.now(), Bitmap.none(core.header().chunkCount())));
         }
@@ -509,7 +509,7 @@ public final class SimTransfer implements SimLinks.Owner {
 
         @Override
         public void drop(TransferEffect.Drop effect) {
-            handles.remove(effect.handle());
+            chunkByHandle.remove(effect.handle());
         }
 
         @Override
@@ -537,12 +537,13 @@ public final class SimTransfer implements SimLinks.Owner {
 
         @Override
         public void streamEnds(TransferEffect.StreamEnds effect) {
-            report((directory, now) -> directory.streamEnded(now, core.header().id()));
+            report((coordinator, now) ->
+                    coordinator.streamEnded(now, core.header().id()));
         }
 
         @Override
         public void closeLink(TransferEffect.CloseLink effect) {
-            Bulk bulk = byNumber.remove(effect.link());
+            BulkLink bulk = byNumber.remove(effect.link());
             if (bulk != null) {
                 byLink.remove(bulk.link);
                 simLinks.close(bulk.link, effect.reason());
@@ -555,22 +556,23 @@ public final class SimTransfer implements SimLinks.Owner {
 
         @Override
         public void linkDone(TransferEffect.LinkDone effect) {
-            Bulk bulk = byNumber.get(effect.link());
+            BulkLink bulk = byNumber.get(effect.link());
             if (bulk != null) {
-                report((directory, now) ->
-                        directory.bulkLinkDone(now, core.header().id(), bulk.peer));
+                report((coordinator, now) ->
+                        coordinator.bulkLinkDone(now, core.header().id(), bulk.peer));
             }
         }
 
         @Override
         public void linksWanted(TransferEffect.LinksWanted effect) {
-            report((directory, now) ->
-                    directory.bulkLinksWanted(now, core.header().id()));
+            report((coordinator, now) ->
+                    coordinator.bulkLinksWanted(now, core.header().id()));
         }
 
         @Override
         public void peersWanted(TransferEffect.PeersWanted effect) {
-            report((directory, now) -> directory.peersWanted(now, core.header().id()));
+            report((coordinator, now) ->
+                    coordinator.peersWanted(now, core.header().id()));
         }
 
         @Override
@@ -583,8 +585,8 @@ public final class SimTransfer implements SimLinks.Owner {
             // The core asks whether the link's unsent chunks are waiting for the network. A link without a rate limit
             // drains instantly, so any chunk that is still unsent after 1 ns must be waiting for the rate limit.
             shell.after(1, () -> {
-                Bulk bulk = byNumber.get(effect.link());
-                if (bulk != null && !bulk.unsent.isEmpty()) {
+                BulkLink bulk = byNumber.get(effect.link());
+                if (bulk != null && !bulk.unsentChunks.isEmpty()) {
                     batch((current, now) -> current.pathLimited(now, effect.link(), false));
                 }
             });
@@ -592,12 +594,13 @@ public final class SimTransfer implements SimLinks.Owner {
 
         @Override
         public void measured(TransferEffect.Measured effect) {
-            report((directory, now) -> directory.measured(now, core.header().id(), effect.rate()));
+            report((coordinator, now) -> coordinator.measured(now, core.header().id(), effect.rate()));
         }
 
         @Override
         public void slotWanted(TransferEffect.SlotWanted effect) {
-            report((directory, now) -> directory.slotWanted(now, core.header().id(), effect.request()));
+            report((coordinator, now) ->
+                    coordinator.slotWanted(now, core.header().id(), effect.request()));
         }
 
         @Override

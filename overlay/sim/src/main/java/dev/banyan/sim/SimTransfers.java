@@ -140,7 +140,7 @@ public final class SimTransfers {
         Optional<InlineContent> content = fileBytes > 0 && fileBytes <= inlineMax
                 ? Optional.of(new InlineContent(new byte[(int) fileBytes]))
                 : Optional.empty();
-        tell((directory, now) -> directory.send(now, header, 0, content));
+        tell((coordinator, now) -> coordinator.send(now, header, 0, content));
     }
 
     /** Starts sending data that is still being produced, as if it were read from a pipe. */
@@ -156,8 +156,8 @@ public final class SimTransfers {
                 stripes,
                 RecipientSet.ALL,
                 new TransferKind.Piped(producer.mostBytes(), 0));
-        tell((directory, now) -> directory.send(now, header, 0, Optional.empty()));
-        // Deferred, because the transfer exists only once the actions that the call above requests have been executed.
+        tell((coordinator, now) -> coordinator.send(now, header, 0, Optional.empty()));
+        // Deferred, because the transfer exists only once the effects of the call above have been executed.
         shell.after(0, () -> transfer(id).ifPresent(transfer -> producer.feed(transfer, shell)));
     }
 
@@ -216,7 +216,7 @@ public final class SimTransfers {
         if (dial != null) {
             TransferCoordinator.Closing closing =
                     refused ? TransferCoordinator.Closing.ORDERLY : TransferCoordinator.Closing.UNREACHABLE;
-            tell((directory, now) -> directory.bulkLinkClosed(now, dial.id(), dial.peer(), closing));
+            tell((coordinator, now) -> coordinator.bulkLinkClosed(now, dial.id(), dial.peer(), closing));
         } else {
             owner(link).ifPresent(t -> t.closed(link, processGone));
         }
@@ -250,11 +250,11 @@ public final class SimTransfers {
     }
 
     void linkOpened(TransferHeader header, NodeId peer) {
-        tell((directory, now) -> directory.bulkLinkOpened(now, header.id(), peer));
+        tell((coordinator, now) -> coordinator.bulkLinkOpened(now, header.id(), peer));
     }
 
     void linkClosed(TransferHeader header, NodeId peer, TransferCoordinator.Closing closing) {
-        tell((directory, now) -> directory.bulkLinkClosed(now, header.id(), peer, closing));
+        tell((coordinator, now) -> coordinator.bulkLinkClosed(now, header.id(), peer, closing));
     }
 
     void progressed(TransferHeader header, MemberState state) {
@@ -264,14 +264,14 @@ public final class SimTransfers {
             shell.after(run.nanos(), () -> tellHook(header.id(), run.end()));
             return;
         }
-        tell((directory, now) -> directory.localState(now, header.id(), state));
+        tell((coordinator, now) -> coordinator.localState(now, header.id(), state));
         if (state instanceof MemberState.Verified && !header.source().equals(shell.id)) {
             header.kind().cacheKey().ifPresent(key -> fetches.completed(header));
         }
     }
 
     private void tellHook(TransferId id, HookRun run) {
-        tell((directory, now) -> directory.localState(now, id, new MemberState.Verified(Optional.of(run))));
+        tell((coordinator, now) -> coordinator.localState(now, id, new MemberState.Verified(Optional.of(run))));
     }
 
     // ---- actions that the GroupCore requests
@@ -293,7 +293,7 @@ public final class SimTransfers {
     }
 
     /**
-     * Returns the chunks that this node already has: in its cache for content from the origin, otherwise on its disk.
+     * Returns the chunks that this node already has. Content from the origin is in the cache; other files are on the disk.
      */
     private SimDisk.Leftover leftover(TransferHeader header) {
         return header.kind()
@@ -324,7 +324,8 @@ public final class SimTransfers {
 
     void makePlan(CoordinatorEffect.MakePlan effect) {
         effect.job().run();
-        shell.after(PLANNING_NANOS, () -> tell((directory, now) -> directory.planMade(now, effect.id(), effect.job())));
+        shell.after(
+                PLANNING_NANOS, () -> tell((coordinator, now) -> coordinator.planMade(now, effect.id(), effect.job())));
     }
 
     void planned(CoordinatorEffect.Planned effect) {

@@ -47,7 +47,7 @@ final class SimTree implements GroupActions, TransferActions, StateActions, SimL
 
         boolean open;
         /**
-         * An estimate of the send buffer's bytes. It grows with {@link #backlog}'s writes, and is corrected on a drain.
+         * The estimated bytes in the send buffer. Grows when {@link #backlog} writes; corrected when the buffer drains.
          */
         long unsentBytes;
 
@@ -84,7 +84,7 @@ final class SimTree implements GroupActions, TransferActions, StateActions, SimL
     private final BuilderCore builder;
     private final SimLinks simLinks;
     private final RootHeartbeatWave beacons;
-    private final ToIntFunction<NodeId> addresses;
+    private final ToIntFunction<NodeId> indexOf;
     /**
      * The number of unsent bytes up to which a link counts as writable. The simulator reports that a send buffer has
      * drained only if more than this number of bytes was written to it.
@@ -92,12 +92,12 @@ final class SimTree implements GroupActions, TransferActions, StateActions, SimL
     private final long lowWaterBytes;
 
     private final FromBuilder fromBuilder = new FromBuilder();
-    private final TreeMap<NodeId, Long> offers = new TreeMap<>();
+    private final TreeMap<NodeId, Long> pendingLinkByPeer = new TreeMap<>();
     /** The tree links. There are few, so each message uses a linear search. */
     private final List<TreeLink> links = new ArrayList<>(4);
 
     /**
-     * @param addresses maps the id of any current or former node to its index
+     * @param indexOf maps the id of any current or former node to its index
      */
     SimTree(
             SimShell shell,
@@ -105,7 +105,7 @@ final class SimTree implements GroupActions, TransferActions, StateActions, SimL
             BuilderCore builder,
             SimLinks simLinks,
             RootHeartbeatWave beacons,
-            ToIntFunction<NodeId> addresses,
+            ToIntFunction<NodeId> indexOf,
             long lowWaterBytes) {
         this.lowWaterBytes = lowWaterBytes;
         this.shell = shell;
@@ -113,7 +113,7 @@ final class SimTree implements GroupActions, TransferActions, StateActions, SimL
         this.builder = builder;
         this.simLinks = simLinks;
         this.beacons = beacons;
-        this.addresses = addresses;
+        this.indexOf = indexOf;
     }
 
     // ---- the builder
@@ -145,7 +145,7 @@ final class SimTree implements GroupActions, TransferActions, StateActions, SimL
 
     // ---- links
 
-    private @Nullable TreeLink at(long link) {
+    private @Nullable TreeLink find(long link) {
         for (int i = 0; i < links.size(); i++) {
             if (links.get(i).link == link) {
                 return links.get(i);
@@ -154,7 +154,7 @@ final class SimTree implements GroupActions, TransferActions, StateActions, SimL
         return null;
     }
 
-    private @Nullable TreeLink at(int number) {
+    private @Nullable TreeLink find(int number) {
         for (int i = 0; i < links.size(); i++) {
             if (links.get(i).number == number) {
                 return links.get(i);
@@ -165,14 +165,14 @@ final class SimTree implements GroupActions, TransferActions, StateActions, SimL
 
     /** Returns the {@code GroupCore}'s number of an open tree link; 0 for any other link. */
     int number(long link) {
-        TreeLink at = at(link);
-        return at == null || !at.open ? 0 : at.number;
+        TreeLink treeLink = find(link);
+        return treeLink == null || !treeLink.open ? 0 : treeLink.number;
     }
 
     /** Returns the simulator's id of an open tree link; 0 if there is no such link. */
     long link(int number) {
-        TreeLink at = at(number);
-        return at == null || !at.open ? 0 : at.link;
+        TreeLink treeLink = find(number);
+        return treeLink == null || !treeLink.open ? 0 : treeLink.link;
     }
 
     /** Visits the peer of every open tree link, in the order in which the links were created. */
@@ -186,7 +186,7 @@ final class SimTree implements GroupActions, TransferActions, StateActions, SimL
 
     void requested(long link, SimWire.Hello hello, LinkKind.Tree kind) {
         NodeId from = hello.from();
-        Long older = offers.put(from, link);
+        Long older = pendingLinkByPeer.put(from, link);
         if (older != null) {
             shell.refuse(older, "replaced by a new connection");
         }
@@ -195,37 +195,37 @@ final class SimTree implements GroupActions, TransferActions, StateActions, SimL
 
     /** Handles a successful dial, and returns whether the connection is a tree link. */
     boolean opened(long link) {
-        TreeLink at = at(link);
-        if (at != null) {
-            open(at);
-            node.group().linkOpened(shell.now(), at.number);
+        TreeLink treeLink = find(link);
+        if (treeLink != null) {
+            open(treeLink);
+            node.group().linkOpened(shell.now(), treeLink.number);
         }
-        return at != null;
+        return treeLink != null;
     }
 
     void drained(long link, long unsentBytes) {
-        TreeLink at = at(link);
-        if (at != null) {
-            at.unsentBytes = unsentBytes;
-            at.backlog.resume();
+        TreeLink treeLink = find(link);
+        if (treeLink != null) {
+            treeLink.unsentBytes = unsentBytes;
+            treeLink.backlog.resume();
         }
     }
 
-    private void open(TreeLink at) {
-        at.open = true;
-        simLinks.opened(at.link, this);
+    private void open(TreeLink treeLink) {
+        treeLink.open = true;
+        simLinks.opened(treeLink.link, this);
         revisitChildren();
     }
 
     /** Handles a closed link, and returns whether it was a tree link. */
     boolean closed(long link, String cause, boolean processGone) {
-        TreeLink at = at(link);
-        if (at == null) {
-            return offers.values().removeIf(offer -> offer == link);
+        TreeLink treeLink = find(link);
+        if (treeLink == null) {
+            return pendingLinkByPeer.values().removeIf(offer -> offer == link);
         }
-        links.remove(at);
+        links.remove(treeLink);
         simLinks.closed(link);
-        node.group().linkClosed(shell.now(), at.number, cause, processGone);
+        node.group().linkClosed(shell.now(), treeLink.number, cause, processGone);
         return true;
     }
 
@@ -236,28 +236,31 @@ final class SimTree implements GroupActions, TransferActions, StateActions, SimL
             shell.after(0, () -> node.group().linkClosed(shell.now(), number, "the peer has restarted", false));
             return;
         }
-        TreeLink at = new TreeLink(number, shell.newLink(), to);
-        links.add(at);
-        shell.dial(at.link, at.index, new SimWire.Hello(shell.id, to, new LinkKind.Tree(reservation), request));
+        TreeLink treeLink = new TreeLink(number, shell.newLink(), to);
+        links.add(treeLink);
+        shell.dial(
+                treeLink.link,
+                treeLink.index,
+                new SimWire.Hello(shell.id, to, new LinkKind.Tree(reservation), request));
     }
 
     @Override
     public void accept(int number, NodeId peer) {
-        Long link = offers.remove(peer);
+        Long link = pendingLinkByPeer.remove(peer);
         if (link == null) {
             shell.after(0, () -> node.group().linkClosed(shell.now(), number, "the peer is no longer waiting", false));
             return;
         }
-        TreeLink at = new TreeLink(number, link, peer);
-        links.add(at);
+        TreeLink treeLink = new TreeLink(number, link, peer);
+        links.add(treeLink);
         shell.welcome(link);
-        open(at);
+        open(treeLink);
         shell.after(0, () -> node.group().linkOpened(shell.now(), number));
     }
 
     @Override
     public void refuse(NodeId peer, String reason) {
-        Long link = offers.remove(peer);
+        Long link = pendingLinkByPeer.remove(peer);
         if (link != null) {
             shell.refuse(link, reason);
         }
@@ -265,28 +268,28 @@ final class SimTree implements GroupActions, TransferActions, StateActions, SimL
 
     @Override
     public void pace(int number, long keepAliveNanos) {
-        TreeLink at = at(number);
-        if (at != null) {
-            simLinks.pace(at.link, keepAliveNanos);
+        TreeLink treeLink = find(number);
+        if (treeLink != null) {
+            simLinks.pace(treeLink.link, keepAliveNanos);
             revisitChildren();
         }
     }
 
     @Override
     public void close(int number, String reason) {
-        TreeLink at = at(number);
-        if (at != null) {
-            at.backlog.flush();
-            links.remove(at);
-            simLinks.close(at.link, reason);
+        TreeLink treeLink = find(number);
+        if (treeLink != null) {
+            treeLink.backlog.flush();
+            links.remove(treeLink);
+            simLinks.close(treeLink.link, reason);
         }
     }
 
     @Override
     public void rtt(long link, long nanos) {
-        TreeLink at = at(link);
-        if (at != null) {
-            node.group().rtt(shell.now(), at.number, nanos);
+        TreeLink treeLink = find(link);
+        if (treeLink != null) {
+            node.group().rtt(shell.now(), treeLink.number, nanos);
         }
         revisitChildren();
     }
@@ -299,9 +302,9 @@ final class SimTree implements GroupActions, TransferActions, StateActions, SimL
 
     @Override
     public void suspected(long link, boolean suspected) {
-        TreeLink at = at(link);
-        if (at != null) {
-            node.group().linkSuspected(shell.now(), at.number, suspected);
+        TreeLink treeLink = find(link);
+        if (treeLink != null) {
+            node.group().linkSuspected(shell.now(), treeLink.number, suspected);
         }
     }
 
@@ -315,35 +318,35 @@ final class SimTree implements GroupActions, TransferActions, StateActions, SimL
     @Override
     public void mail(NodeId to, TreeMessage message) {
         SimWire.Mail mail = new SimWire.Mail(shell.id, to, message);
-        shell.add(new SimEffect.SendDatagram(addresses.applyAsInt(to), mail, mail.bytes()));
+        shell.add(new SimEffect.SendDatagram(indexOf.applyAsInt(to), mail, mail.bytes()));
     }
 
     @Override
     public void send(int number, TreeMessage message) {
-        TreeLink at = at(number);
-        if (at == null) {
+        TreeLink treeLink = find(number);
+        if (treeLink == null) {
             return;
         }
-        if (message instanceof AttachMessage.RootHeartbeat beacon && simLinks.isResting(at.link)) {
-            beacons.carry(shell.id, at.peer, beacon);
+        if (message instanceof AttachMessage.RootHeartbeat beacon && simLinks.isResting(treeLink.link)) {
+            beacons.carry(shell.id, treeLink.peer, beacon);
         } else {
-            simLinks.send(at.link, message, SimWire.FRAME_BYTES + message.wireBytes());
+            simLinks.send(treeLink.link, message, SimWire.FRAME_BYTES + message.wireBytes());
         }
     }
 
     @Override
     public void send(int number, TransferMessage message) {
-        TreeLink at = at(number);
-        if (at != null) {
-            at.backlog.send(message);
+        TreeLink treeLink = find(number);
+        if (treeLink != null) {
+            treeLink.backlog.send(message);
         }
     }
 
     @Override
     public void send(int number, StateMessage message) {
-        TreeLink at = at(number);
-        if (at != null) {
-            at.backlog.send(message);
+        TreeLink treeLink = find(number);
+        if (treeLink != null) {
+            treeLink.backlog.send(message);
         }
     }
 

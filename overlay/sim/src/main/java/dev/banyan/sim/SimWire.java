@@ -32,7 +32,7 @@ sealed interface SimWire {
             List.of("control", "payload"),
             message -> message instanceof Chunk || message instanceof LiveData ? PAYLOAD : CONTROL);
 
-    /** A tree protocol's message, sent as a datagram. A restarted node discards those addressed to its old ID. */
+    /** A tree protocol's message, sent as a datagram. A restarted node discards mail addressed to its old ID. */
     record Mail(NodeId from, NodeId to, TreeMessage message) implements SimWire {
         /**
          * The overhead of Pekko Artery: a length of 4 bytes and a header of 28. This assumes that Artery has compressed
@@ -45,7 +45,7 @@ sealed interface SimWire {
         }
     }
 
-    /** A message to or from a seed. Unlike {@link Mail}, it has no recipient ID, so it survives a restart. */
+    /** A message to or from a seed. Unlike {@link Mail}, it has no recipient ID, so a restarted node still accepts it. */
     record Seed(NodeId from, SeedMessage message) implements SimWire {
         /** The estimated size of all fields of the message except its list of members. */
         private static final int OTHER_BYTES = 64;

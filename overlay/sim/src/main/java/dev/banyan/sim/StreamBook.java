@@ -5,7 +5,7 @@ import dev.banyan.overlay.engine.live.core.StreamPosition;
 import java.util.Arrays;
 import java.util.TreeMap;
 
-/** Records the message boundaries of all streams, which a real node reads from its logs, but simulated logs lack. */
+/** Records the message boundaries of all streams. A real node reads them from its logs, but simulated logs have no content. */
 final class StreamBook {
     /** The size of the header that precedes each message and contains its length. */
     static final int HEADER_BYTES = 12;

@@ -18,11 +18,11 @@ final class TreeShapeWatch implements SimInvariant {
     private static final long CHECK_INTERVAL_NANOS = 250_000_000;
 
     private final SimGroup group;
-    private final TreeSet<Integer> changed = new TreeSet<>();
+    private final TreeSet<Integer> reparented = new TreeSet<>();
     private boolean cycleSeen;
     private long nextCheckNanos;
     private @Nullable List<NodeId> cycle;
-    private long sinceNanos;
+    private long cycleSinceNanos;
 
     TreeShapeWatch(SimGroup group) {
         this.group = group;
@@ -30,13 +30,13 @@ final class TreeShapeWatch implements SimInvariant {
 
     /** Records that a node's parent has changed. Every new cycle contains such a node. */
     void parentChanged(int node) {
-        changed.add(node);
+        reparented.add(node);
     }
 
     private Optional<List<NodeId>> findCycle() {
-        Optional<List<NodeId>> found = cycleSeen ? TreeShape.cycle(group) : TreeShape.cycle(group, changed);
+        Optional<List<NodeId>> found = cycleSeen ? TreeShape.cycle(group) : TreeShape.cycle(group, reparented);
         cycleSeen = found.isPresent();
-        changed.clear();
+        reparented.clear();
         return found;
     }
 
@@ -51,10 +51,10 @@ final class TreeShapeWatch implements SimInvariant {
                 .orElse(null);
         if (found == null || !found.equals(cycle)) {
             cycle = found;
-            sinceNanos = view.nowNanos();
+            cycleSinceNanos = view.nowNanos();
             return Optional.empty();
         }
-        long age = view.nowNanos() - sinceNanos;
+        long age = view.nowNanos() - cycleSinceNanos;
         return age > group.cycleBoundNanos()
                 ? Optional.of("cycle of " + found + " for " + age / 1_000_000 + " ms")
                 : Optional.empty();

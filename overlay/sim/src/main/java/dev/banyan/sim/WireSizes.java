@@ -7,7 +7,7 @@ import dev.banyan.overlay.net.link.frame.LinkKind;
 import dev.banyan.tree.protocol.NodeId;
 
 /**
- * The payload sizes of messages, in bytes without the frame header. Keeps the real codecs out of the simulated node.
+ * The payload sizes of messages, in bytes without the frame header. Decouples the simulated node from the real codecs.
  */
 public interface WireSizes {
     /** The size of a control message about file transfers. */
@@ -22,7 +22,7 @@ public interface WireSizes {
     /** The size of a digest page with this many bytes of digests. */
     int page(int digestBytes);
 
-    /** The size of a chunk with this many bytes of the file. */
+    /** The size of a chunk with this many bytes of file data. */
     int chunk(int fileBytes);
 
     /** The size of the message that requests a new link. */

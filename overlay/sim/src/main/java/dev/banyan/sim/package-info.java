@@ -9,7 +9,7 @@
  *
  * <dl>
  *   <dt>Scenario <dd>The code that drives a simulation, such as a test or {@code banyan simulate}.
- *   <dt>Index <dd>A node's number in the simulation. Unlike its ID, it survives a restart.
+ *   <dt>Index <dd>A node's number in the simulation. Unlike the node's ID, the index survives a restart.
  *   <dt>Core node, edge node, seed <dd>Core nodes learn of each other from the stand-in for Pekko Cluster. Edge nodes
  *       are outside that cluster, and join through core nodes, their seeds.
  *   <dt>Contacts <dd>The members that a node knows, and may ask when it looks for a parent.

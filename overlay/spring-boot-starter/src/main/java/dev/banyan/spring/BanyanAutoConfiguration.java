@@ -18,7 +18,7 @@ import org.springframework.core.env.ConfigurableEnvironment;
 
 /**
  * Provides the {@link OverlaySettings}, {@link Overlay} and {@link Group} beans, unless {@code banyan.enabled} is false.
- * An application that defines its own {@code Overlay} bean also joins its own groups.
+ * An application that defines its own {@code Overlay} bean must join groups itself.
  */
 @AutoConfiguration
 @Conditional(Switches.Enabled.class)
@@ -62,7 +62,7 @@ public final class BanyanAutoConfiguration {
             }
         }
 
-        /** The node leaves the group when it closes. Leaving separately would delete resumable partial files. */
+        /** No destroy method: the node leaves the group as it closes, and an explicit leave would delete resumable partial files. */
         @Bean(destroyMethod = "")
         @Lazy(false)
         @ConditionalOnMissingBean

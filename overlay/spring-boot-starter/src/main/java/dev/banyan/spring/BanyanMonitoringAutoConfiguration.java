@@ -12,7 +12,7 @@ import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
 
 /**
- * Provides the health indicator {@code banyan} if Actuator is present, and {@link OverlayMetrics} if Micrometer is. They
+ * Provides the health indicator {@code banyan} if Actuator is present, and {@link OverlayMetrics} if Micrometer is. Both
  * describe the only or primary {@link Overlay} bean, which the application may define itself.
  */
 @AutoConfiguration(after = BanyanAutoConfiguration.class)

@@ -34,7 +34,7 @@ record NodeHealth(String status, Map<String, Object> details) {
         return probe(node).get();
     }
 
-    /** Returns a probe for repeated use. Each conversion of {@link Overlay#ended} is retained until the node stops. */
+    /** Returns a reusable probe. It converts {@link Overlay#ended} to a future only once, because the node retains each such future. */
     static Supplier<NodeHealth> probe(Overlay node) {
         CompletableFuture<?> ended = node.ended().toCompletableFuture();
         return () -> of(node, ended);
@@ -60,7 +60,7 @@ record NodeHealth(String status, Map<String, Object> details) {
         }
     }
 
-    /** Returns the message of a failure, or of its cause if it only wraps the failure of a stage. */
+    /** Returns the message of a failure, unwrapping an {@link ExecutionException}. */
     static String reason(Exception failure) {
         Throwable cause = failure.getCause();
         Throwable actual = failure instanceof ExecutionException && cause != null ? cause : failure;
@@ -85,7 +85,7 @@ record NodeHealth(String status, Map<String, Object> details) {
         return new NodeHealth(details.containsKey(REASON) ? "OUT_OF_SERVICE" : "UP", details);
     }
 
-    /** The metrics cover all groups of the node, including those that are not beans. */
+    /** Returns each group's attachment state. It is read from the metrics, which also cover the groups that are not beans. */
     private static Map<String, String> groups(List<Metric> metrics) {
         Map<String, String> groups = new TreeMap<>();
         metrics.stream()

@@ -16,7 +16,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Maps Spring's relaxed property names to the node's keys, which it takes from the library's defaults. */
+/** Maps Spring's relaxed property names to the node's setting keys. The known keys are read from the library's defaults. */
 final class SettingKeys {
     /** The type of a setting. */
     enum Kind {
@@ -52,12 +52,13 @@ final class SettingKeys {
     private final Map<List<String>, SettingKey> byPath = new LinkedHashMap<>();
 
     /** Environment variables do not distinguish dots from dashes, so this index ignores both. */
-    private final Map<String, SettingKey> byLetters = new LinkedHashMap<>();
+    private final Map<String, SettingKey> byFlattenedName = new LinkedHashMap<>();
 
     SettingKeys() {
         Stream.of(Switches.ENABLED, Switches.AUTO_JOIN, AutoJoin.TIMEOUT)
                 .forEach(name -> add(new SettingKey(ConfigUtil.splitPath(name), Kind.STARTER)));
-        // The first definition of a key wins. Only allKeys has the advanced settings, but system properties distort it.
+        // The first definition of a key wins. Only allKeys has the advanced settings, but it is read last,
+        // because it includes system properties, which can misspell a key or change its type.
         Config defaults = ConfigFactory.defaultReferenceUnresolved(ApplicationLoader.own())
                 .resolve();
         collect(List.of(ROOT, PEKKO), defaults.getObject(PEKKO), false);
@@ -89,9 +90,9 @@ final class SettingKeys {
     }
 
     private SettingKey add(SettingKey key) {
-        List<String> uniform = uniform(key.path());
-        byLetters.putIfAbsent(String.join("", uniform), key);
-        return byPath.computeIfAbsent(uniform, path -> key);
+        List<String> normalized = normalized(key.path());
+        byFlattenedName.putIfAbsent(String.join("", normalized), key);
+        return byPath.computeIfAbsent(normalized, path -> key);
     }
 
     /** Returns the names of Banyan's own settings, for property sources that cannot list their properties. */
@@ -101,7 +102,7 @@ final class SettingKeys {
                 .map(SettingKey::name);
     }
 
-    /** Returns the key for the elements of a property name; if it is unknown, up to the first unknown element. */
+    /** Returns the key for the elements of a property name; an unknown key ends at its first unknown element. */
     SettingKey ofProperty(List<String> elements) {
         SettingKey key = new SettingKey(List.of(ROOT), Kind.SECTION);
         for (int i = 1; i < elements.size(); i++) {
@@ -109,15 +110,15 @@ final class SettingKeys {
             if (key.kind() == Kind.MAP) {
                 return entry(key, rest);
             }
-            SettingKey below = byPath.get(uniform(elements.subList(0, i + 1)));
-            if (below == null && key.isPekko()) {
+            SettingKey child = byPath.get(normalized(elements.subList(0, i + 1)));
+            if (child == null && key.isPekko()) {
                 return new SettingKey(append(key.path(), rest), Kind.VALUE);
             }
-            if (below == null) {
+            if (child == null) {
                 String dashed = WORD_START.matcher(rest.get(0)).replaceAll("-").toLowerCase(Locale.ROOT);
                 return new SettingKey(append(key.path(), List.of(dashed)), Kind.UNKNOWN);
             }
-            key = below;
+            key = child;
         }
         return key;
     }
@@ -125,7 +126,7 @@ final class SettingKeys {
     /** Returns the key for the lower-case words of an environment variable; empty if it is not a setting. */
     Optional<SettingKey> ofVariable(List<String> words) {
         for (int end = words.size(); end > 1; end--) {
-            SettingKey key = byLetters.get(letters(String.join("", words.subList(0, end))));
+            SettingKey key = byFlattenedName.get(withoutSeparatorsOrCase(String.join("", words.subList(0, end))));
             if (key != null && end == words.size()) {
                 return Optional.of(key).filter(found -> found.kind() == Kind.VALUE || found.kind() == Kind.LIST);
             }
@@ -137,16 +138,16 @@ final class SettingKeys {
     }
 
     private static SettingKey entry(SettingKey map, List<String> name) {
-        // The maps of banyan.topic list nodes by pattern.
+        // In the maps under banyan.topic, each key is a topic pattern and each value is a list of nodes.
         Kind kind = map.path().get(1).equals("topic") ? Kind.LIST : Kind.ENTRY;
         return new SettingKey(append(map.path(), List.of(String.join(".", name))), kind);
     }
 
-    private static List<String> uniform(List<String> path) {
-        return path.stream().map(SettingKeys::letters).toList();
+    private static List<String> normalized(List<String> path) {
+        return path.stream().map(SettingKeys::withoutSeparatorsOrCase).toList();
     }
 
-    private static String letters(String name) {
+    private static String withoutSeparatorsOrCase(String name) {
         return SEPARATORS.matcher(name).replaceAll("").toLowerCase(Locale.ROOT);
     }
 

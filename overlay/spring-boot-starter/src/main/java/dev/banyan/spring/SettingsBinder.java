@@ -31,7 +31,7 @@ import org.springframework.core.env.SystemEnvironmentPropertySource;
 /**
  * Applies the {@code banyan.*} properties of a Spring environment to the library's settings. For each setting, the
  * property source with the highest precedence supplies the whole value, so lists are never merged. The node validates
- * the values. Errors of this class do not quote them, because they may be secrets.
+ * the values. This class's error messages never quote a value, because it may be a secret.
  */
 final class SettingsBinder {
     /** An element of a property name: text in brackets, or text between dots. */
@@ -105,14 +105,14 @@ final class SettingsBinder {
         return isVariable ? keys.ofVariable(elements) : Optional.of(keys.ofProperty(elements));
     }
 
-    /** A process that a hook has started inherits the name of the received file in BANYAN_NAME. */
+    /** Whether the variable only looks like a setting: a Kubernetes service link, or the file name that a hook gets in BANYAN_NAME. */
     private static boolean isForeignVariable(PropertySource<?> source, String name, Object value) {
         return (name.endsWith("_PORT") && SERVICE_LINK.matcher(value.toString()).matches())
                 || (name.equals("BANYAN_NAME") && source.containsProperty("BANYAN_DIGEST"));
     }
 
     private void put(SettingKey key, PropertySource<?> source, String name, int index, Object value) {
-        // The node accepts unknown system properties, because the launcher has its own.
+        // The node accepts unknown system properties, because the launcher sets some that are not settings.
         boolean isSystem = source.getName().equals(StandardEnvironment.SYSTEM_PROPERTIES_PROPERTY_SOURCE_NAME);
         if (key.kind() == Kind.STARTER || (key.kind() == Kind.UNKNOWN && isSystem)) {
             return;
@@ -134,11 +134,12 @@ final class SettingsBinder {
         }
         Object value;
         if (key.kind() == Kind.UNKNOWN) {
-            value = unknown(key, setting);
+            value = dummyValueForUnknown(key, setting);
         } else if (single == null || single instanceof Collection<?> || key.kind() == Kind.LIST) {
             value = list(key, setting);
         } else if (single instanceof Boolean flag && key.kind() != Kind.ENTRY) {
-            // YAML reads on and off as booleans. Flags accept both forms; settings such as log-level only this one.
+            // YAML reads on and off as booleans. Restore the words: flags accept them too, and settings such as
+            // log-level need them.
             value = flag ? "on" : "off";
         } else {
             value = text(key, setting, single);
@@ -147,7 +148,7 @@ final class SettingsBinder {
         return base.withValue(key.name(), ConfigValueFactory.fromAnyRef(value, setting.origin()));
     }
 
-    /** The library reads -Dbanyan.labels.a.b=c as a section "a", which it then rejects. Here it is the label "a.b". */
+    /** The library reads -Dbanyan.labels.a.b=c as a section "a", and rejects it. Removes that section, so that "a.b" can be a label. */
     private static Config withoutNestedEntries(Config config, SettingKey entry) {
         String map = ConfigUtil.joinPath(entry.path().subList(0, entry.path().size() - 1));
         String name = entry.path().get(entry.path().size() - 1);
@@ -157,8 +158,8 @@ final class SettingsBinder {
                 : config;
     }
 
-    /** Returns a placeholder for the value, so that the node rejects the key and suggests the closest match. */
-    private String unknown(SettingKey key, Setting setting) {
+    /** Returns a dummy value for an unknown key, so that the node rejects the key and suggests the closest match. */
+    private String dummyValueForUnknown(SettingKey key, Setting setting) {
         SettingKey parent = keys.ofProperty(key.path().subList(0, key.path().size() - 1));
         if (parent.kind() != Kind.SECTION) {
             throw invalid(key, setting, "unknown setting; " + parent.name() + " has no keys below it");

@@ -134,7 +134,7 @@ public final class BanyanCluster
     }
 
     /**
-     * Sets how long {@link #awaitConvergence} waits, also when nodes start; one minute by default.
+     * Sets how long {@link #awaitConvergence} waits, including the wait after nodes start; one minute by default.
      *
      * @return this cluster
      * @throws IllegalArgumentException unless the timeout is positive
@@ -148,8 +148,8 @@ public final class BanyanCluster
     }
 
     /**
-     * Starts the nodes, and waits until each lists all as members. JUnit calls this for a registered extension; otherwise call it yourself,
-     * and {@link #close} afterwards. If it fails, no node is left running.
+     * Starts the nodes, and waits until each node lists all nodes as members. JUnit calls this for a registered extension; otherwise call it yourself,
+     * and {@link #close} afterwards. If the start fails, no node is left running.
      *
      * @return this cluster
      */
@@ -236,7 +236,7 @@ public final class BanyanCluster
         return find(name).overlay();
     }
 
-    /** Returns a node's membership of the cluster's group. */
+    /** Returns the {@link Group} through which the named node takes part in the cluster's group. */
     public synchronized Group group(String name) {
         return find(name)
                 .group()
@@ -345,7 +345,8 @@ public final class BanyanCluster
             return;
         }
         try {
-            // In parallel, and on threads that a test's timeout has not interrupted.
+            // Kill the nodes in parallel, on new threads, because a test's timeout may have interrupted the current
+            // thread.
             Executor threads = task -> new Thread(task, "banyan-testkit-kill").start();
             CompletableFuture.allOf(nodes.values().stream()
                             .map(node -> CompletableFuture.runAsync(() -> node.kill(faults), threads))

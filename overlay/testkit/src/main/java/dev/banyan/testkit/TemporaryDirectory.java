@@ -18,7 +18,7 @@ final class TemporaryDirectory {
         }
     }
 
-    /** Deletes a tree, including read-only directories, without following symbolic links. */
+    /** Deletes a directory tree, including read-only directories, without following symbolic links. */
     static void delete(Path path) {
         try {
             RecursiveDelete.delete(path);

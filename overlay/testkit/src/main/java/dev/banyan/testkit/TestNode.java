@@ -73,7 +73,7 @@ final class TestNode {
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 
-    /** The names of the group's core nodes that this core node reaches in its cluster. The tree can learn of a change sooner. */
+    /** The names of the group's core nodes that this core node reaches in Pekko Cluster. May lag behind {@link #members}. */
     Set<String> clusterMembers() {
         return group().stream()
                 .flatMap(group -> overlay.member(group.name()).lifecycle().session().known().stream())

@@ -25,7 +25,7 @@ import org.apache.pekko.actor.typed.javadsl.Adapter;
 
 /**
  * Creates the Jackson mapper of {@link MailSerializer}. The mapper uses the same format as Pekko's {@code jackson-cbor}
- * serializer. That serializer is not used, because it would require Jackson's CBOR module on the application's class
+ * serializer. Pekko's serializer is not used, because it would require Jackson's CBOR module on the application's class
  * path. This class has no such requirement: the build bundles a copy of the module, relocated to another package, and
  * rewrites this class to use the copy.
  */

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** The components of a record class, looked up once at its first use. Thread-safe. */
+/** The components of a record class, looked up once per class. Thread-safe. */
 final class RecordLayout {
     private static final ClassValue<RecordLayout> LAYOUTS = new ClassValue<>() {
         @Override
@@ -49,7 +49,8 @@ final class RecordLayout {
             for (int i = 0; i < components.length; i++) {
                 types[i] = components[i].getType();
                 shapes[i] = Shape.of(components[i].getGenericType());
-                // Not the accessor method, because the JVM would generate a class to invoke that reflectively.
+                // Read the field directly, because the JVM would generate a class to invoke the accessor method
+                // reflectively.
                 fields[i] = type.getDeclaredField(components[i].getName());
                 fields[i].setAccessible(true);
             }

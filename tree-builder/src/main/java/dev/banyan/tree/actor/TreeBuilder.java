@@ -34,7 +34,7 @@ public final class TreeBuilder extends AbstractBehavior<TreeBuilder.Command> {
 
     /**
      * Stops the actor because the node's ActorSystem is about to be replaced. The {@link BuilderCore} keeps its state
-     * for an actor in the new system. The caller must send that actor an {@link Input.Tick} first, so that it starts
+     * for an actor in the new system. The caller must send that actor an {@link Input.Tick} first, so that the actor starts
      * its timer.
      */
     public record HandOver(ActorRef<Done> replyTo) implements Command {}

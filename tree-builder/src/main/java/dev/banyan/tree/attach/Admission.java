@@ -14,7 +14,7 @@ import java.util.Optional;
 final class Admission {
     /**
      * The delay that a metered member other than the root adds to its advertised delay. It is half the penalty for
-     * another site, so that others prefer an unmetered parent in the same site, but not one in a more distant site.
+     * another site, so that others prefer an unmetered parent to this member unless that parent's site is more distant.
      */
     private static final long METERED_DELAY_NANOS = ParentCost.SITE_STEP_NANOS / 2;
 
@@ -82,7 +82,7 @@ final class Admission {
             accept(from, request);
         } else if (slotOf(request.child()) != Slot.ORDINARY) {
             redirect(from, request);
-        } else if (replacesLostParent(from, request) || parts.handover.begin(from, request)) {
+        } else if (tryReplaceLostParent(from, request) || parts.handover.begin(from, request)) {
             // The response has been sent, or will be sent when the handover completes or times out.
             return;
         } else if (children.dialable().isEmpty()) {
@@ -109,7 +109,7 @@ final class Admission {
                 : Optional.empty();
     }
 
-    /** Responds after a handover. Unless it is refused, the requester may take a slot that is kept for orphans. */
+    /** Responds after a handover. Unless the request is refused, the requester may take a slot that is kept for orphans. */
     void answerAfterHandover(NodeId from, AttachRequest request) {
         if (refusal(from, request).isEmpty() && children.freeOrphanSlots() > 0) {
             accept(from, request);
@@ -158,13 +158,13 @@ final class Admission {
      * other, only the lower-ranked one accepts. A node that is already dialling the other never accepts.
      */
     private boolean isCrossing(NodeId from, AttachRequest request) {
-        boolean prevails = context.self.rank().isBetterThan(request.child().rank());
-        return parts.search.hasDialled(from) || (parts.search.isAsking(from) && prevails);
+        boolean ranksHigher = context.self.rank().isBetterThan(request.child().rank());
+        return parts.search.hasDialled(from) || (parts.search.isAsking(from) && ranksHigher);
     }
 
     /**
      * Whether the requester is an orphaned sibling that the failover plan assigns to this node, and so is accepted even
-     * before this node has found a new parent. This ends when the last root heartbeat is older than its timeout plus
+     * before this node has found a new parent. This exception ends when the last root heartbeat is older than its timeout plus
      * {@code orphanGrace}; otherwise, a tree that has lost its root would keep following outdated plans.
      */
     private boolean isPlannedOrphan(NodeId from, AttachRequest request) {
@@ -180,7 +180,7 @@ final class Admission {
      *
      * @return whether a response has been sent
      */
-    private boolean replacesLostParent(NodeId from, AttachRequest request) {
+    private boolean tryReplaceLostParent(NodeId from, AttachRequest request) {
         NodeId parent = request.urgency() == Urgency.ORPHAN ? parts.roster.parentOf(from) : null;
         Child lost = parent == null ? null : children.get(parent);
         if (lost == null || !lost.silent) {
@@ -189,7 +189,8 @@ final class Admission {
         boolean reserved = children.hasReservation(from);
         parts.changes.giveUp(lost.id(), "unresponsive, and its children are looking for new parents");
         if (!reserved && children.hasReservation(from)) {
-            // The requester was waiting for a handover of that slot, which the removal has completed and answered.
+            // The requester was waiting for a handover of that slot. Removing the child completed it and sent the
+            // response.
             return true;
         }
         if (children.freeOrphanSlots() == 0) {
@@ -207,9 +208,9 @@ final class Admission {
         if (slot != Slot.ORDINARY) {
             return children.free(slot) > 0;
         }
-        Optional<NodeId> moves = request.movesUnderSender();
-        if (moves.isPresent()) {
-            Child displaced = children.get(moves.get());
+        Optional<NodeId> displacedId = request.movesUnderSender();
+        if (displacedId.isPresent()) {
+            Child displaced = children.get(displacedId.get());
             return displaced != null && !parts.improvement.isBeingMoved(displaced) && children.freeOrphanSlots() > 0;
         }
         return freeSlots(slot, request.urgency()) > 0;

@@ -26,7 +26,7 @@ final class AttachContext {
     /** Signs of overload, such as late responses and late timers, for which {@link #extendedNanos} extends timeouts. */
     final FalseAlarms overload = new FalseAlarms();
 
-    /** A starved node probes only a few peers, and takes the first free slot that it finds. */
+    /** Whether this node is short of CPU time. It then probes only a few peers, and takes the first free slot that it finds. */
     boolean starved;
 
     /** Whether voluntary moves are suspended during a transfer. A node behind NAT may still seek a local parent. */

@@ -27,7 +27,7 @@ public sealed interface AttachMessage extends TreeMessage {
         NOT_ATTACHED,
         /** The refusing node takes no children at all. */
         NO_SLOTS,
-        /** The node or one of its children is moving, or all its slots are reserved for nodes that have not dialled. */
+        /** The refusing node or one of its children is moving, or all its slots are reserved for nodes that have not dialled. */
         MOVING,
         /** The refusing node is leaving the group. */
         LEAVING,
@@ -99,7 +99,7 @@ public sealed interface AttachMessage extends TreeMessage {
     /**
      * Asks the receiver to accept the sender as a child.
      *
-     * @param attachNumber the sender's attach number if the receiver becomes its parent
+     * @param attachNumber the attach number that the sender will have if the receiver becomes its parent
      * @param rttNanos the round-trip time to the receiver, as measured by the sender; 0 if unknown
      * @param subtreeSize the number of members in the sender's subtree, including the sender
      * @param displaces the receiver's child whose slot the sender wants to take; empty to request a free slot
@@ -240,7 +240,7 @@ public sealed interface AttachMessage extends TreeMessage {
         }
     }
 
-    /** Notifies the successor that the root is leaving. The successor takes over immediately. */
+    /** Notifies the root's designated successor that the root is leaving. The successor takes over immediately. */
     record Abdicated(long sequence) implements AttachMessage {
         @Override
         public int wireBytes() {
@@ -258,8 +258,8 @@ public sealed interface AttachMessage extends TreeMessage {
      * omits the root's description, which travels in {@link AncestorPath}.
      *
      * @param delayNanos the delay from the root to the sender
-     * @param heldNanos a member also sends its latest heartbeat to each new child, and this is the age of the heartbeat
-     *     at that time; 0 if every member forwarded the heartbeat on arrival
+     * @param heldNanos the age of a heartbeat that was resent later, as a member does for each
+     *     new child; 0 if every member forwarded the heartbeat on arrival
      */
     record RootHeartbeat(long number, long delayNanos, long heldNanos) implements AttachMessage {
         @Override
@@ -304,7 +304,7 @@ public sealed interface AttachMessage extends TreeMessage {
      * Announces that the sender or one of its ancestors has lost its path to the root and is searching for a parent.
      *
      * @param lost the parent that the searching member has lost. While the searching member redials that parent, this
-     *     field names the searching member instead. The parent may be the root, and naming it would make a descendant
+     *     field names the searching member instead, because the parent may be the root, and naming the root would make a descendant
      *     conclude that the root has failed
      * @param gone whether the process of the lost parent is known to be dead
      * @param searchingNanos the duration of the search so far

@@ -14,8 +14,8 @@ import java.time.Duration;
  *     outbound slots
  * @param beaconInterval the time between two root heartbeats
  * @param beaconTimeout the age of the last heartbeat after which a member counts as detached
- * @param depthDelay the extension of the heartbeat timeout for each tree level below the first; at most half that
- *     timeout in total
+ * @param depthDelay the extension of the heartbeat timeout for each tree level below the first; all levels together add at most half of
+ *     {@code beaconTimeout}
  * @param orphanGrace the time that a member may be without a path to the root before it is evicted from the roster.
  *     Also the time for which the descendants of an orphan wait for it to find a parent
  * @param requestTimeout the timeout of an attach request; the timeout is extended to four round trips if that is longer
@@ -77,7 +77,7 @@ public record AttachSettings(
      */
     static final int CANDIDATE_LIMIT = 96;
 
-    /** Each such slot lowers the fan-out by one, which adds 6 % of delay at fan-out 4 and hardly speeds up repair. */
+    /** Each slot kept for orphans lowers the fan-out by one, which adds 6 % of delay at fan-out 4 and hardly speeds up repair. */
     private static final int ORPHAN_SLOTS = 0;
 
     private static final int BEACONS_PER_TIMEOUT = 4;

@@ -158,7 +158,7 @@ public final class Attachment implements TreeProtocol {
      * changes, a heartbeat arrives as an input, or {@link #leaveStream} is called.
      *
      * <p>The call has no effect while this node {@linkplain #missesBeacon searches because of a heartbeat timeout}. The
-     * host must then deliver the heartbeat as an input, so that it ends the search.
+     * host must then deliver the heartbeat as an input, so that the heartbeat ends the search.
      *
      * @param from the sender of the heartbeats; the call is ignored unless it is the parent
      * @param parentDelayNanos the delay from the root to the parent
@@ -166,14 +166,14 @@ public final class Attachment implements TreeProtocol {
      *     delay from the root has changed
      */
     public boolean hear(RootHeartbeatStream stream, NodeId from, long parentDelayNanos) {
-        boolean news = !parts.departure.hasLeft()
+        boolean changed = !parts.departure.hasLeft()
                 && !missesBeacon()
                 && parts.place.hasParent(from)
                 && parts.place.hear(stream, parentDelayNanos);
-        if (news) {
+        if (changed) {
             wakeNanos = earliestTimer();
         }
-        return news;
+        return changed;
     }
 
     /** Unsubscribes from the stream, and keeps its last heartbeat as if it had arrived as an input. */
@@ -261,7 +261,7 @@ public final class Attachment implements TreeProtocol {
 
     /**
      * Returns the round-trip time in nanoseconds that the coordinates predict; empty if the given coordinate is
-     * implausible, or if either is too uncertain.
+     * implausible, or if either coordinate is too uncertain.
      */
     public OptionalLong predictedRttNanos(Coordinate theirs) {
         Coordinate mine = coordinate();
@@ -295,7 +295,7 @@ public final class Attachment implements TreeProtocol {
         return parts.context.site();
     }
 
-    /** The site of the parent or of a descendant; empty for other members, and for versions without sites. */
+    /** The site of the parent or of a descendant; empty for other members, and for members whose protocol version has no sites. */
     public Optional<Site> siteOf(NodeId member) {
         return parts.place.hasParent(member)
                 ? parts.place.parentSite()

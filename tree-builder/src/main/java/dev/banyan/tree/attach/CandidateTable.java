@@ -36,8 +36,8 @@ final class CandidateTable {
             this.node = node;
         }
 
-        private void setPosition(Position there, long nowNanos) {
-            position = there;
+        private void setPosition(Position reported, long nowNanos) {
+            position = reported;
             positionAtNanos = nowNanos;
         }
 
@@ -54,7 +54,7 @@ final class CandidateTable {
     /** The maximum age of a measurement that {@link #recentRttNanos} returns. Network paths change, though rarely. */
     private static final long RECENT_NANOS = 600_000_000_000L;
 
-    private record Likely(NodeId node, long rttNanos) {}
+    private record Estimate(NodeId node, long rttNanos) {}
 
     private final AttachContext context;
     private final MoveMargin margin;
@@ -125,13 +125,13 @@ final class CandidateTable {
         shrink();
     }
 
-    /** Records the position of a child that a redirect has listed. Its round-trip time is not updated. */
+    /** Records the position of a child that a redirect has listed. The child's round-trip time is not updated. */
     void hinted(Position parent, ChildHint hint) {
         touch(hint.child()).setPosition(hint.position(parent, context.settings), context.now());
         shrink();
     }
 
-    /** Makes looks skip a full peer's children for the given time. A time of 0 removes the mark. */
+    /** Excludes a full peer's children from voluntary searches (looks) for the given time. A time of 0 ends the exclusion. */
     void fruitless(NodeId node, long nanos) {
         Known k = known.get(node);
         if (k != null) {
@@ -174,13 +174,13 @@ final class CandidateTable {
         }
         List<Known> leastUsefulFirst = new ArrayList<>(known.values());
         // A chain of comparators would slow large simulations down noticeably.
-        leastUsefulFirst.sort((a, b) -> isKept(a) != isKept(b)
-                ? Boolean.compare(isKept(a), isKept(b))
+        leastUsefulFirst.sort((a, b) -> isEvictedLast(a) != isEvictedLast(b)
+                ? Boolean.compare(isEvictedLast(a), isEvictedLast(b))
                 : Long.compare(a.heardAtNanos, b.heardAtNanos));
         leastUsefulFirst.subList(0, known.size() - limit).forEach(k -> known.remove(k.node));
     }
 
-    private boolean isKept(Known k) {
+    private boolean isEvictedLast(Known k) {
         return k.offerNumber == offerNumber || k.searchNumber == searchNumber;
     }
 
@@ -194,11 +194,11 @@ final class CandidateTable {
 
     /** Returns known peers, nearest first, by measured or else predicted round-trip time; unknown times last. */
     List<NodeId> nearest(int limit) {
-        List<Likely> all = new ArrayList<>(known.size());
-        known.values().forEach(k -> all.add(new Likely(k.node, likelyRttNanos(k))));
+        List<Estimate> all = new ArrayList<>(known.size());
+        known.values().forEach(k -> all.add(new Estimate(k.node, likelyRttNanos(k))));
         // The sort is stable, so ties keep their insertion order.
-        all.sort(Comparator.comparingLong(Likely::rttNanos));
-        return all.stream().limit(limit).map(Likely::node).toList();
+        all.sort(Comparator.comparingLong(Estimate::rttNanos));
+        return all.stream().limit(limit).map(Estimate::node).toList();
     }
 
     private long likelyRttNanos(Known k) {

@@ -10,7 +10,7 @@ import java.util.Optional;
  * Describes a child as a candidate parent in a redirect.
  *
  * @param rttNanos the round-trip time between the redirecting node and the child
- * @param freeSlots as last reported by the child, like {@code coordinate}
+ * @param freeSlots the child's free slots; this value and {@code coordinate} are from the child's last report
  * @param subtreeSize the number of members in the child's subtree, including the child
  * @param site empty for a protocol version without sites
  */

@@ -44,7 +44,7 @@ final class Children {
         /** Until this time, the link has the full rate because the child's subtree sends or receives data. */
         long activeUntilNanos = Long.MIN_VALUE;
 
-        /** Can increase while the child keeps this parent, for example after a failed move. */
+        /** The child's attach number. It can increase while the child keeps this parent, for example after a failed move. */
         long attachNumber;
 
         long rttNanos;
@@ -61,7 +61,7 @@ final class Children {
         int reportedSize;
 
         final RosterAudit.Dispute dispute = new RosterAudit.Dispute();
-        /** The plan last sent to this child if it has no ordinary slot. The other children share one plan. */
+        /** The failover plan last sent to this child. Unused for children in ordinary slots, which share one plan. */
         List<AttachMessage.Assignment> failoverPlan = List.of();
 
         /** The child's latest summary of the round-trip times of the tree links in its subtree. */
@@ -89,7 +89,7 @@ final class Children {
     /**
      * A slot reserved for a node that was accepted and has not dialled yet.
      *
-     * @param displaces the child that is asked to move below the node once it has dialled
+     * @param displaces the child that is asked to move below the accepted node once that node has dialled
      */
     record Reservation(
             long number,
@@ -196,10 +196,12 @@ final class Children {
         return context.self.slots() == 0 ? 0 : Math.max(0, limit - used(slot));
     }
 
+    /** Returns the free ordinary slots that an orphan may take: all of them, including those kept for orphans. */
     int freeOrphanSlots() {
         return free(Slot.ORDINARY);
     }
 
+    /** Returns the free ordinary slots, excluding those kept for orphans. */
     int freeSlots() {
         int kept = context.settings.orphanSlotsOf(context.self.slots());
         return Math.max(0, context.self.slots() - kept - used());
@@ -271,7 +273,7 @@ final class Children {
         reservations.clear();
     }
 
-    /** Whether the node holds a reservation that displaces exactly the given child, or none if that is empty. */
+    /** Whether the node holds a reservation that displaces exactly the given child, or no child if {@code displaces} is empty. */
     boolean hasReservation(NodeId node, Optional<NodeId> displaces) {
         Reservation reservation = reservations.get(node);
         return reservation != null && reservation.displaces().equals(displaces);

@@ -6,7 +6,7 @@ import dev.banyan.tree.latency.Vivaldi;
 
 /**
  * Evaluates an exchange between the searching node and a child of a full member. Both keep their subtrees. The child's
- * round-trip time to its new parent is predicted pessimistically; the child measures it before it moves.
+ * round-trip time to its new parent is predicted pessimistically; the child measures that time before moving.
  */
 final class Exchange {
     private final MoveMargin margin;
@@ -32,37 +32,40 @@ final class Exchange {
         Coordinate formerParent = searcher.place().parentCoordinate();
         Coordinate theirs = hint.coordinate();
         long saved = saved(searcher, parent, position);
-        if (saved == 0 || formerParent == null || !isUseful(formerParent) || !isUseful(theirs)) {
+        if (saved == 0 || formerParent == null || !isReliable(formerParent) || !isReliable(theirs)) {
             return 0;
         }
-        long rttThen = atMostNanos(formerParent, theirs);
-        long delayNow = position.delayNanos() + hint.rttNanos() / 2;
-        long delayThen = searcher.place().parentDelayNanos() + rttThen / 2;
-        long links = cost.ofLinkNanos(rttThen) - cost.ofLinkNanos(hint.rttNanos());
-        long least = margin.nanos(delayThen) * Math.max(searcher.subtreeSize(), hint.subtreeSize());
-        return -saved * searcher.subtreeSize() + (delayThen - delayNow) * hint.subtreeSize() + links + least;
+        long rttAfter = pessimisticRttNanos(formerParent, theirs);
+        long delayBefore = position.delayNanos() + hint.rttNanos() / 2;
+        long delayAfter = searcher.place().parentDelayNanos() + rttAfter / 2;
+        long linkCostChange = cost.ofLinkNanos(rttAfter) - cost.ofLinkNanos(hint.rttNanos());
+        long requiredSaving = margin.nanos(delayAfter) * Math.max(searcher.subtreeSize(), hint.subtreeSize());
+        return -saved * searcher.subtreeSize()
+                + (delayAfter - delayBefore) * hint.subtreeSize()
+                + linkCostChange
+                + requiredSaving;
     }
 
-    /** Like {@link #withOtherChild}, if the child is the searching node's parent and would move below that node. */
+    /** Like {@link #withOtherChild}, but the child is the searching node's own parent, and would move below the searching node. */
     long withParent(Searcher searcher, CandidateTable.Known parent, Position position, ChildHint hint) {
         long saved = saved(searcher, parent, position);
         if (saved == 0) {
             return 0;
         }
         int others = Math.max(1, hint.subtreeSize() - searcher.subtreeSize());
-        long delayNow = position.delayNanos() + hint.rttNanos() / 2;
-        long delayThen =
+        long delayBefore = position.delayNanos() + hint.rttNanos() / 2;
+        long delayAfter =
                 position.delayNanos() + parent.rttNanos / 2 + searcher.place().parentRttNanos() / 2;
-        long least = margin.nanos(delayThen) * Math.max(searcher.subtreeSize(), others);
-        return -saved * searcher.subtreeSize() + (delayThen - delayNow) * others + least;
+        long requiredSaving = margin.nanos(delayAfter) * Math.max(searcher.subtreeSize(), others);
+        return -saved * searcher.subtreeSize() + (delayAfter - delayBefore) * others + requiredSaving;
     }
 
-    private boolean isUseful(Coordinate coordinate) {
+    private boolean isReliable(Coordinate coordinate) {
         return vivaldi.isPlausible(coordinate) && coordinate.error() < 1;
     }
 
     /** Returns the predicted round-trip time, increased by the larger relative error of the two coordinates. */
-    private static long atMostNanos(Coordinate a, Coordinate b) {
+    private static long pessimisticRttNanos(Coordinate a, Coordinate b) {
         return (long) (a.rttNanos(b) * (1.0 + Math.max(a.error(), b.error())));
     }
 

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Maintains the failover plan that this node sends to its children, and the one that it has from its parent. */
+/** Maintains the failover plan that this node sends to its children, and the plan that this node has received from its parent. */
 final class FailoverDuty {
     /** 2^64 divided by the golden ratio, the multiplier of Fibonacci hashing. */
     private static final long GOLDEN_RATIO = 0x9E3779B97F4A7C15L;
@@ -18,7 +18,7 @@ final class FailoverDuty {
     private final AttachContext context;
     private final Place place;
     private final Children children;
-    private List<Assignment> sent = List.of();
+    private List<Assignment> sentPlan = List.of();
     private List<Assignment> received = List.of();
     private List<Assignment> outboundTargets = List.of();
 
@@ -69,16 +69,16 @@ final class FailoverDuty {
     /** Recomputes the failover plans, and sends those that have changed. */
     void refresh() {
         List<Assignment> plan = plan();
-        if (!plan.equals(sent)) {
-            sent = plan;
+        if (!plan.equals(sentPlan)) {
+            sentPlan = plan;
             children.dialable().forEach(child -> sendTo(child.id()));
         }
         refreshOutbound();
     }
 
     /**
-     * Updates the plans of the children without an ordinary slot. Each gets at most one assignment, and appears in no
-     * other plan. Rendezvous hashing spreads them evenly, and changes few assignments when the targets change.
+     * Updates the plans of the children without an ordinary slot. Each such child gets at most one assignment, and appears in no
+     * other plan. Rendezvous hashing spreads these children evenly over the targets, and changes few assignments when the targets change.
      */
     private void refreshOutbound() {
         List<Assignment> targets = children.used(Children.Slot.OUTBOUND) + children.used(Children.Slot.NAT) == 0
@@ -107,8 +107,8 @@ final class FailoverDuty {
     }
 
     /**
-     * Returns the parent and the children that accept children. In each assignment, {@code child} is only a
-     * placeholder.
+     * Returns the possible targets: the parent, and the children that accept children. In each assignment, {@code child}
+     * is only a placeholder.
      */
     private List<Assignment> outboundTargets() {
         List<Assignment> targets = new ArrayList<>();
@@ -134,7 +134,7 @@ final class FailoverDuty {
         if (child != null && child.isOutbound()) {
             assignOutbound(child);
         } else {
-            context.sendOnLink(node, new AttachMessage.FailoverPlan(sent));
+            context.sendOnLink(node, new AttachMessage.FailoverPlan(sentPlan));
         }
     }
 
@@ -153,7 +153,7 @@ final class FailoverDuty {
         }
         @Nullable NodeId grandparent = place.parent();
         return grandparent == null
-                ? sent
+                ? sentPlan
                 : FailoverPlanner.plan(
                         new FailoverPlanner.Anchor(
                                 grandparent, place.parentAddress(), place.parentSite(), place.parentRttNanos(), 1),

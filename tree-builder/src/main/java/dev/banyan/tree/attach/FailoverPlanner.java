@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Computes a failover plan: a degree-bounded tree over this node's parent and children, which prefers targets in a
+ * Computes a failover plan: a degree-bounded tree over this node's parent and children. It prefers targets in a
  * child's own site.
  *
  * <p>This is the proactive parent switch of Yang and Fei 2004, implemented from summaries of the paper. Deviation: the
@@ -28,19 +28,25 @@ final class FailoverPlanner {
      */
     record Anchor(NodeId node, String dataAddress, Optional<Site> site, long rttNanos, int slots) {}
 
-    private static final class Spot {
+    private static final class PlannedNode {
         final NodeId node;
         final String dataAddress;
         final Optional<Site> site;
-        final long toHereNanos;
+        final long oneWayToPlannerNanos;
         final long delayNanos;
         int free;
 
-        Spot(NodeId node, String dataAddress, Optional<Site> site, long toHereNanos, long delayNanos, int free) {
+        PlannedNode(
+                NodeId node,
+                String dataAddress,
+                Optional<Site> site,
+                long oneWayToPlannerNanos,
+                long delayNanos,
+                int free) {
             this.site = site;
             this.node = node;
             this.dataAddress = dataAddress;
-            this.toHereNanos = toHereNanos;
+            this.oneWayToPlannerNanos = oneWayToPlannerNanos;
             this.delayNanos = delayNanos;
             this.free = free;
         }
@@ -54,37 +60,37 @@ final class FailoverPlanner {
      * @return the assignments; a child's own assignment precedes those that name it as the new parent
      */
     static List<Assignment> plan(Anchor anchor, Collection<Child> children) {
-        List<Spot> spots = new ArrayList<>();
-        spots.add(
-                new Spot(anchor.node(), anchor.dataAddress(), anchor.site(), anchor.rttNanos() / 2, 0, anchor.slots()));
-        List<Child> open = new ArrayList<>();
+        List<PlannedNode> plannedNodes = new ArrayList<>();
+        plannedNodes.add(new PlannedNode(
+                anchor.node(), anchor.dataAddress(), anchor.site(), anchor.rttNanos() / 2, 0, anchor.slots()));
+        List<Child> unassigned = new ArrayList<>();
         for (Child child : children) {
             if (!child.id().equals(anchor.node())) {
-                open.add(child);
+                unassigned.add(child);
             }
         }
         List<Assignment> plan = new ArrayList<>();
-        while (!open.isEmpty()) {
-            Child bestChild = open.get(0);
-            Spot bestSpot = spots.get(0);
+        while (!unassigned.isEmpty()) {
+            Child bestChild = unassigned.get(0);
+            PlannedNode bestTarget = plannedNodes.get(0);
             long best = Long.MAX_VALUE;
-            for (Child child : open) {
-                for (Spot spot : spots) {
-                    long delay = spot.delayNanos + spot.toHereNanos + child.rttNanos / 2;
-                    long cost = delay + ParentCost.betweenNanos(child.member.site(), spot.site);
-                    if (spot.free > 0 && cost < best) {
+            for (Child child : unassigned) {
+                for (PlannedNode target : plannedNodes) {
+                    long delay = target.delayNanos + target.oneWayToPlannerNanos + child.rttNanos / 2;
+                    long cost = delay + ParentCost.betweenNanos(child.member.site(), target.site);
+                    if (target.free > 0 && cost < best) {
                         best = cost;
                         bestChild = child;
-                        bestSpot = spot;
+                        bestTarget = target;
                     }
                 }
             }
             // If no planned node has room, the child is assigned to the anchor, which will redirect it.
-            bestSpot.free--;
-            open.remove(bestChild);
-            plan.add(new Assignment(bestChild.id(), bestSpot.node, bestSpot.dataAddress));
-            long delay = bestSpot.delayNanos + bestSpot.toHereNanos + bestChild.rttNanos / 2;
-            spots.add(new Spot(
+            bestTarget.free--;
+            unassigned.remove(bestChild);
+            plan.add(new Assignment(bestChild.id(), bestTarget.node, bestTarget.dataAddress));
+            long delay = bestTarget.delayNanos + bestTarget.oneWayToPlannerNanos + bestChild.rttNanos / 2;
+            plannedNodes.add(new PlannedNode(
                     bestChild.id(),
                     bestChild.member.dataAddress(),
                     bestChild.member.site(),

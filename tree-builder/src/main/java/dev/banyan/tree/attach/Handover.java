@@ -8,10 +8,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Hands the slot of a displaced child over to a requester. The child moves first, and the vacated slot is reserved
- * immediately, so this node never exceeds its fan-out and neither of the two loses its parent meanwhile. Only one
+ * immediately, so this node never exceeds its fan-out and neither the child nor the requester is ever without a parent. Only one
  * handover runs at a time.
  *
- * <p>In an exchange, the child first attaches to any parent that has room. Its next look probes the requester's former
+ * <p>In an exchange, the child first attaches to any parent that has room. The child's next look probes the requester's former
  * parent, or the requester itself if the child was that parent.
  */
 final class Handover {

@@ -182,7 +182,7 @@ final class HostInputs implements Input.Visitor {
             parts.changes.orphaned(input.peer(), Cause.PARENT_LOST, "the link is unresponsive", false);
             if (parts.place.isIdle() && parts.place.hasRoot(input.peer())) {
                 // A successor must now probe the root. The heartbeat timeout normally triggers that, but an idle link
-                // becomes suspect before it.
+                // becomes suspect before that timeout.
                 parts.claims.rootLost(false);
             }
         }
@@ -199,7 +199,7 @@ final class HostInputs implements Input.Visitor {
 
     /**
      * Marks a child as unresponsive or recovered. It remains a child until its link closes or one of its own children
-     * asks for its slot. Streams and transfers decide for themselves how long to wait for it.
+     * asks for its slot. Streams and transfers decide for themselves how long to wait for the child.
      */
     private void childSuspected(NodeId peer, boolean suspected) {
         Child child = parts.children.get(peer);

@@ -38,27 +38,27 @@ final class IdleMode {
     private final Place place;
     private final Children children;
     private final RootDuty rootDuty;
-    private final long afterNanos;
+    private final long idleAfterNanos;
 
     /** The heartbeat rate that the parent has announced; on the root, the rate that it has selected. */
     private Pace announcedPace = FULL_RATE;
 
-    private boolean lasting;
-    private long lastingAtNanos;
+    private boolean activityLasts;
+    private long activityReportedAtNanos;
     private long changedAtNanos;
     private long dataAtNanos = Long.MIN_VALUE;
     private long nextChangeReportNanos = Long.MIN_VALUE;
     private long nextDataReportNanos = Long.MIN_VALUE;
 
     /** No link to a child becomes idle before this time. */
-    private long childIdlesNanos = Long.MAX_VALUE;
+    private long nextChildIdleNanos = Long.MAX_VALUE;
 
     IdleMode(AttachContext context, Place place, Children children, RootDuty rootDuty) {
         this.context = context;
         this.place = place;
         this.children = children;
         this.rootDuty = rootDuty;
-        this.afterNanos = context.settings.idle().after().toNanos();
+        this.idleAfterNanos = context.settings.idle().after().toNanos();
     }
 
     /** Whether the tree has not changed recently. */
@@ -66,14 +66,14 @@ final class IdleMode {
         return !announcedPace.equals(FULL_RATE);
     }
 
-    /** Records activity of this node. Lasting activity is reported again periodically until the next call. */
+    /** Records activity of this node. Ongoing ("lasting") activity is reported again periodically until the next call. */
     void hostActive(Input.Activity activity) {
-        lasting = activity.lasting();
+        activityLasts = activity.lasting();
         reportActivity();
     }
 
     private void reportActivity() {
-        lastingAtNanos = context.now();
+        activityReportedAtNanos = context.now();
         dataFlows();
     }
 
@@ -83,7 +83,7 @@ final class IdleMode {
             treeChanged();
             return;
         }
-        child.activeUntilNanos = context.now() + afterNanos;
+        child.activeUntilNanos = context.now() + idleAfterNanos;
         dataFlows();
         announce(child);
     }
@@ -111,7 +111,7 @@ final class IdleMode {
 
     private boolean reportToParent(AttachMessage.Active report) {
         NodeId parent = place.parent();
-        if (parent == null || (afterNanos == 0 && announcedPace.intervalNanos() == 0)) {
+        if (parent == null || (idleAfterNanos == 0 && announcedPace.intervalNanos() == 0)) {
             return false;
         }
         context.sendOnLink(parent, report);
@@ -144,7 +144,7 @@ final class IdleMode {
     private void reportAgain() {
         nextChangeReportNanos = context.now();
         nextDataReportNanos = context.now();
-        if (lasting) {
+        if (activityLasts) {
             reportActivity();
         }
     }
@@ -178,7 +178,7 @@ final class IdleMode {
         rootDuty.passOnHeartbeat(heartbeat, announcedPace.intervalNanos());
     }
 
-    private long slowNanos() {
+    private long reducedIntervalNanos() {
         return Math.max(
                 context.settings.idle().beaconInterval().toNanos(),
                 context.settings.beaconInterval().toNanos());
@@ -192,7 +192,8 @@ final class IdleMode {
 
     private void adopt(Pace pace) {
         announcedPace = pace;
-        long effectiveNanos = context.starved && pace.intervalNanos() == 0 ? slowNanos() : pace.intervalNanos();
+        long effectiveNanos =
+                context.starved && pace.intervalNanos() == 0 ? reducedIntervalNanos() : pace.intervalNanos();
         if (effectiveNanos != place.idleIntervalNanos()) {
             place.pace(effectiveNanos);
             if (effectiveNanos == 0 && place.isRoot()) {
@@ -203,14 +204,14 @@ final class IdleMode {
     }
 
     private void announceAll() {
-        childIdlesNanos = Long.MAX_VALUE;
+        nextChildIdleNanos = Long.MAX_VALUE;
         children.all().forEach(this::announce);
     }
 
     private void announce(Child child) {
         Pace pace = paceOf(child);
-        if (pace.equals(DATA_RATE) && afterNanos > 0) {
-            childIdlesNanos = Math.min(childIdlesNanos, child.activeUntilNanos);
+        if (pace.equals(DATA_RATE) && idleAfterNanos > 0) {
+            nextChildIdleNanos = Math.min(nextChildIdleNanos, child.activeUntilNanos);
         }
         if (!pace.equals(child.pace)) {
             child.pace = pace;
@@ -225,8 +226,8 @@ final class IdleMode {
         if (place.isIdle()) {
             return new Pace(place.idleIntervalNanos());
         }
-        return isSettled() && afterNanos > 0 && context.now() >= child.activeUntilNanos
-                ? new Pace(slowNanos())
+        return isSettled() && idleAfterNanos > 0 && context.now() >= child.activeUntilNanos
+                ? new Pace(reducedIntervalNanos())
                 : announcedPace;
     }
 
@@ -235,22 +236,24 @@ final class IdleMode {
      * rate, because the root is ticked for every heartbeat anyway.
      */
     long nextWakeNanos() {
-        return Math.min(childIdlesNanos, lastingDueNanos());
+        return Math.min(nextChildIdleNanos, activityReportDueNanos());
     }
 
-    private long lastingDueNanos() {
-        return lasting && afterNanos > 0 ? lastingAtNanos + afterNanos / REPORTS_PER_TIMEOUT : Long.MAX_VALUE;
+    private long activityReportDueNanos() {
+        return activityLasts && idleAfterNanos > 0
+                ? activityReportedAtNanos + idleAfterNanos / REPORTS_PER_TIMEOUT
+                : Long.MAX_VALUE;
     }
 
     void tick() {
-        if (context.now() >= lastingDueNanos()) {
+        if (context.now() >= activityReportDueNanos()) {
             reportActivity();
         }
-        if (context.now() >= childIdlesNanos) {
+        if (context.now() >= nextChildIdleNanos) {
             announceAll();
         }
-        if (place.isRoot() && afterNanos > 0 && context.now() - changedAtNanos >= afterNanos) {
-            pace(dataAtNanos > context.now() - afterNanos ? DATA_RATE : new Pace(slowNanos()));
+        if (place.isRoot() && idleAfterNanos > 0 && context.now() - changedAtNanos >= idleAfterNanos) {
+            pace(dataAtNanos > context.now() - idleAfterNanos ? DATA_RATE : new Pace(reducedIntervalNanos()));
         }
     }
 }

@@ -16,13 +16,13 @@ import org.jspecify.annotations.Nullable;
 final class Improvement {
     /**
      * The maximum time between two looks. In simulations with members in 242 cities and fan-out 2, control traffic is
-     * 1,210 bytes per member and second with 40 s, and 1,040 with 120 s. The mean delays differ by at most 2 %. The
+     * 1,210 bytes per member and second with a maximum of 40 s, and 1,040 with 120 s. The mean delays differ by at most 2 %. The
      * interval is deliberately not reset when a member's delay grows: whole subtrees would search at once, and the mean
      * delay would be 11 % longer.
      */
     private static final Duration IMPROVE_INTERVAL_MAX = Duration.ofSeconds(60);
 
-    private static final int MAX_SHIFT = 10;
+    private static final int DOUBLINGS_MAX = 10;
 
     /**
      * A node behind NAT with a remote parent makes this many extra looks before the interval starts to double, so that
@@ -32,7 +32,7 @@ final class Improvement {
 
     /**
      * The number of unsuccessful looks, besides the {@link #PROMPT_LOOKS_BEHIND_NAT}, after which a metered node stops
-     * looking until it has a new parent. Each look opens connections.
+     * looking until it has a new parent. Each look costs traffic, because it opens connections.
      */
     private static final int METERED_LOOKS = 1;
 
@@ -50,7 +50,7 @@ final class Improvement {
     /** The number of looks that have become due on an idle link while the interval was at its maximum. */
     private long idleLooks;
 
-    private long nextNanos = Long.MAX_VALUE;
+    private long nextLookNanos = Long.MAX_VALUE;
     private @Nullable NodeId promised;
 
     Improvement(AttachParts parts) {
@@ -82,9 +82,11 @@ final class Improvement {
         idleLooks = 0;
         schedule();
         if (promised != null) {
-            // In an exchange, a slot becomes free at promised when the other member takes this node's old slot. Allow
+            // In an exchange, a slot becomes free at the promised parent when the other member takes this node's old
+            // slot. Allow
             // time for that member's attach request and dial.
-            nextNanos = context.now() + 2 * context.settings.requestTimeout().toNanos();
+            nextLookNanos =
+                    context.now() + 2 * context.settings.requestTimeout().toNanos();
         }
     }
 
@@ -115,8 +117,8 @@ final class Improvement {
     }
 
     /**
-     * Frees a slot by asking a child to move below another descendant in its site. If all advised parents are full,
-     * this node must displace one of their children, which then needs the slot.
+     * Frees a slot by asking a child to move below another descendant in the child's site. If all advised parents are full,
+     * this node must displace one of their children, and the displaced child then needs the freed slot.
      */
     private void freeOneSlot() {
         MemberTree tree = new MemberTree(context.self);
@@ -146,23 +148,23 @@ final class Improvement {
      * traffic; see {@link #PROMPT_LOOKS_BEHIND_NAT} and {@link #tick} for the exceptions.
      */
     private void schedule() {
-        nextNanos = context.now() + context.jittered(intervalNanos());
+        nextLookNanos = context.now() + context.jittered(intervalNanos());
     }
 
     long intervalNanos() {
         long interval = Backoff.doubled(
-                AttachSettings.IMPROVE_INTERVAL.toNanos(), Math.max(0, Math.min(failedLooks, MAX_SHIFT)));
+                AttachSettings.IMPROVE_INTERVAL.toNanos(), Math.max(0, Math.min(failedLooks, DOUBLINGS_MAX)));
         long most = IMPROVE_INTERVAL_MAX.toNanos();
         return Math.min(interval, most);
     }
 
     long nextWakeNanos() {
-        boolean idle = isHeld() || parts.departure.isLeaving() || parts.place.parent() == null;
-        return idle ? Long.MAX_VALUE : nextNanos;
+        boolean paused = isHeld() || parts.departure.isLeaving() || parts.place.parent() == null;
+        return paused ? Long.MAX_VALUE : nextLookNanos;
     }
 
     void tick() {
-        if (context.now() < nextNanos) {
+        if (context.now() < nextLookNanos) {
             return;
         }
         if ((context.overload.factor() == FalseAlarms.MOST || context.starved) && promised == null) {
@@ -195,7 +197,7 @@ final class Improvement {
     }
 
     /**
-     * Whether a due look runs although the link is idle. A look opens many connections, so it is skipped if no move
+     * Whether to run a look that is due, although the link is idle. A look opens many connections, so it is skipped if no move
      * could save enough, or if the measured delay may still reflect starvation. At the maximum interval, only the 1st,
      * 2nd, 4th, 8th and so on of the due looks run.
      */

@@ -11,8 +11,8 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /**
- * Finds a parent for a node that cannot connect to any member with a free slot: after a delay, it asks a full member
- * for an outbound slot. Only edge nodes can be unreachable, so a group without them never needs this.
+ * Finds a parent for a node that cannot connect to any member with a free slot: after a delay, the node asks a full member
+ * for an outbound slot. Only edge nodes can be unreachable, so a group without edge nodes never uses this class.
  */
 final class LastResort {
     private final AttachContext context;
@@ -23,12 +23,12 @@ final class LastResort {
     private final Set<NodeId> asked = new TreeSet<>();
 
     /**
-     * When the search was first blocked (see {@link #choose}); {@link Long#MAX_VALUE} if not since the last attachment.
+     * When the search was first blocked (see {@link #choose}); {@link Long#MAX_VALUE} if it has not been blocked since this node attached.
      */
     private long blockedNanos = Long.MAX_VALUE;
 
     /** Whether this node has used the last resort before, in which case it does not wait again. */
-    private boolean needed;
+    private boolean usedBefore;
 
     LastResort(AttachContext context, CandidateTable table, Place place) {
         this.context = context;
@@ -46,7 +46,7 @@ final class LastResort {
 
     /**
      * Returns the nearest full member that has not been asked in this round, if this node accepts connections and the
-     * search is blocked: a redirect has listed an unreachable edge node. Before its first use, the search must have
+     * search is blocked: a redirect has listed an unreachable edge node. Before the last resort is first used, the search must have
      * been blocked for {@link AttachSettings#claimAfter}, or longer under overload.
      */
     Optional<Choice> choose(
@@ -58,10 +58,10 @@ final class LastResort {
             return Optional.empty();
         }
         blockedNanos = Math.min(blockedNanos, context.now());
-        if (!needed && context.now() - blockedNanos < context.extendedNanos(context.settings.claimAfter())) {
+        if (!usedBefore && context.now() - blockedNanos < context.extendedNanos(context.settings.claimAfter())) {
             return Optional.empty();
         }
-        needed = true;
+        usedBefore = true;
         Optional<NodeId> nearest = redirects.keySet().stream()
                 .filter(node -> !asked.contains(node) && !isExcluded.test(node) && isAttached(node))
                 .min(Comparator.comparingLong(table::recentRttNanos));

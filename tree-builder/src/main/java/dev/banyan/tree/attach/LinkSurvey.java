@@ -15,7 +15,7 @@ import java.util.Map;
 
 /**
  * Supplies the round-trip times for {@link SiteInference}: a summary of the links in this subtree and, on request, the
- * times to the landmarks. The summary is empty if this node has a site label or is behind NAT, or if the times are
+ * times to the landmarks (reference members that the root selects). The summary is empty if this node has a site label or is behind NAT, or if the times are
  * negligible, as is usual in one local network.
  */
 final class LinkSurvey {
@@ -32,8 +32,8 @@ final class LinkSurvey {
     private static final int PROBES_WANTED = 9;
 
     /**
-     * A subtree is {@link Links#SCATTERED} if its long links exceed this number plus one for every
-     * {@link #MEMBERS_PER_LONG_LINK} members. A long link takes at least {@link SiteInference#BETWEEN_NANOS_MIN}.
+     * A subtree is {@link Links#SCATTERED} if the number of its long links exceeds this number plus one for every
+     * {@link #MEMBERS_PER_LONG_LINK} members. A long link has a round-trip time of at least {@link SiteInference#BETWEEN_NANOS_MIN}.
      */
     private static final int LONG_LINKS_ALLOWED = 24;
 
@@ -51,7 +51,7 @@ final class LinkSurvey {
     private final AttachContext context;
     private final Deque<NodeId> unprobed = new ArrayDeque<>();
     private final Map<Long, Probe> awaited = new LinkedHashMap<>();
-    private final Map<NodeId, Long> leastNanos = new LinkedHashMap<>();
+    private final Map<NodeId, Long> minRttByLandmark = new LinkedHashMap<>();
     private long probeIntervalNanos;
     private long nextProbeNanos = Long.MAX_VALUE;
     private Links current = Links.NONE;
@@ -149,8 +149,9 @@ final class LinkSurvey {
         }
         // Report the mean of the short links, so that one busy machine does not prevent the inference.
         long insideNanos = inside.getAverage() > SiteInference.INSIDE_NANOS_MIN ? (long) inside.getAverage() : 0;
-        int most = Math.min(SiteMessage.MEMBERS_MAX, LONG_LINKS_ALLOWED + parts.roster.size() / MEMBERS_PER_LONG_LINK);
-        return distant.size() > most ? Links.SCATTERED : new Links(insideNanos, betweenNanos, distant, false);
+        int longLinksMax =
+                Math.min(SiteMessage.MEMBERS_MAX, LONG_LINKS_ALLOWED + parts.roster.size() / MEMBERS_PER_LONG_LINK);
+        return distant.size() > longLinksMax ? Links.SCATTERED : new Links(insideNanos, betweenNanos, distant, false);
     }
 
     private static boolean differs(Links one, Links other) {
@@ -190,21 +191,21 @@ final class LinkSurvey {
         nextProbeNanos = unprobed.isEmpty() ? Long.MAX_VALUE : nextProbeNanos + probeIntervalNanos;
     }
 
-    /** Records the reply if it is awaited. Returns whether it belongs to a landmark measurement, not to a search. */
+    /** Records the reply if it is awaited. Returns whether the reply belongs to a landmark measurement, not to a search. */
     boolean onReply(NodeId from, AttachMessage.ProbeReply reply) {
         Probe probe = awaited.remove(reply.sequence());
         if (probe != null && probe.landmark().equals(from)) {
-            leastNanos.merge(from, Math.max(1, context.now() - probe.sentNanos()), Math::min);
+            minRttByLandmark.merge(from, Math.max(1, context.now() - probe.sentNanos()), Math::min);
         }
         return reply.sequence() < 0;
     }
 
     private void finishMeasuring() {
         List<SiteMessage.Time> times = new ArrayList<>();
-        leastNanos.forEach((landmark, nanos) -> times.add(new SiteMessage.Time(landmark, nanos)));
+        minRttByLandmark.forEach((landmark, nanos) -> times.add(new SiteMessage.Time(landmark, nanos)));
         unprobed.clear();
         awaited.clear();
-        leastNanos.clear();
+        minRttByLandmark.clear();
         nextProbeNanos = Long.MAX_VALUE;
         measureEndsNanos = Long.MAX_VALUE;
         parts.sites.passUp(new SiteMessage.Measured(context.id(), times));

@@ -19,8 +19,8 @@ final class MoveMargin {
     }
 
     /** Updates the smoothed spread with two successive round-trip times of the same peer. */
-    void measuredAgain(long beforeNanos, long nowNanos) {
-        spreadNanos += (Math.abs(nowNanos - beforeNanos) - spreadNanos) / SMOOTHING;
+    void measuredAgain(long beforeNanos, long latestNanos) {
+        spreadNanos += (Math.abs(latestNanos - beforeNanos) - spreadNanos) / SMOOTHING;
     }
 
     /** Returns the minimum saving for a node with the given delay from the root. */

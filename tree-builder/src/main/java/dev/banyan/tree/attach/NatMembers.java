@@ -21,7 +21,7 @@ final class NatMembers {
     private final Map<String, Map<NodeId, Site>> byNetwork = new LinkedHashMap<>();
 
     /** The offset by which {@link #near} rotates a result that has more than {@link #NAMED_MAX} entries. */
-    private int turn;
+    private int rotation;
 
     void add(Member member) {
         if (member.isBehindNat() && member.slots() > 0) {
@@ -47,15 +47,15 @@ final class NatMembers {
      */
     List<NodeId> near(Site site, NodeId asker) {
         Map<Site, NodeId> oldest = new LinkedHashMap<>();
-        byNetwork.getOrDefault(site.network(), Collections.emptyMap()).forEach((member, its) -> {
+        byNetwork.getOrDefault(site.network(), Collections.emptyMap()).forEach((member, memberSite) -> {
             if (!member.name().equals(asker.name())) {
-                oldest.putIfAbsent(its, member);
+                oldest.putIfAbsent(memberSite, member);
             }
         });
         List<NodeId> members = new ArrayList<>(oldest.values());
         if (members.size() > NAMED_MAX) {
-            turn += NAMED_MAX;
-            Collections.rotate(members, turn);
+            rotation += NAMED_MAX;
+            Collections.rotate(members, rotation);
         }
         return List.copyOf(members.subList(0, Math.min(NAMED_MAX, members.size())));
     }

@@ -9,8 +9,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Moves an edge node with its subtree to another tree of the group, whose root ranks higher. Normally its own root
- * joins that tree, but a firewall may let out this node and not its root.
+ * Moves an edge node with its subtree to another tree of the group, whose root ranks higher. Normally the node's own root
+ * joins that tree, but a firewall may allow only this node, and not its root, to connect to that tree.
  */
 final class OtherTree {
     /** The time to wait before moving. A root that can connect to the other tree merges with it sooner. */

@@ -19,13 +19,13 @@ import java.util.function.Predicate;
  */
 final class OutboundChoice {
     /**
-     * A parent is near if it exceeds the least cost by at most {@link #NEAR_NANOS} plus the smaller of the least cost
-     * and this constant. That is less than the penalty for another site, so a parent in a more distant site is not
+     * A parent is near if its cost exceeds the least cost by at most {@link #FIXED_ALLOWANCE_NANOS} plus the smaller of the least cost
+     * and this constant. This allowance is less than the penalty for another site, so a parent in a more distant site is not
      * near.
      */
-    private static final long DOUBLED_NANOS_MAX = ParentCost.SITE_STEP_NANOS / 2;
+    private static final long PROPORTIONAL_ALLOWANCE_NANOS_MAX = ParentCost.SITE_STEP_NANOS / 2;
 
-    private static final long NEAR_NANOS = 25_000_000;
+    private static final long FIXED_ALLOWANCE_NANOS = 25_000_000;
     /** The smallest difference in free slots for which a child moves. The move reduces the difference by 2. */
     private static final int IMBALANCE_MIN = 4;
 
@@ -42,7 +42,7 @@ final class OutboundChoice {
         this.cost = cost;
     }
 
-    /** Returns and clears whether {@link #move} last saw a near parent with {@link #IMBALANCE_MIN} more free slots. */
+    /** Whether {@link #move} last saw a near parent with {@link #IMBALANCE_MIN} more free slots than the current one. Resets the flag. */
     boolean takeImbalance() {
         boolean seen = imbalanceSeen;
         imbalanceSeen = false;
@@ -50,7 +50,7 @@ final class OutboundChoice {
     }
 
     /**
-     * Selects a peer to ask for a slot or, if all are full, for its children. In a look, {@link #move} decides.
+     * Selects a peer to ask for a slot or, if all peers are full, for the list of its children. In a look, {@link #move} decides.
      *
      * @param redirected the full members that have already listed their children in this round
      */
@@ -106,9 +106,11 @@ final class OutboundChoice {
                 .anyMatch(option ->
                         isNear(option.costNanos(), leastNanos) && option.freeSlots() - ownFreeSlots >= IMBALANCE_MIN);
         int imbalance = drawn.get().freeSlots() - ownFreeSlots;
-        long budget = Math.max(
+        long slotLimit = Math.max(
                 imbalance, context.self.isBehindNat() ? context.settings.natSlots() : context.settings.outboundSlots());
-        return imbalance >= IMBALANCE_MIN && context.random.nextLong(2 * budget) < imbalance ? drawn : Optional.empty();
+        return imbalance >= IMBALANCE_MIN && context.random.nextLong(2 * slotLimit) < imbalance
+                ? drawn
+                : Optional.empty();
     }
 
     /**
@@ -134,7 +136,7 @@ final class OutboundChoice {
     }
 
     private static boolean isNear(long costNanos, long leastNanos) {
-        return costNanos <= leastNanos + Math.min(leastNanos, DOUBLED_NANOS_MAX) + NEAR_NANOS;
+        return costNanos <= leastNanos + Math.min(leastNanos, PROPORTIONAL_ALLOWANCE_NANOS_MAX) + FIXED_ALLOWANCE_NANOS;
     }
 
     /** Selects a random near option, with a probability proportional to its free slots. */

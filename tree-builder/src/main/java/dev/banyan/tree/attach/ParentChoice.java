@@ -13,8 +13,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Selects the target of the next attach request among the peers that have responded to probes. That is the cheapest
- * peer with a free slot, or a cheaper full peer: either to learn of its children, or to displace one of them.
+ * Selects the target of the next attach request among the peers that have responded to probes. The target is the cheapest
+ * peer with a free slot, or a cheaper full peer, which is asked either to list its children or to let this node displace one.
  */
 final class ParentChoice {
     /**
@@ -97,7 +97,7 @@ final class ParentChoice {
                         place);
     }
 
-    /** Whether the peer may be on this node's local network. Without NAT, every peer with a known position is. */
+    /** Whether the peer may be on this node's local network. Unless this node is behind NAT, any peer with a known position is local. */
     private boolean isLocal(NodeId node) {
         CandidateTable.Known known = table.get(node);
         return known != null && known.position != null && !context.isBehindNatFor(known.position.site());
@@ -165,7 +165,7 @@ final class ParentChoice {
     }
 
     /**
-     * As a last resort, selects a leaf edge node that does not respond to probes, in order to displace it. It may be
+     * As a last resort, selects a leaf edge node that does not respond to probes, in order to displace it. The leaf may be
      * behind a firewall, so that no member can attach to it, but it can still dial this node.
      */
     Optional<Choice> displaceSilentLeaf(
@@ -229,7 +229,7 @@ final class ParentChoice {
         return position.accepts(goal.urgency()) ? Verdict.COSTS_MORE : Verdict.FULL;
     }
 
-    /** Whether the peer's root is known and this node {@linkplain Place#mayFollow may follow} it. */
+    /** Whether the peer's root is known and this node {@linkplain Place#mayFollow may follow} that root. */
     static boolean followsFittingRoot(Position position, Place place) {
         return position.root().filter(place::mayFollow).isPresent();
     }

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The state machine of a search for a parent, for joining nodes, orphans and looks alike. The caller may name preferred
  * peers, which get an attach request immediately. The search probes the other peers, sends an attach request to the
- * best, and dials the peer that accepts. A {@link Goal} states which slots it may take and when it gives up.
+ * best, and dials the peer that accepts. A {@link Goal} states which slots the search may take and when it gives up.
  */
 final class ParentSearch {
     /** The initial delay before an unsuccessful search is retried. */
@@ -72,12 +72,12 @@ final class ParentSearch {
         WAITING
     }
 
-    private static final int MAX_ROUND_SHIFT = 3;
-    private static final long BLOCK_FACTOR = 5;
+    private static final int RETRY_DOUBLINGS_MAX = 3;
+    private static final long BLOCKED_REQUEST_TIMEOUTS = 5;
     /**
      * The number of redirects in one round (0 on a starved node) after which a search tries only one child of each full
      * peer, because probing all children would visit the whole tree. From the {@link AttachSettings#LOOK_LIMIT}-th such
-     * redirect on, it tries none. Looks, and searches for an outbound or NAT slot, are exempt.
+     * redirect on, the search tries no child. Looks, and searches for an outbound or NAT slot, are exempt.
      */
     private static final int BROAD_REDIRECTS_MAX = 32;
     /** The number of consecutive unanswered probes after which a node that has responded counts as unresponsive. */
@@ -116,7 +116,7 @@ final class ParentSearch {
      * The number of consecutive unanswered probes of each probed node. The first probe of a node sets its count to
      * {@link #UNANSWERED_MAX}, so that the node counts as unresponsive until its first response.
      */
-    private final LinkedHashMap<NodeId, Integer> asked = new LinkedHashMap<>();
+    private final LinkedHashMap<NodeId, Integer> unansweredProbes = new LinkedHashMap<>();
 
     private final Blocklist blocked;
 
@@ -197,12 +197,12 @@ final class ParentSearch {
     }
 
     private void begin(Goal newGoal, Collection<NodeId> askFirst, Supplier<List<NodeId>> candidates) {
-        boolean sameNeed = isPersistent() && newGoal.persistent();
+        boolean continuesSearch = isPersistent() && newGoal.persistent();
         long since = startedNanos;
         cancel("superseded by a new search");
         table.searchBegins();
         goal = newGoal;
-        startedNanos = sameNeed ? since : context.now();
+        startedNanos = continuesSearch ? since : context.now();
         round = 0;
         preferred.addAll(askFirst);
         toProbe.addAll(candidates.get());
@@ -249,7 +249,7 @@ final class ParentSearch {
         answered.clear();
         redirects.clear();
         triedChildren.clear();
-        asked.clear();
+        unansweredProbes.clear();
         undialable.clear();
         parts.lastResort.roundEnded();
         requests.forget();
@@ -259,15 +259,15 @@ final class ParentSearch {
 
     /** Whether the node was probed in this search and has never responded, or has stopped responding. */
     boolean isSilent(NodeId node) {
-        return asked.getOrDefault(node, 0) == UNANSWERED_MAX;
+        return unansweredProbes.getOrDefault(node, 0) == UNANSWERED_MAX;
     }
 
     /** Whether the node was probed in this search. */
     boolean hasAsked(NodeId node) {
-        return asked.containsKey(node);
+        return unansweredProbes.containsKey(node);
     }
 
-    /** Adds peers to be probed. This node is behind NAT, and the peers may be on its local network. */
+    /** Adds peers to be probed because they may be on the local network of this node, which is behind NAT. */
     void onLocalPeers(List<NodeId> local) {
         if (goal != null) {
             local.stream()
@@ -279,7 +279,7 @@ final class ParentSearch {
 
     void onProbed(NodeId node) {
         answered.add(node);
-        asked.put(node, 0);
+        unansweredProbes.put(node, 0);
         Goal g = goal;
         CandidateTable.Known known = table.get(node);
         if (g == null || known == null) {
@@ -399,9 +399,9 @@ final class ParentSearch {
         }
         table.heard(from, refused.position());
         table.fruitless(from, 0);
-        boolean soon = refused.refusal() == AttachMessage.Refusal.NOT_ATTACHED
+        boolean isTemporary = refused.refusal() == AttachMessage.Refusal.NOT_ATTACHED
                 || refused.refusal() == AttachMessage.Refusal.MOVING;
-        long block = soon ? RETRY_DELAY.toNanos() : blockNanos();
+        long block = isTemporary ? RETRY_DELAY.toNanos() : blockNanos();
         blocked.add(from, block);
         resume();
     }
@@ -465,7 +465,7 @@ final class ParentSearch {
 
     /** Handles a failed dial or the death of a peer. */
     void onLinkFailed(NodeId peer) {
-        mayBeDead(peer);
+        blockAsPossiblyDead(peer);
         preferred.remove(peer);
         if (isMoving() && peer.equals(target)) {
             if (phase == Phase.DIALLING || dialsWithRequest) {
@@ -476,7 +476,7 @@ final class ParentSearch {
     }
 
     /** Skips the peer for some time. Afterwards it must respond to a probe before it is sent another request. */
-    private void mayBeDead(NodeId peer) {
+    private void blockAsPossiblyDead(NodeId peer) {
         if (isDialling(peer)) {
             undialable.add(peer);
         }
@@ -499,7 +499,7 @@ final class ParentSearch {
                 toProbe.addAll(peers.sources());
             } else if (late != null) {
                 giveUpDial("the connection attempt timed out");
-                mayBeDead(late);
+                blockAsPossiblyDead(late);
             }
             resume();
         }
@@ -563,7 +563,7 @@ final class ParentSearch {
                     g, best.get(), answered, this::isUsable, peers::isExcluded, parts.roster.sizeWithSelf(), place);
             request(g, best.get(), reason, Optional.empty());
         } else {
-            exhausted(g);
+            endUnsuccessfulRound(g);
         }
     }
 
@@ -587,8 +587,8 @@ final class ParentSearch {
     }
 
     /**
-     * Whether this node, which is not a root, seeks a higher-ranked root's tree, and the peer has reported no such root
-     * in this round. On a root, {@link ParentChoice#followsFittingRoot} compares the ranks.
+     * Whether to skip a peer in a search for a higher-ranked root's tree, because the peer has reported no such root
+     * in this round. Always false on a root, where {@link ParentChoice#followsFittingRoot} compares the ranks.
      */
     private boolean isInOwnTree(NodeId node) {
         if (goal == null || goal.cause() != Cause.BETTER_ROOT || place.isRoot() || !answered.contains(node)) {
@@ -617,7 +617,7 @@ final class ParentSearch {
     }
 
     private long blockNanos() {
-        return BLOCK_FACTOR * context.settings.requestTimeout().toNanos();
+        return BLOCKED_REQUEST_TIMEOUTS * context.settings.requestTimeout().toNanos();
     }
 
     private void sendProbes() {
@@ -628,7 +628,7 @@ final class ParentSearch {
             nodes.remove();
             if (isUsable(node) || isComparedParent(node)) {
                 probes.send(node);
-                asked.merge(node, UNANSWERED_MAX, (before, most) -> Math.min(before + 1, most));
+                unansweredProbes.merge(node, UNANSWERED_MAX, (before, most) -> Math.min(before + 1, most));
                 free--;
             }
         }
@@ -675,7 +675,7 @@ final class ParentSearch {
         }
     }
 
-    private void exhausted(Goal g) {
+    private void endUnsuccessfulRound(Goal g) {
         if (!g.persistent()) {
             reset();
             return;
@@ -684,7 +684,7 @@ final class ParentSearch {
         deadlineNanos = context.now()
                 + context.jittered(Backoff.doubled(
                         context.extendedNanos(RETRY_DELAY),
-                        Math.min(round, MAX_ROUND_SHIFT + (context.starved ? 1 : 0))));
+                        Math.min(round, RETRY_DOUBLINGS_MAX + (context.starved ? 1 : 0))));
         round++;
         int fullMembers = redirects.size();
         redirects.clear();

@@ -29,16 +29,16 @@ final class PeerMessages implements AttachMessage.Visitor {
         this.from = context.id();
     }
 
-    /** Handles one message. Returns true if no timer needs to be recomputed, which only probes and replies can. */
+    /** Handles one message. Returns true if no timer needs to be recomputed, which happens only for probes and their replies. */
     boolean handle(NodeId sender, AttachMessage message) {
         from = sender;
         timersUnchanged = false;
         if (context.id().isEdge() && !sender.isEdge() && parts.place.isRoot() && !parts.roster.contains(sender)) {
             parts.reachability.heardOfOtherTree(sender, sender);
         }
-        boolean isUnchanged = context.hasNoEffects();
+        boolean hadNoEffects = context.hasNoEffects();
         message.accept(this);
-        return timersUnchanged && isUnchanged;
+        return timersUnchanged && hadNoEffects;
     }
 
     @Override
@@ -60,7 +60,7 @@ final class PeerMessages implements AttachMessage.Visitor {
             parts.search.onProbed(peer);
         });
         message.position().root().ifPresent(r -> parts.claims.heardOf(r, from));
-        // Two timers suffice: a call above that advances any other timer also emits an effect.
+        // Comparing two timers suffices: a call above that changes any other timer also emits an effect.
         timersUnchanged = context.hasNoEffects()
                 && parts.search.nextWakeNanos() == searchWakeNanos
                 && parts.otherTree.nextWakeNanos() == otherTreeWakeNanos;
@@ -258,7 +258,7 @@ final class PeerMessages implements AttachMessage.Visitor {
             parts.reports.reportAll();
         } else if (!parts.search.isActive()) {
             // The parent counts too many members. After a new attach number, the ancestors expect a report of the whole
-            // subtree, and evict the members that it omits.
+            // subtree, and evict the members that this report omits.
             parts.place.renew();
         }
     }

@@ -11,11 +11,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * This node's place in the tree: its parent, root and ancestor path, and the age of the last root heartbeat. Only a
- * recent heartbeat proves that the node is attached. A responsive parent does not, because two orphans can adopt each
+ * recent heartbeat proves that the node is attached. A responsive parent is no proof, because two orphans can adopt each
  * other.
  */
 final class Place {
-    /** Extends a starved node's heartbeat timeout to about the time after which it suspects a silent link. */
+    /** Multiplies a starved node's heartbeat timeout, to about the time after which such a node suspects a silent link. */
     private static final int STARVED_TIMEOUTS = 12;
 
     private final AttachContext context;
@@ -35,9 +35,9 @@ final class Place {
     private Optional<Site> parentSite = Optional.empty();
     private long beaconNumber;
     private long beaconAtNanos;
-    private long followedAtNanos;
+    private long timeoutRestartedAtNanos;
     private long adriftAtNanos;
-    private long adriftNanos;
+    private long ancestorSearchingNanos;
     /**
      * In a simulation, the source of heartbeats. If set, it overrides {@link #beaconNumber} and {@link #beaconAtNanos}.
      */
@@ -63,7 +63,7 @@ final class Place {
         long never = -context.settings.beaconTimeout().toNanos()
                 - context.settings.orphanGrace().toNanos();
         this.beaconAtNanos = never;
-        this.followedAtNanos = never;
+        this.timeoutRestartedAtNanos = never;
         this.adriftAtNanos = never;
     }
 
@@ -208,13 +208,13 @@ final class Place {
     }
 
     /**
-     * Restarts the wait for the next heartbeat after this node ran much later than scheduled, because one may be
+     * Restarts the wait for the next heartbeat after this node ran much later than scheduled, because a heartbeat may be
      * waiting unread. The stall counts as a false alarm. Applies at most once per heartbeat.
      */
     void stalled() {
         if (parent != null && !stallHandled) {
             stallHandled = true;
-            followedAtNanos = context.now();
+            timeoutRestartedAtNanos = context.now();
             falseAlarms.add(context.now());
         }
     }
@@ -248,9 +248,9 @@ final class Place {
         long timeout = beaconTimeoutNanos()
                 + Math.min(depthNanos, context.settings.beaconTimeout().toNanos() / 2);
         // A new parent gets a full timeout to prove that it has a path to the root.
-        long deadline = Math.max(beaconAtNanos, followedAtNanos) + timeout + 1;
+        long deadline = Math.max(beaconAtNanos, timeoutRestartedAtNanos) + timeout + 1;
         boolean ancestorSearches = adriftAtNanos > beaconAtNanos
-                && adriftNanos <= context.settings.orphanGrace().toNanos();
+                && ancestorSearchingNanos <= context.settings.orphanGrace().toNanos();
         return ancestorSearches ? Math.max(deadline, adriftAtNanos + timeout + 1) : deadline;
     }
 
@@ -271,7 +271,7 @@ final class Place {
         beaconAtNanos = context.now();
     }
 
-    /** Refreshes the root's {@link Member} record after this node, as the root, has changed its own. */
+    /** Updates {@link #root} after this node, which is the root, has changed its own {@link Member} description. */
     void rootChanged() {
         root = context.self;
     }
@@ -297,7 +297,7 @@ final class Place {
         pathToParent = List.of(newParent);
         attachNumber++;
         renewed = false;
-        followedAtNanos = context.now();
+        timeoutRestartedAtNanos = context.now();
     }
 
     /** Sets the root. Each root numbers its own heartbeats, so a change of root discards the last heartbeat. */
@@ -310,8 +310,8 @@ final class Place {
                     - slackNanos(IdleSettings.INTERVAL_MAX.toNanos())
                     - 1;
             timedOut = false;
-            // The first heartbeat of a new root arrives after the message that names it, so restart the timeout.
-            followedAtNanos = context.now();
+            // The first heartbeat of a new root arrives after the message that names that root, so restart the timeout.
+            timeoutRestartedAtNanos = context.now();
         }
         root = newRoot;
     }
@@ -357,14 +357,14 @@ final class Place {
      * its latest heartbeat is not newer than this node's. Returns whether the stream or the delay from the root to the
      * parent has changed.
      */
-    boolean hear(RootHeartbeatStream of, long newParentDelayNanos) {
-        if (stream != of && of.number() <= beaconNumber()) {
+    boolean hear(RootHeartbeatStream newStream, long newParentDelayNanos) {
+        if (stream != newStream && newStream.number() <= beaconNumber()) {
             return false;
         }
-        boolean news = stream != of || parentDelayNanos != newParentDelayNanos;
-        stream = of;
+        boolean changed = stream != newStream || parentDelayNanos != newParentDelayNanos;
+        stream = newStream;
         parentDelayNanos = newParentDelayNanos;
-        return news;
+        return changed;
     }
 
     /** Stops reading from the stream, and keeps its last heartbeat as if it had been received directly. */
@@ -391,9 +391,10 @@ final class Place {
         successor = newSuccessor;
     }
 
+    /** Records that an ancestor has announced a search for a parent, which has lasted {@code searchingNanos} so far. */
     void adrift(long searchingNanos) {
         adriftAtNanos = context.now();
-        adriftNanos = searchingNanos;
+        ancestorSearchingNanos = searchingNanos;
     }
 
     long beaconNumber() {

@@ -35,7 +35,7 @@ final class PlaceChanges {
     long nextWakeNanos() {
         boolean mayLoseBeacon = place.parent() != null && !parts.search.isPersistent() && !parts.departure.isLeaving();
         long beacon = mayLoseBeacon ? place.beaconLostAt() : Long.MAX_VALUE;
-        return isAdrift() ? Math.min(beacon, nextAdriftNanos) : beacon;
+        return mustAnnounceSearch() ? Math.min(beacon, nextAdriftNanos) : beacon;
     }
 
     void tick() {
@@ -60,15 +60,16 @@ final class PlaceChanges {
         orphaned(parent, Cause.BEACON_LOST, detail, false);
     }
 
-    private boolean isAdrift() {
+    private boolean mustAnnounceSearch() {
         return lostParent != null && parts.search.isPersistent() && !place.isRoot() && parts.children.count() > 0;
     }
 
     private void announceSearch() {
         NodeId lost = lostParent;
-        if (lost != null && isAdrift() && context.now() >= nextAdriftNanos) {
+        if (lost != null && mustAnnounceSearch() && context.now() >= nextAdriftNanos) {
             nextAdriftNanos = context.now() + context.settings.beaconInterval().toNanos();
-            // While redialling the parent, name this node as lost. If the parent is the root, naming it would make a
+            // While redialling the parent, name this node as lost. If the parent is the root, naming the root would
+            // make a
             // successor in this subtree take over.
             NodeId named = parts.reconnect.isTarget(lost) ? context.id() : lost;
             parts.rootDuty.passOn(new AttachMessage.Adrift(named, lostIsGone, parts.search.searchingNanos()));
@@ -82,7 +83,7 @@ final class PlaceChanges {
      * acts on it.
      */
     void forwardAdrift(AttachMessage.Adrift message, boolean rootLost) {
-        if (rootLost || (!isAdrift() && context.now() >= nextForwardNanos)) {
+        if (rootLost || (!mustAnnounceSearch() && context.now() >= nextForwardNanos)) {
             nextForwardNanos = context.now() + context.settings.beaconInterval().toNanos() / 2;
             parts.rootDuty.passOn(message);
         }
@@ -173,7 +174,7 @@ final class PlaceChanges {
     /**
      * Makes this node the root.
      *
-     * @param other the root that this node replaces because it outranks it; otherwise empty
+     * @param other the former root, if this node replaces it because this node ranks higher; otherwise empty
      */
     void becomeRoot(Cause cause, PlaceReason.Basis basis, Optional<NodeId> other) {
         parts.search.cancel("this node is now the root");
@@ -225,7 +226,7 @@ final class PlaceChanges {
                 Optional.ofNullable(before), to, cause, rttNanos, place.delayNanos(), detached, reason));
     }
 
-    /** Closes the link to a child and removes it. If the child is alive, it searches for another parent. */
+    /** Removes a child and closes its link. If the child is alive, it searches for another parent. */
     void giveUp(NodeId child, String reason) {
         context.add(new Effect.CloseLink(child, reason));
         childGone(child, reason, false, false);

@@ -8,7 +8,7 @@ import java.util.Optional;
 
 /**
  * The probes that a {@link ParentSearch} has in flight. The search stops waiting at a deadline, but late responses are
- * still used, because on an overloaded machine they may be the only ones.
+ * still used, because on an overloaded machine all responses may be late.
  */
 final class Probes {
     private record Probe(NodeId node, long sentNanos) {}
@@ -32,7 +32,7 @@ final class Probes {
     }
 
     void send(NodeId node) {
-        endWait();
+        stopWaitingIfOverdue();
         if (awaited.isEmpty()) {
             deadlineNanos = 0;
         }
@@ -59,7 +59,7 @@ final class Probes {
 
     /** Returns the number of probes that the search is still waiting for. */
     int awaited() {
-        endWait();
+        stopWaitingIfOverdue();
         return awaited.size();
     }
 
@@ -97,7 +97,7 @@ final class Probes {
         return Optional.of(from);
     }
 
-    private void endWait() {
+    private void stopWaitingIfOverdue() {
         if (!awaited.isEmpty() && context.now() >= deadlineNanos) {
             awaited.clear();
         }

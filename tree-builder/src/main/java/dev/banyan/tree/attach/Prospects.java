@@ -20,14 +20,14 @@ final class Prospects {
     private static final int LOOK_WIDTH = 8;
 
     /**
-     * The number of peers that a look probes because their positions are outdated and may have improved. Without probes
-     * of peers whose positions are outdated, a member discovers changes elsewhere only through random probes. In
+     * The number of peers that a look probes because their positions are outdated and may have improved. Without such
+     * probes, a member discovers changes elsewhere only through random probes. In
      * simulations with members in 242 cities and fan-out 4, the maximum delay is 1.08 times that of the Compact Tree
      * algorithm if a look probes 6 outdated and 6 random peers, and 1.16 times with 3 of each.
      */
     private static final int LOOK_STALE = 6;
 
-    private record Prospect(NodeId node, long order) {}
+    private record Prospect(NodeId node, long sortKey) {}
 
     private final AttachContext context;
     private final CandidateTable table;
@@ -52,14 +52,14 @@ final class Prospects {
             long boundNanos, int subtreeSize, long staleNanos, @Nullable Member root, Predicate<NodeId> isUsable) {
         List<Prospect> fresh = new ArrayList<>();
         List<Prospect> stale = new ArrayList<>();
-        Position top = root == null ? null : table.position(root.id());
+        Position rootPosition = root == null ? null : table.position(root.id());
         for (Known known : table.all()) {
             Position position = known.position;
             if (position == null) {
                 continue;
             }
             boolean isStale = context.now() - known.positionAtNanos > staleNanos;
-            long delay = isStale ? leastDelayNanos(top, position) : position.delayNanos();
+            long delay = isStale ? leastDelayNanos(rootPosition, position) : position.delayNanos();
             long nanos =
                     cost.nanos(delay, leastRttNanos(known, position), subtreeSize) + cost.ofSiteNanos(position.site());
             if (nanos >= boundNanos || !isUsable.test(known.node)) {
@@ -96,7 +96,7 @@ final class Prospects {
     }
 
     private static void addFirst(List<Prospect> prospects, int limit, List<NodeId> nodes) {
-        prospects.sort(Comparator.comparingLong(Prospect::order));
+        prospects.sort(Comparator.comparingLong(Prospect::sortKey));
         for (int i = 0; i < prospects.size() && i < limit; i++) {
             nodes.add(prospects.get(i).node());
         }

@@ -16,12 +16,12 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>An edge node may advertise a port that others cannot reach. It still receives attach requests over the connections
  * that it has opened, and reserves slots for children that never dial. As the root, it heads a tree that no node can
- * join. Nor can it displace a child, which would have to dial it. After {@link #MISSED_DIALS_MAX} such failures, it
+ * join. Nor can it displace a child, because that child must dial it. After {@link #MISSED_DIALS_MAX} such failures, the node
  * gives up its slots and its rank until it restarts or rejoins, and its parents give it an outbound slot. Failures are
  * not counted behind NAT, or once another node has connected to it.
  */
 final class Reachability {
-    /** The failed dials after which this node considers itself unreachable. One may be due to a child that died. */
+    /** The failed dials after which this node considers itself unreachable. A single failure may only mean that a child died. */
     private static final int MISSED_DIALS_MAX = 3;
 
     private static final int STEPPED_DOWN_PREFERENCE = Integer.MIN_VALUE;
@@ -50,7 +50,7 @@ final class Reachability {
      */
     private static final Duration STALLED_AFTER = Duration.ofSeconds(30);
 
-    /** Replaces {@link #STALLED_AFTER} for a redirected node that accepts no connections. Waiting would not help it. */
+    /** Replaces {@link #STALLED_AFTER} for a redirected node that accepts no connections. It has found only full members, so waiting would not help. */
     private static final Duration SLOTLESS_AFTER = Duration.ofSeconds(10);
 
     private final AttachParts parts;
@@ -60,10 +60,10 @@ final class Reachability {
     private int missedDials;
     private boolean demoted;
 
-    /** A member of another tree that this root has known of since {@link #apartSinceNanos}. */
+    /** A member of another tree that this root has known of since {@link #outsiderKnownSinceNanos}. */
     private @Nullable NodeId outsider;
 
-    private long apartSinceNanos;
+    private long outsiderKnownSinceNanos;
 
     /** The start time of the last search that was reported as stalled. */
     private long reportedSearchNanos = Long.MIN_VALUE;
@@ -118,7 +118,7 @@ final class Reachability {
         Connectivity before = context.self.connectivityOrDirect();
         if (!before.publicAddress().equals(publicAddress)) {
             context.self = context.self.with(new Connectivity(publicAddress, before.metered()));
-            rank();
+            updateRank();
             parts.sites.natChanged();
             parts.changes.selfChanged("the public address of this node has changed");
         }
@@ -128,7 +128,7 @@ final class Reachability {
      * Called on a root that has learned of a higher-ranked root, or has a message from a core node outside its tree.
      *
      * @param member that root or core node
-     * @param informant the source of the information. It is polled next, because it may be the only reachable member of
+     * @param informant the source of the information. The informant is polled next, because it may be the only reachable member of
      *     the other tree
      */
     void heardOfOtherTree(NodeId member, NodeId informant) {
@@ -136,13 +136,13 @@ final class Reachability {
             return;
         }
         parts.rootDuty.pollNext(informant);
-        long apartNanos = context.now() - apartSinceNanos;
+        long apartNanos = context.now() - outsiderKnownSinceNanos;
         if (outsider == null || parts.roster.contains(outsider) || apartNanos > FORGET_OUTSIDER_AFTER.toNanos()) {
             outsider = member;
-            apartSinceNanos = context.now();
+            outsiderKnownSinceNanos = context.now();
         } else if (member.equals(outsider) && apartNanos >= context.extendedNanos(MERGE_TIMEOUT)) {
             demoted = true;
-            rank();
+            updateRank();
             parts.changes.selfChanged("this root cannot merge its tree with another one");
         }
     }
@@ -152,7 +152,7 @@ final class Reachability {
         outsider = null;
     }
 
-    private void rank() {
+    private void updateRank() {
         if (!hasSteppedDown(context.self)) {
             boolean ranksLow = demoted || context.self.isBehindNat();
             context.self = context.self.ranked(ranksLow ? preference - DEMOTION : preference, context.self.slots());

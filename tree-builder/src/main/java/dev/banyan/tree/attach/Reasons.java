@@ -63,7 +63,7 @@ final class Reasons {
                 : Long.compare(a.costNanos(), b.costNanos()));
         List<PlaceReason.Option> turnedDown = others.stream()
                 .limit(PlaceReason.TURNED_DOWN_MAX)
-                .map(option -> checked(option, isUsable, isExcluded))
+                .map(option -> withCorrectedVerdict(option, isUsable, isExcluded))
                 .toList();
         return new PlaceReason(basis(goal, wanted), wanted.displaces(), 0, turnedDown);
     }
@@ -79,7 +79,7 @@ final class Reasons {
     }
 
     /** Corrects the verdict of a peer that had a free slot but could not be asked. */
-    private static PlaceReason.Option checked(
+    private static PlaceReason.Option withCorrectedVerdict(
             PlaceReason.Option option, Predicate<NodeId> isUsable, Predicate<NodeId> isExcluded) {
         if (option.verdict() != Verdict.COSTS_MORE || isUsable.test(option.node())) {
             return option;

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * when a node closes its connections because a certificate authority is no longer trusted.
  *
  * <p>Dialling the same parent is faster than finding another one. The failover plan assumes that the parent has failed.
- * A search for any new parent sends control messages over connections that may have been closed too. Either can take so
+ * A search for any new parent sends control messages over connections that may have been closed too. Both alternatives can take so
  * long that the root evicts this node.
  */
 final class Reconnect {
@@ -26,7 +26,7 @@ final class Reconnect {
         this.parts = parts;
     }
 
-    /** Makes the parent the first target of the next search, if it may be redialled now. Returns whether it may. */
+    /** Makes the parent the first target of the next search, if it may be redialled now. Returns whether it did so. */
     boolean begin(NodeId parent) {
         if (parts.search.isPersistent()
                 || parts.departure.isLeaving()
@@ -43,7 +43,7 @@ final class Reconnect {
         return node.equals(target);
     }
 
-    /** Ends the attempt once the dial has succeeded or failed, and reports the deferred loss of a root. */
+    /** Ends the attempt once the dial has succeeded or failed, and reports the root as lost if it was the target and the dial failed. */
     void tick() {
         NodeId dialled = target;
         if (dialled == null || parts.search.hasDialled(dialled)) {

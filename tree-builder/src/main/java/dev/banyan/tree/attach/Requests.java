@@ -5,7 +5,7 @@ import dev.banyan.tree.protocol.PlaceReason;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** The attach requests of a search, by sequence number. They outlive their timeout, so that late responses count. */
+/** The attach requests of a search, by sequence number. They are kept after their timeout, so that late responses can be used. */
 final class Requests {
     private static final int REMEMBERED_MAX = 16;
 

@@ -10,7 +10,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides when this node becomes the root or yields to another. The successor replaces a lost root. Of two roots, the
+ * Decides when this node becomes the root or yields to another root. The successor replaces a lost root. Of two roots, the
  * higher-ranked one prevails. If there is neither a root nor a successor, the oldest responsive member starts a new
  * tree. A node that accepts no connections does not become the root in any of these ways.
  */
@@ -20,7 +20,7 @@ final class RootClaims {
     private final Place place;
     private long decisionNanos = Long.MAX_VALUE;
     private boolean decisionPostponed;
-    /** The root that this node, as its successor, has probed. Its last heartbeat was then {@link #askedAtHeartbeat}. */
+    /** The root that this node, as its successor, has probed. {@link #askedAtHeartbeat} is its heartbeat number at that time. */
     private @Nullable Member askedRoot;
 
     private long askedAtHeartbeat;
@@ -28,7 +28,7 @@ final class RootClaims {
     private @Nullable NodeId deadRoot;
     /** The leaving root that this node has replaced. It still ranks higher, and some members continue to name it. */
     private @Nullable NodeId abdicatedRoot;
-    /** The root last reported to this node's root. Until {@link #nextReportNanos}, only a better one is reported. */
+    /** The higher-ranked root that this node last reported to its own root. Until {@link #nextReportNanos}, only a still better one is reported. */
     private @Nullable Member reportedRoot;
 
     private long nextReportNanos;
@@ -128,7 +128,7 @@ final class RootClaims {
 
     /**
      * Handles the root that a peer has named as its own. A node that outranks that root may replace it. Otherwise, a
-     * root tries to join its tree, and a member whose root ranks below it notifies its own root.
+     * root tries to join the named root's tree, and any other member notifies its own root if the named root ranks higher.
      */
     void heardOf(Member root, NodeId from) {
         if (from.equals(deadRoot)) {
@@ -172,7 +172,7 @@ final class RootClaims {
 
     private void heardOfWorse(Member root, NodeId from) {
         // This node outranks the named root. An orphan waits, because that root may be about to yield to a better one.
-        // After claimAfter it has no other option, because a tree refuses a child that outranks its root.
+        // After claimAfter the orphan must become the root, because a tree refuses a child that outranks its root.
         boolean joining = parts.search.hasCause(Cause.JOINED);
         boolean settled = place.isAttached() && !isFollowingBetterThanSelf();
         boolean searchFailed = parts.search.isPersistent() && isLongSearch();

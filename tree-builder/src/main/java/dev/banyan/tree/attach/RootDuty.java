@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class RootDuty {
     /**
-     * The time between two polls for other roots. Limits how long two trees of a group remain unaware of each other.
+     * The time between two polls for other roots. It limits how long two trees of a group remain unaware of each other.
      */
     private static final Duration ROOT_POLL_INTERVAL = Duration.ofSeconds(2);
 
@@ -38,9 +38,9 @@ final class RootDuty {
     }
 
     void contacts(List<NodeId> oldestFirst) {
-        boolean more = oldestFirst.size() > contacts.size();
+        boolean hasGrown = oldestFirst.size() > contacts.size();
         contacts = oldestFirst;
-        if (place.isRoot() && more) {
+        if (place.isRoot() && hasGrown) {
             nextPollNanos = context.now();
         }
     }

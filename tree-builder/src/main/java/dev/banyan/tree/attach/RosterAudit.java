@@ -4,15 +4,15 @@ import dev.banyan.tree.attach.Children.Child;
 import dev.banyan.tree.backoff.Backoff;
 
 /**
- * Requests a full report from a child that disagrees with the roster about the size of its subtree. Ordinary reports
+ * Requests a full report from a child that disagrees with the roster about the size of the child's subtree. Ordinary reports
  * carry only changes, so a wrongly removed member might otherwise not be reported again until it moves.
  */
 final class RosterAudit {
     /**
-     * The duration of a disagreement, in grace periods, after which a full report is requested. Shorter ones are
+     * The duration of a disagreement, in multiples of {@code orphanGrace}, after which a full report is requested. Shorter ones are
      * normal, because a moving member may be counted twice or not at all.
      */
-    private static final int GRACES = 2;
+    private static final int GRACE_PERIODS = 2;
 
     /** Bounds the back-off if full reports do not end the disagreement, for example because the roster is full. */
     private static final int DOUBLINGS_MAX = 6;
@@ -75,7 +75,7 @@ final class RosterAudit {
     }
 
     private long limitNanos(Dispute dispute) {
-        return Backoff.doubled(GRACES * roster.graceNanos(), dispute.requests);
+        return Backoff.doubled(GRACE_PERIODS * roster.graceNanos(), dispute.requests);
     }
 
     long nextWakeNanos() {

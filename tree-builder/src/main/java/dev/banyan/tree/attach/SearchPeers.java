@@ -53,7 +53,7 @@ final class SearchPeers {
     }
 
     /**
-     * Returns the few peers that a starved node probes. They include old contacts, because the oldest responsive member
+     * Returns the few peers that a starved node probes. They include the oldest contacts, because the oldest responsive member
      * becomes the root if the tree has none.
      */
     private List<NodeId> fewSources() {
@@ -117,7 +117,7 @@ final class SearchPeers {
     }
 
     /**
-     * Adds old contacts, because the oldest responsive member becomes the root if the tree has none, and random ones to
+     * Adds the oldest contacts, because the oldest responsive member becomes the root if the tree has none, and random ones to
      * discover new candidates.
      */
     private void addContacts(Set<NodeId> sources) {

@@ -21,10 +21,10 @@ import org.jspecify.annotations.Nullable;
  * periodic rounds, each of which runs {@link SiteInference} and then {@link SiteAdvice}.
  */
 final class SiteDuty {
-    /** The shortest interval between rounds. It exceeds the time for the measurements that a round requests. */
+    /** The shortest interval between rounds. It leaves enough time for the measurements that a round requests. */
     private static final long ROUND_NANOS = Duration.ofSeconds(3).toNanos();
 
-    /** A round visits all members, so the interval grows by {@link #ROUND_NANOS} for this many members. */
+    /** A round visits all members, so the interval grows by {@link #ROUND_NANOS} each time the tree grows by this many members. */
     private static final int MEMBERS_PER_ROUND = 5000;
 
     /** The number of rounds in an unchanged tree after which the interval between rounds starts to double. */
@@ -204,7 +204,7 @@ final class SiteDuty {
     }
 
     /**
-     * Forwards a message towards the given members: each child receives a copy addressed to those in its subtree.
+     * Forwards a message towards the given members: each child receives a copy addressed to the members in that child's subtree.
      * Returns whether this node is itself one of the members.
      */
     private boolean passDown(List<NodeId> members, Function<List<NodeId>, SiteMessage> message) {

@@ -61,7 +61,8 @@ final class SubtreeMembers extends SubtreeRoster<MembershipRecord> {
         if (best == null) {
             memberRecords().forEach(memberRecord -> best = better(best, memberRecord.member()));
         }
-        // Members that cannot be dialled rank last, so the filter applies only if no member can be dialled.
+        // Members that cannot be dialled rank last, so the filter removes the best member only if no member can be
+        // dialled.
         return Optional.ofNullable(best).filter(member -> member.id().isDialable());
     }
 

@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Selects the child of a full member whose displacement most reduces the total cost of its and this node's subtrees.
+ * Selects which child of a full member to displace, so as to minimize the total cost of the child's and this node's subtrees.
  */
 final class Takeover {
     /**
@@ -23,7 +23,7 @@ final class Takeover {
             return urgency == Urgency.MOVE;
         }
 
-        boolean hasNoFreeSlot() {
+        boolean foundNoFreeSlot() {
             return openCost == Long.MAX_VALUE;
         }
 
@@ -36,7 +36,7 @@ final class Takeover {
     /**
      * One option for displacing a child.
      *
-     * @param change the change in the total cost of both subtrees; negative for a gain, 0 if none is worthwhile
+     * @param change the change in the total cost of both subtrees; negative for a gain, 0 if no displacement is worthwhile
      * @param offers the child's new parent in an exchange; empty if the child moves below this node
      */
     private record Option(long change, Optional<NodeId> offers) {
@@ -97,11 +97,11 @@ final class Takeover {
         boolean spare = position.freeOrphanSlots() > 0;
         boolean ancestor = searcher.place().pathContains(hint.child());
         // If the parent has a spare slot, this node can attach before the child moves. Otherwise the child must first
-        // move below this node, which would form a cycle if it is an ancestor.
-        boolean childFirst = !ancestor && (searcher.moves() || searcher.hasNoFreeSlot());
+        // move below this node, which would form a cycle if the child is an ancestor of this node.
+        boolean childFirst = !ancestor && (searcher.moves() || searcher.foundNoFreeSlot());
         boolean childStaysNear = ParentCost.betweenNanos(hint.site(), context.self.site())
                 <= ParentCost.betweenNanos(hint.site(), position.site());
-        boolean needed = !searcher.moves() && searcher.hasNoFreeSlot();
+        boolean needed = !searcher.moves() && searcher.foundNoFreeSlot();
         if (searcher.freeSlots() > 0 && (spare || childFirst) && (childStaysNear || needed)) {
             option = option.orBetter(changeBelow(searcher, parent, position, hint), Optional.empty());
         }
@@ -139,7 +139,7 @@ final class Takeover {
         if (child == null || !child.isMeasured()) {
             return 0;
         }
-        if (searcher.hasNoFreeSlot() && hint.slots() == 0) {
+        if (searcher.foundNoFreeSlot() && hint.slots() == 0) {
             // No slot is free anywhere, and this child prevents the tree from growing. Always displace it.
             return Long.MIN_VALUE / 2;
         }
@@ -148,15 +148,17 @@ final class Takeover {
 
     private long changeBelow(
             Searcher searcher, CandidateTable.Known parent, Position position, ChildHint hint, long childRttNanos) {
-        long mine = position.delayNanos() + parent.rttNanos / 2;
+        long ownDelay = position.delayNanos() + parent.rttNanos / 2;
         long saved = searcher.alternativeNanos(cost) - cost.nanos(position, parent.rttNanos, searcher.subtreeSize());
-        long least = margin.nanos(mine);
-        if (saved <= least) {
+        long requiredSaving = margin.nanos(ownDelay);
+        if (saved <= requiredSaving) {
             return 0;
         }
-        long childNow = position.delayNanos() + hint.rttNanos() / 2;
-        long childThen = mine + childRttNanos / 2;
-        long links = cost.ofLinkNanos(childRttNanos) - cost.ofLinkNanos(hint.rttNanos());
-        return (least - saved) * searcher.subtreeSize() + (childThen - childNow) * hint.subtreeSize() + links;
+        long childDelayBefore = position.delayNanos() + hint.rttNanos() / 2;
+        long childDelayAfter = ownDelay + childRttNanos / 2;
+        long linkCostChange = cost.ofLinkNanos(childRttNanos) - cost.ofLinkNanos(hint.rttNanos());
+        return (requiredSaving - saved) * searcher.subtreeSize()
+                + (childDelayAfter - childDelayBefore) * hint.subtreeSize()
+                + linkCostChange;
     }
 }

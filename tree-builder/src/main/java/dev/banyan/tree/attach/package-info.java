@@ -6,7 +6,7 @@
  * <h2>Glossary</h2> See also {@link dev.banyan.tree.protocol}.
  * <dl>
  *   <dt>Position, probe <dd>A member's position consists of its root, its delay from that root and its free slots. A
- *       probe requests a peer's position and measures the round-trip time. A member follows the root of its tree.
+ *       probe requests a peer's position and measures the round-trip time. A member is said to follow the root of its tree.
  *   <dt>Cost <dd>The measure by which parents are compared: the delay from the root, plus a fraction of the delay of
  *       the link to the parent, plus a penalty if the parent is in another site; see {@code ParentCost}.
  *   <dt>Attach request, redirect <dd>A request to become the receiver's child. The receiver reserves a slot, refuses,
@@ -19,10 +19,13 @@
  *       swap positions.
  *   <dt>Orphan, failover plan <dd>An orphan has lost its parent or must leave it. A parent's failover plan assigns each
  *       child a new parent, its target, in advance.
- *   <dt>Ordinary, outbound and NAT slots <dd>Children that others cannot dial have separate limits; see
+ *   <dt>Ordinary, outbound and NAT slots <dd>A slot is room for one child. Children that others cannot dial have separate limits; see
  *       {@code Children.Slot}. Some ordinary slots may be kept free for orphans.
  *   <dt>Roster, attach number <dd>A node's list of its descendants, built from the {@link MembershipRecord}s that
  *       travel up the tree in reports. The attach number orders the records of one member.
+ *   <dt>Successor <dd>The member that the root has designated to replace it.
+ *   <dt>Root heartbeat, beacon <dd>The periodic message that the root sends down the tree. At the <i>full rate</i>, it
+ *       is sent once per {@code beacon-interval}; idle links carry it less often.
  *   <dt>Ancestor path <dd>The members from the root to a node.
  * </dl>
  */
