@@ -39,8 +39,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * Exercises nodes and short commands, so that the JVM records the classes that they load. The launcher runs it after
- * each build to create a class archive, with which they start faster and use less memory. It runs a few nodes on
+ * Exercises nodes and short commands, so that the JVM records the classes that they load. The launcher runs this class after
+ * each build to create a class archive, with which nodes and commands start faster and use less memory. The warm-up runs a few nodes on
  * loopback in a temporary directory, and each step has a timeout.
  */
 final class ClassArchiveWarmup {
@@ -50,7 +50,7 @@ final class ClassArchiveWarmup {
             List.of("status", "member list", "tree", "transfer list", "limits", "journal");
     private static final int FILE_BYTES = 3 << 20;
 
-    /** A file of this size has a plan, and is written with direct I/O. */
+    /** A file of this size is sent along planned stripe trees, and is written with direct I/O. */
     private static final int LARGE_FILE_BYTES = 20 << 20;
 
     private ClassArchiveWarmup() {}
@@ -128,12 +128,12 @@ final class ClassArchiveWarmup {
                     Files.createDirectory(home).resolve("node.conf"),
                     "banyan { name = " + home.getFileName() + ", link.port = " + link.getLocalPort()
                             + ", control.port = " + control.getLocalPort() + " }\n");
-            Main.run(Console.silent(), with(words, "--directory", home.toString(), "--address", LOOPBACK));
+            Main.run(Console.silent(), append(words, "--directory", home.toString(), "--address", LOOPBACK));
         }
     }
 
     private static StandaloneNode start(Path config) {
-        // Loopback would otherwise be too fast for compression.
+        // Forces compression, which the node would skip on a link as fast as loopback.
         return StandaloneNode.start(NodeConfig.load(config, List.of("banyan.bulk.patch=always")));
     }
 
@@ -145,7 +145,7 @@ final class ClassArchiveWarmup {
         return out.toString(StandardCharsets.UTF_8).strip();
     }
 
-    private static String[] with(String[] words, String... more) {
+    private static String[] append(String[] words, String... more) {
         return Stream.concat(Stream.of(words), Stream.of(more)).toArray(String[]::new);
     }
 
@@ -199,7 +199,7 @@ final class ClassArchiveWarmup {
 
     /** Ignores the exit code: a failure only leaves classes out of the archive. */
     private static void command(Path config, String... words) {
-        Main.run(Console.silent(), with(words, "--node", config.toString()));
+        Main.run(Console.silent(), append(words, "--node", config.toString()));
     }
 
     private static <T> T await(CompletionStage<T> stage) {

@@ -4,7 +4,7 @@ import java.security.Security;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Shortens the JVM's DNS cache, so that a peer with a new IP address is reached sooner. The library leaves this to its application. */
+/** Shortens the JVM's DNS cache TTL, so that a peer with a new IP address is reached sooner. The library leaves this to its application. */
 final class DnsCache {
     private static final String TTL_SECONDS = "2";
 

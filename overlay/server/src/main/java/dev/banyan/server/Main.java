@@ -149,11 +149,11 @@ public final class Main implements Runnable {
 
     public static void main(String[] args) {
         DnsCache.shorten();
-        System.exit(run(Console.ofProcess(), restored(WindowsArguments.ofProcess(args))));
+        System.exit(run(Console.ofProcess(), restoreHiddenArguments(WindowsArguments.ofProcess(args))));
     }
 
     /** Restores the arguments that the launcher has moved into the environment, where other users cannot read them. */
-    private static String[] restored(String[] args) {
+    private static String[] restoreHiddenArguments(String[] args) {
         String[] all = args.clone();
         for (int i = 0; i < all.length; i++) {
             if (all[i].startsWith("BANYAN_ARGUMENT_")) {
@@ -170,7 +170,7 @@ public final class Main implements Runnable {
      */
     public static int run(Console console, String... args) {
         Main main = new Main();
-        CommandLine commandLine = needed(args)
+        CommandLine commandLine = namedCommand(args)
                 .map(group -> commandLine(console, main, List.of(group)))
                 .orElseGet(() -> commandLine(console, main));
         return main.run(console, commandLine, args);
@@ -202,14 +202,14 @@ public final class Main implements Runnable {
     }
 
     /** Inspecting every command with picocli would take most of a short command's run time, so only the named one is registered. */
-    private static Optional<CommandGroup> needed(String... args) {
+    private static Optional<CommandGroup> namedCommand(String... args) {
         if (args.length == 0 || args[0].equals("completion") || args[0].equals("help")) {
             return Optional.empty();
         }
-        return only(args[0], GROUPS).or(() -> only(args[0], groups()));
+        return groupWithOnly(args[0], GROUPS).or(() -> groupWithOnly(args[0], groups()));
     }
 
-    private static Optional<CommandGroup> only(String name, List<CommandGroup> groups) {
+    private static Optional<CommandGroup> groupWithOnly(String name, List<CommandGroup> groups) {
         for (CommandGroup group : groups) {
             Class<?> type = group.commands().get(name);
             if (type != null) {
@@ -229,7 +229,8 @@ public final class Main implements Runnable {
         for (CommandGroup group : groups) {
             group.commands().forEach(commandLine::addSubcommand);
         }
-        // Otherwise a later word could be taken for the command, and its errors would hide the unknown one.
+        // After an unknown command, a later word could otherwise be parsed as the command, and its errors would hide
+        // the real one.
         commandLine.getCommandSpec().parser().stopAtUnmatched(true);
         HelpText.install(commandLine, console, groups);
         commandLine

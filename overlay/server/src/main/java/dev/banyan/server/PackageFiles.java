@@ -29,7 +29,7 @@ import picocli.CommandLine;
  * and the build ID. Maven runs it.
  */
 public final class PackageFiles {
-    private static final int BUILD_NAME_BYTES = 8;
+    private static final int BUILD_ID_BYTES = 8;
 
     /** Offset of the compression level in the gzip header (RFC 1952, XFL). */
     private static final int GZIP_EFFORT = 8;
@@ -51,7 +51,7 @@ public final class PackageFiles {
                 directory.resolve("banyan"), CompletionScript.of(commandLine).replaceFirst("^#!.*\n", ""));
         compress(directory.resolve("banyan.1.gz"), ManualPage.of(commandLine, BuildVersion.get()));
         compress(directory.resolve("changelog.gz"), changelog(Instant.parse(args[1]), args[2]));
-        Files.writeString(directory.resolve("build"), buildName(System.getProperty("java.class.path")) + "\n");
+        Files.writeString(directory.resolve("build"), buildId(System.getProperty("java.class.path")) + "\n");
     }
 
     private static String changelog(Instant released, String maintainer) {
@@ -79,7 +79,7 @@ public final class PackageFiles {
     }
 
     /** Returns a digest of all classes and resources. */
-    private static String buildName(String classPath) throws IOException {
+    private static String buildId(String classPath) throws IOException {
         MessageDigest digest = Sha256.create();
         try (OutputStream out = new DigestOutputStream(OutputStream.nullOutputStream(), digest)) {
             for (String entry : classPath.split(File.pathSeparator, -1)) {
@@ -90,7 +90,7 @@ public final class PackageFiles {
                 }
             }
         }
-        return HexFormat.of().formatHex(digest.digest(), 0, BUILD_NAME_BYTES);
+        return HexFormat.of().formatHex(digest.digest(), 0, BUILD_ID_BYTES);
     }
 
     /** Debian policy requires maximum compression, and lintian checks the header for it. */

@@ -14,7 +14,7 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 import java.util.zip.ZipOutputStream;
 
-/** Copies the jars for the archive with a bundled Java, without the native libraries of other platforms. Maven runs it. */
+/** Copies the jars for the release archive that bundles Java, omitting native libraries of other platforms. Maven runs it. */
 public final class PlatformJars {
     private static final Pattern NATIVE_LIBRARY = Pattern.compile(".*\\.(so|dll|dylib|jnilib)");
 
@@ -35,7 +35,7 @@ public final class PlatformJars {
     }
 
     /**
-     * Omits a jar that exists only for another platform. The same input gives the same bytes.
+     * Copies a jar without the native libraries of other platforms, or skips it if it has nothing else. The output is reproducible.
      *
      * @throws IOException if a jar with classes would lose all its native libraries, which means that their names have changed
      */
@@ -46,7 +46,7 @@ public final class PlatformJars {
             List<String> names = zip.stream().map(ZipEntry::getName).toList();
             List<String> libraries =
                     names.stream().filter(NATIVE_LIBRARY.asMatchPredicate()).toList();
-            // Netty names the system only in the name of the jar.
+            // Netty states the operating system only in the name of the jar, not in that of the library.
             List<String> foreign = libraries.stream()
                     .filter(name -> platform != null
                             && !platform.matcher((jar.getFileName() + "/" + name).toLowerCase(Locale.ROOT))

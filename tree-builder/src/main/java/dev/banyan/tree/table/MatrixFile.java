@@ -115,31 +115,31 @@ public final class MatrixFile {
         Line first = lines.get(0);
         int width = lines.stream().mapToInt(Line::filledWidth).max().orElse(0);
         int height = (int) lines.stream().filter(line -> line.filledCount() > 0).count();
-        boolean texts = first.has(1, cell -> !millis.isValue(cell));
-        boolean corner = !texts && height == width && !millis.isNumber(first.cell(0));
-        boolean named = texts || corner || height > width;
-        if (!named && height == width) {
+        boolean hasHeaderText = first.has(1, cell -> !millis.isValue(cell));
+        boolean hasCornerCell = !hasHeaderText && height == width && !millis.isNumber(first.cell(0));
+        boolean hasHeader = hasHeaderText || hasCornerCell || height > width;
+        if (!hasHeader && height == width) {
             throw new IllegalArgumentException(
                     source + ": contains only values; add a first line with the names of the points");
         }
-        List<Line> values = lines.subList(named ? 1 : 0, lines.size());
+        List<Line> values = lines.subList(hasHeader ? 1 : 0, lines.size());
         long labelledRows =
                 values.stream().filter(line -> !millis.isValue(line.cell(0))).count();
-        if (named && !corner && labelledRows * 2 <= values.size()) {
+        if (hasHeader && !hasCornerCell && labelledRows * 2 <= values.size()) {
             List<String> names = first.cells(0, first.filledWidth());
             requireNames(names, first::at);
             return matrix(names, inOrder(names, values), 0);
         }
         List<Line> rows = values.stream().filter(line -> line.filledCount() > 0).toList();
-        List<String> before = rows.stream().map(line -> line.cell(0)).toList();
-        requireNames(before, row -> rows.get(row).at(0));
-        if (!named) {
-            return matrix(before, rows, 1);
+        List<String> rowNames = rows.stream().map(line -> line.cell(0)).toList();
+        requireNames(rowNames, row -> rows.get(row).at(0));
+        if (!hasHeader) {
+            return matrix(rowNames, rows, 1);
         }
         int from = first.filledWidth() == width ? 1 : 0; // some programs omit the top left cell
-        List<String> above = first.cells(from, first.filledWidth());
-        requireNames(above, column -> first.at(from + column));
-        return matrix(above, byName(above, before, rows), 1);
+        List<String> columnNames = first.cells(from, first.filledWidth());
+        requireNames(columnNames, column -> first.at(from + column));
+        return matrix(columnNames, byName(columnNames, rowNames, rows), 1);
     }
 
     private void requireNames(List<String> names, IntFunction<String> position) {
@@ -147,12 +147,12 @@ public final class MatrixFile {
             throw new IllegalArgumentException(
                     source + ": has " + names.size() + " names; at most " + LatencyMatrix.POINTS_MAX + " are allowed");
         }
-        Map<String, Integer> before = new TreeMap<>();
+        Map<String, Integer> seen = new TreeMap<>();
         for (int i = 0; i < names.size(); i++) {
             if (names.get(i).isEmpty()) {
                 throw new IllegalArgumentException(source + ", " + position.apply(i) + ": the name is empty");
             }
-            Integer same = before.put(names.get(i), i);
+            Integer same = seen.put(names.get(i), i);
             if (same != null) {
                 throw new IllegalArgumentException(source + ", " + position.apply(i) + ": the name '" + names.get(i)
                         + "' already appears in " + position.apply(same));
@@ -198,14 +198,14 @@ public final class MatrixFile {
      * from a point to itself is 0, so the lines of such a table are not in the same order as its columns.
      */
     private void requireOrder(List<String> names, List<Line> rows) {
-        int elsewhere = 0;
+        int misorderedRows = 0;
         for (int row = 0; row < rows.size(); row++) {
             Line line = rows.get(row);
             if (isPositive(line.cell(row)) && line.has(0, cell -> millis.isNumber(cell) && !isPositive(cell))) {
-                elsewhere++;
+                misorderedRows++;
             }
         }
-        if (elsewhere * 2 > rows.size()) {
+        if (misorderedRows * 2 > rows.size()) {
             throw new IllegalArgumentException(source + ": columns and lines are in a different order (" + names.get(0)
                     + " would be " + rows.get(0).cell(0) + " ms from itself); start each line with its name");
         }
@@ -215,15 +215,15 @@ public final class MatrixFile {
         return millis.isNumber(cell) && millis.nanos(cell) > 0;
     }
 
-    private List<Line> byName(List<String> names, List<String> before, List<Line> rows) {
+    private List<Line> byName(List<String> names, List<String> rowNames, List<Line> rows) {
         Set<String> known = new TreeSet<>(names);
         Map<String, Line> byName = new TreeMap<>();
         for (int row = 0; row < rows.size(); row++) {
-            if (!known.contains(before.get(row))) {
+            if (!known.contains(rowNames.get(row))) {
                 throw new IllegalArgumentException(source + ", " + rows.get(row).at(0) + ": the name '"
-                        + before.get(row) + "' is not in the header line");
+                        + rowNames.get(row) + "' is not in the header line");
             }
-            byName.put(before.get(row), rows.get(row));
+            byName.put(rowNames.get(row), rows.get(row));
         }
         return names.stream()
                 .map(name -> {

@@ -31,14 +31,14 @@ import java.util.stream.Stream;
  * process takes effect at once. Thread-safe; all methods block on the local disk.
  */
 public record AccessDirectory(Path path) {
-    /** Format 2 adds the retention. A grant without one is written in format 1, which 0.3.0 reads. */
+    /** Format 2 adds {@link ImageRetention}. A grant without a retention is written in format 1, which 0.3.0 reads. */
     private static final int FORMAT = 2;
 
     private static final String SUFFIX = ".json";
     private static final Duration AUTHORITY_LIFETIME = Duration.ofDays(20 * 365);
     private static final int SECRET_BYTES = 32;
 
-    /** A file lock excludes only other processes. */
+    /** Excludes other threads, because a file lock excludes only other processes. */
     private static final Object PROCESS_LOCK = new Object();
 
     private record Stored(int format, Grant grant) {}
@@ -48,7 +48,7 @@ public record AccessDirectory(Path path) {
         T run() throws IOException;
     }
 
-    /** Returns the directory of a node. */
+    /** Returns the access directory within a node's state directory. */
     public static AccessDirectory in(Path stateDirectory) {
         return new AccessDirectory(stateDirectory.toAbsolutePath().normalize().resolve("access"));
     }
@@ -122,7 +122,7 @@ public record AccessDirectory(Path path) {
         return path.resolve("grants").resolve(grant + SUFFIX);
     }
 
-    /** Returns the CA that certifies the port's addresses, and creates it on first use. No node trusts it. */
+    /** Returns the CA that certifies the port's addresses, and creates it on first use. Nodes do not trust this CA. */
     CertificateAuthority authority(String node) throws IOException {
         Path file = path.resolve("authority.pem");
         return locked(() -> {

@@ -32,7 +32,7 @@ public record AuditEntry(
 
     private static final int DETAIL_CHARS_MAX = 1024;
 
-    /** Bounds the text, and removes control characters from it. */
+    /** Truncates the text fields, and removes control characters from them. */
     public AuditEntry {
         grant = PlainText.of(grant);
         subject = PlainText.of(subject);

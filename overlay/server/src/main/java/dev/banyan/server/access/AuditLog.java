@@ -38,9 +38,9 @@ public final class AuditLog {
     private static final int FORMAT = 1;
     private static final long MINUTE_MILLIS = 60_000;
 
-    /** A class of entries that has its own files. */
+    /** A category of entries that has its own files. */
     public enum Part {
-        /** Changes of grants. Written by commands, under {@link AccessDirectory#locked}; only the node writes the others. */
+        /** Changes of grants. Written by commands, under {@link AccessDirectory#locked}; only the node writes the other parts. */
         GRANTS,
         /** Actions that a grant allowed. */
         ACTIONS,
@@ -154,7 +154,7 @@ public final class AuditLog {
                         .without(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
                         .readValue(line));
             } catch (JsonProcessingException e) {
-                // The following lines are intact.
+                // Skip the damaged line; the following lines are intact.
             }
         }
     }

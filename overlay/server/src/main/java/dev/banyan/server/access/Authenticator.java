@@ -28,7 +28,7 @@ public final class Authenticator {
         }
     }
 
-    /** Reads or creates the key of sessions. Blocks. */
+    /** Reads or creates the key that signs session tokens. Blocks. */
     public Authenticator(AccessDirectory directory, IssuerKeys keys, InstantSource clock) throws IOException {
         this.sessions = new SessionTokens(directory.sessionKey());
         this.idTokens = new IdTokens(keys, clock);
@@ -39,7 +39,7 @@ public final class Authenticator {
     /**
      * Returns the holder of an access token or a session.
      *
-     * @throws UnauthenticatedException if it is invalid or has expired
+     * @throws UnauthenticatedException if the token is invalid or has expired
      */
     public Caller authenticate(String presented) {
         if (SessionTokens.isSession(presented)) {

@@ -20,8 +20,8 @@ import java.util.regex.Pattern;
  * @param expiresMillis the end of the session or grant, since the epoch; 0 for never
  */
 public record Caller(Grant grant, String subject, String job, long expiresMillis) {
-    /** Recipients keep the versions, shared paths and partial files of a name under such names. */
-    private static final Pattern OF_OTHER_NAME =
+    /** The file names that recipients reserve for the versions, shared paths and partial files of other sent names. */
+    private static final Pattern RESERVED_NAME =
             Pattern.compile("(?is).*\\.(versions|shared)|\\..*\\.(part|state|tree)");
 
     /** Returns the holder of a grant's secret. */
@@ -29,7 +29,7 @@ public record Caller(Grant grant, String subject, String job, long expiresMillis
         return new Caller(grant, grant.name(), "", grant.expiresMillis());
     }
 
-    /** Adds the job that the client states, unless the identity provider has named one. */
+    /** Returns this caller with the CI job that the client reports, unless the ID token has already identified the job. */
     public Caller withStatedJob(String stated) {
         return job.isEmpty() ? new Caller(grant, subject, stated, expiresMillis) : this;
     }
@@ -64,7 +64,7 @@ public record Caller(Grant grant, String subject, String job, long expiresMillis
 
     /** Whether the grant includes an environment; the empty string is the default one. */
     public boolean hasEnvironment(String environment) {
-        return Wildcards.anyMatches(grant.permissions().environments(), named(environment));
+        return Wildcards.anyMatches(grant.permissions().environments(), normalizedEnvironment(environment));
     }
 
     public boolean hasAllEnvironments() {
@@ -80,7 +80,7 @@ public record Caller(Grant grant, String subject, String job, long expiresMillis
     /** Requires {@link #can(Verb, String)}. */
     public void require(Verb verb, String name) {
         require(verb);
-        if (verb == Verb.SEND && (OF_OTHER_NAME.matcher(name).matches() || StoredImages.isName(name))) {
+        if (verb == Verb.SEND && (RESERVED_NAME.matcher(name).matches() || StoredImages.isName(name))) {
             throw new ForbiddenException("the name '" + PlainText.of(name) + "' is reserved; choose another one");
         }
         if (!can(verb, name)) {
@@ -99,7 +99,7 @@ public record Caller(Grant grant, String subject, String job, long expiresMillis
         }
     }
 
-    /** Requires the grant to include the repositories of the images that a deployment names. It could otherwise run them, and keep them from expiring. */
+    /** Requires the grant to include the repositories of the images that a deployment names. The caller could otherwise run those images, and keep them from expiring. */
     public void requireImages(DeployOptions options) {
         for (String image : options.images().orElse(List.of())) {
             require(Verb.READ, image.replaceFirst("[:@].*", ""));
@@ -109,7 +109,7 @@ public record Caller(Grant grant, String subject, String job, long expiresMillis
     public void requireEnvironment(String environment) {
         if (!hasEnvironment(environment)) {
             throw refusal(
-                    "include the environment '" + PlainText.of(named(environment)) + "'",
+                    "include the environment '" + PlainText.of(normalizedEnvironment(environment)) + "'",
                     grant.permissions().environments());
         }
     }
@@ -156,7 +156,7 @@ public record Caller(Grant grant, String subject, String job, long expiresMillis
                 .orElse(options);
     }
 
-    private static String named(String environment) {
+    private static String normalizedEnvironment(String environment) {
         return environment.isEmpty()
                 ? Permissions.DEFAULT_ENVIRONMENT
                 : environment.strip().toLowerCase(Locale.ROOT);

@@ -7,7 +7,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A grant in JSON, for {@code GET /v1/access} and {@code banyan access}. Contains no hash.
+ * A grant in JSON, for {@code GET /v1/access} and {@code banyan access}. Omits the hash of the secret.
  *
  * @param selector empty for all members
  * @param expires in ISO 8601; null for never

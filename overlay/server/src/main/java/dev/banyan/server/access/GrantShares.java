@@ -3,7 +3,7 @@ package dev.banyan.server.access;
 import java.util.HashMap;
 import java.util.Map;
 
-/** Counts the use of a resource by grant, so that one grant cannot take all of it. Thread-safe. */
+/** Tracks how much of a resource each grant uses, so that no grant can take all of it. Thread-safe. */
 public final class GrantShares {
     private final long perGrantMax;
     private final long totalMax;

@@ -50,7 +50,7 @@ record IdTokens(IssuerKeys keys, InstantSource clock) {
             JWSAlgorithm.ES384,
             JWSAlgorithm.ES512);
 
-    /** Nimbus would need a further library to verify these. */
+    /** The EdDSA algorithms. The JDK verifies them here, because Nimbus would need a further library. */
     private static final Set<JWSAlgorithm> EDWARDS =
             Set.of(JWSAlgorithm.EdDSA, JWSAlgorithm.Ed25519, JWSAlgorithm.Ed448);
 
@@ -58,10 +58,10 @@ record IdTokens(IssuerKeys keys, InstantSource clock) {
     private static final Map<Curve, String> KEY_PREFIXES =
             Map.of(Curve.Ed25519, "302a300506032b6570032100", Curve.Ed448, "3043300506032b6571033a00");
 
-    /** Other types, such as those of access and logout tokens, are signed with the same keys. */
+    /** The accepted {@code typ} headers. Issuers sign other types, such as access and logout tokens, with the same keys. */
     private static final Pattern TYPE = Pattern.compile("(?i)(application/)?(jwt|jose)");
 
-    /** A new token must be accepted although the node's clock is behind the issuer's. */
+    /** A new token must be accepted even if the node's clock is behind the issuer's. */
     private static final Duration CLOCK_TOLERANCE = Duration.ofMinutes(1);
 
     /** Returns the claims of a token that the grant accepts. Fails as {@link Authenticator#openSession} does. */
@@ -99,7 +99,7 @@ record IdTokens(IssuerKeys keys, InstantSource clock) {
         return token;
     }
 
-    /** The issuer may have rotated its keys. */
+    /** Verifies with newly downloaded keys, which the issuer may have rotated, or with stale keys if the download fails. */
     private CompletionStage<JWTClaimsSet> withCurrentKeys(Grant grant, String issuer, SignedJWT token) {
         return keys.download(issuer)
                 .handle((current, failure) -> failure == null

@@ -7,9 +7,9 @@ import java.util.List;
 import java.util.OptionalInt;
 
 /**
- * The expiry that a grant applies to the pushes of registry clients, which cannot state one.
+ * The retention rules that a grant applies to images pushed by registry clients, which cannot specify any rules.
  *
- * @param keep the number of images to keep of a repository; 0 for the repository's own
+ * @param keep the number of images to keep in a repository; 0 to keep the repository's current setting
  * @param pin patterns of the tags that do not expire
  */
 public record ImageRetention(int keep, List<String> pin) {

@@ -40,7 +40,7 @@ public final class IssuerKeys {
     /** Replaces {@link #FRESH_TIME} while the issuer is unreachable. */
     static final Duration STALE_TIME = Duration.ofHours(1);
 
-    /** Anyone can cause a download, by presenting a token with an unknown key. */
+    /** The minimum time between downloads. Anyone can cause a download, by presenting a token with an unknown key. */
     static final Duration DOWNLOAD_INTERVAL = Duration.ofSeconds(3);
 
     private static final Logger LOG = LoggerFactory.getLogger(IssuerKeys.class);
@@ -83,7 +83,7 @@ public final class IssuerKeys {
         private Instant warned = Instant.EPOCH;
         private @Nullable CompletableFuture<JWKSet> result;
 
-        /** A download can outlast its timeout. */
+        /** Tracked apart from {@link #result}, because a download can still be running after its result has timed out. */
         private boolean isRunning;
 
         Issuer(String url) {
@@ -146,19 +146,20 @@ public final class IssuerKeys {
 
     private JWKSet fetch(String issuer) throws IOException {
         URI discovery = URI.create(issuer.replaceFirst("/$", "") + "/.well-known/openid-configuration");
-        boolean isPlain = !OidcTrust.isProtected(discovery, false);
+        boolean isLoopbackHttp = !OidcTrust.isProtected(discovery, false);
         OriginAnswer answer = client.get().ask(discovery, FetchOptions.defaults(), "GET");
-        JsonNode configuration = read(discovery, answer, isPlain);
+        JsonNode configuration = read(discovery, answer, isLoopbackHttp);
         if (!configuration.path("issuer").asText().equals(issuer)) {
             throw new IOException(discovery + " names the issuer " + configuration.get("issuer")
                     + "; create the grant with exactly that value");
         }
         URI location = Origin.requireUri(configuration.path("jwks_uri").asText());
-        if (!OidcTrust.isProtected(location, isPlain)) {
+        if (!OidcTrust.isProtected(location, isLoopbackHttp)) {
             throw new IOException("its jwks_uri does not use HTTPS: " + location);
         }
         List<JWK> keys = new ArrayList<>();
-        for (JsonNode key : read(location, client.get().askNamedBy(answer, location, FetchOptions.defaults()), isPlain)
+        for (JsonNode key : read(
+                        location, client.get().askNamedBy(answer, location, FetchOptions.defaults()), isLoopbackHttp)
                 .path("keys")) {
             try {
                 keys.add(JWK.parse(key.toString()));
@@ -173,11 +174,11 @@ public final class IssuerKeys {
         return new JWKSet(keys).toPublicJWKSet();
     }
 
-    /** Closes the response. Only an issuer that itself uses HTTP on a loopback address may redirect to one. */
-    private static JsonNode read(URI uri, OriginAnswer answer, boolean isPlain) throws IOException {
+    /** Closes the response. Only an issuer that itself uses HTTP on a loopback address may redirect to such a URL. */
+    private static JsonNode read(URI uri, OriginAnswer answer, boolean isLoopbackHttp) throws IOException {
         try (answer) {
             if (!answer.responses().stream()
-                    .allMatch(response -> OidcTrust.isProtected(response.url().toUri(), isPlain))) {
+                    .allMatch(response -> OidcTrust.isProtected(response.url().toUri(), isLoopbackHttp))) {
                 throw new IOException(uri + " redirects to a URL without HTTPS");
             }
             if (answer.status() != OK) {

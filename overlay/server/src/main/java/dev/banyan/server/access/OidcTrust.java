@@ -11,7 +11,7 @@ import java.util.TreeMap;
  * The ID tokens that a grant accepts in place of a secret.
  *
  * @param issuer an HTTPS URL, exactly as in the claim {@code iss}; HTTP only on a loopback address
- * @param claims the patterns of each required claim, one of which its value must match; at least one claim. Those of {@code aud} also name
+ * @param claims patterns by claim name; not empty. Each claim must match one of its patterns. The patterns of {@code aud} also name
  *     the further audiences that a token may have
  */
 public record OidcTrust(String issuer, String audience, Map<String, List<String>> claims) {

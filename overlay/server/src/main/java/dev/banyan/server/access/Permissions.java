@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param names patterns of deployment names, sent names and image repositories; at least one
  * @param environments patterns of environments, in which {@link #DEFAULT_ENVIRONMENT} is the unnamed one; at least one
- * @param selector the default and the upper limit of the members that a request targets; empty for all members
+ * @param selector the members that a request may target, and targets by default; empty for all members
  * @param verbs at least one
  * @param retention null if the grant has none
  */

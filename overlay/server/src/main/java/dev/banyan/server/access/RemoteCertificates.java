@@ -19,19 +19,19 @@ import java.util.stream.Stream;
  * The certificates of the remote port at one moment. Immutable.
  *
  * <p>A supplied certificate is served to all clients. Otherwise a client that asks for the node's name gets the node's
- * certificate. That one cannot list further host names, because each would be a node name in the cluster. All other
+ * certificate. The node's certificate cannot list further host names, because each would be a node name in the cluster. All other
  * clients therefore get a certificate for the advertised addresses, from a CA that only this port uses.
  */
 public final class RemoteCertificates {
     private static final Duration LIFETIME = Duration.ofDays(30);
 
-    private final Signer general;
-    private final Optional<Signer> ofNode;
+    private final Signer defaultSigner;
+    private final Optional<Signer> nodeSigner;
     private final ServerPin pin;
 
-    private RemoteCertificates(Signer general, Optional<Signer> ofNode, String node) {
-        this.general = general;
-        this.ofNode = ofNode;
+    private RemoteCertificates(Signer defaultSigner, Optional<Signer> nodeSigner, String node) {
+        this.defaultSigner = defaultSigner;
+        this.nodeSigner = nodeSigner;
         this.pin = new ServerPin(
                 authorities().stream()
                         .map(authority -> Certificates.keyId(authority.getPublicKey()))
@@ -74,15 +74,16 @@ public final class RemoteCertificates {
                 CertificateChain.of(node.signer().key(), all).orElseThrow());
     }
 
-    /** Returns the key and chain for a client that has asked for this host name, which is empty if it has named none. */
+    /** Returns the key and chain for a client that has asked for this host name, which is empty if the client sent no SNI. */
     Signer forHost(String host) {
-        return ofNode.filter(own -> CertificateNames.of(own.certificate()).contains(host))
-                .orElse(general);
+        return nodeSigner
+                .filter(own -> CertificateNames.of(own.certificate()).contains(host))
+                .orElse(defaultSigner);
     }
 
     /** Returns the last certificate of each chain, which standard clients must trust. */
     public List<X509Certificate> authorities() {
-        return Stream.concat(Stream.of(general), ofNode.stream())
+        return Stream.concat(Stream.of(defaultSigner), nodeSigner.stream())
                 .map(signer -> signer.chain().get(signer.chain().size() - 1))
                 .toList();
     }

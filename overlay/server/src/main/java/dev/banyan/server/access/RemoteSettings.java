@@ -25,7 +25,7 @@ public record RemoteSettings(
     private static final long UPLOAD_BYTES_MAX = 256L << 30;
     private static final int ADDRESSES_MAX = 8;
 
-    /** PEM files, which may be one file. */
+    /** The PEM files of a certificate that the operator supplies. Both paths may name the same file. */
     public record Supplied(Path certificate, Path key) {
         Signer read() throws IOException {
             return Signer.read(key, certificate);

@@ -37,7 +37,7 @@ public final class RemoteTls {
     /** Guarded by this object. */
     private Inputs loaded;
 
-    /** The certificates are loaded again when this changes. A new day renews the certificate for the advertised addresses. */
+    /** The certificates are reloaded when any input changes. {@code day} renews the certificate for the advertised addresses daily. */
     private record Inputs(List<X509Certificate> node, List<String> suppliedHashes, LocalDate day) {}
 
     /** Loads the certificates. Blocks. */

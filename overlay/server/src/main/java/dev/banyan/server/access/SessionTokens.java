@@ -12,7 +12,7 @@ import com.nimbusds.jose.crypto.MACVerifier;
 import java.io.IOException;
 import java.text.ParseException;
 
-/** Signs and verifies the tokens of sessions. A token carries its whole session, so the node stores none. Thread-safe. */
+/** Signs and verifies the tokens of sessions. A token carries its whole session, so the node stores no sessions. Thread-safe. */
 final class SessionTokens {
     /** The digit is the version of the format. */
     private static final String PREFIX = "banyan-session1.";

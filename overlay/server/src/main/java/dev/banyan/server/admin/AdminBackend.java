@@ -54,7 +54,7 @@ public interface AdminBackend {
     /** Returns the sites of the group's members, by name; an empty string for none. */
     Map<String, String> sites();
 
-    /** Returns the reachability of the group's members, by name and without their relays. */
+    /** Returns the reachability of the group's members, by name. The results do not name the members' relays. */
     Map<String, Reachability> reachability();
 
     /** Returns the limit on transfers into and out of the node's site, in bits per second; 0 for none. */
@@ -106,7 +106,7 @@ public interface AdminBackend {
     List<RevocationLine> revocations();
 
     /**
-     * Enforces a revocation, takes it to the nodes that have not confirmed it, and reports the progress. Idempotent.
+     * Enforces a revocation, sends it to the nodes that have not confirmed it, and reports the progress. Idempotent.
      *
      * @param record the content of a record file; the stage fails with an {@link dev.banyan.overlay.OverlayException} if it is invalid
      */

@@ -16,7 +16,7 @@ import java.util.Optional;
  * @param streamLimit maximum number of concurrent long-lived requests
  * @param readToken the read-only token, if one is configured
  * @param subscriberLimit maximum number of subscriptions that use Server-Sent Events or a topic token
- * @param topicTokens the tokens that allow only topics
+ * @param topicTokens the tokens that allow only publishing and subscribing
  */
 public record AdminSettings(
         String host,
@@ -27,7 +27,7 @@ public record AdminSettings(
         Optional<AdminToken> readToken,
         int subscriberLimit,
         List<TopicToken> topicTokens) {
-    /** Upper bound of {@code stream-limit}. Each stream occupies a connection, and other requests need some too. */
+    /** Upper bound of {@code stream-limit}. Each stream occupies a connection, and other requests need connections too. */
     public static final int STREAM_LIMIT_MAX = 48;
 
     private static final int KIB = 1 << 10;

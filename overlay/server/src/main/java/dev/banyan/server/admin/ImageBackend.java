@@ -15,7 +15,7 @@ public interface ImageBackend {
      *
      * @param unpackedBytesMax the limit of the archive's uncompressed size
      * @param addresses of the remote port, which are removed from the images' names
-     * @param limit the selector of the client, within which an omitted one is inherited; empty for all members
+     * @param limit the selector of the client's grant; empty for all members. A push without a selector inherits one within this limit
      * @param permit receives each repository before anything is recorded, and throws to refuse the push
      */
     PushReport push(
@@ -29,7 +29,7 @@ public interface ImageBackend {
     /** Returns the images by repository, the newest first. */
     List<ImageLine> list();
 
-    /** Asks the members about the push with this ID. With {@code byDigest}, a tag that has moved is no failure. */
+    /** Asks the members about the push with this ID. With {@code byDigest}, a tag that now names another image does not count as a failure. */
     CompletionStage<PushReport> status(String push, boolean byDigest);
 
     /**

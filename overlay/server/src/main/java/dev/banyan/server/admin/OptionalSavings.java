@@ -4,9 +4,9 @@ import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 
-/** Adds savings to a report. They are only informative, so the report is sent without them if they fail or are late. */
+/** Adds the traffic savings to a report. Savings are only informative, so they are omitted if their survey fails or is late. */
 public final class OptionalSavings {
-    /** Together with the longest survey, within the default timeout of an admin request. */
+    /** This timeout plus that of the longest survey must fit within the default timeout of an admin request. */
     private static final Duration TIMEOUT = Duration.ofMillis(1500);
 
     private OptionalSavings() {}

@@ -17,7 +17,7 @@ import java.util.regex.Pattern;
 final class ReadTokenFile {
     static final int LENGTH_MIN = 16;
     private static final int LENGTH_MAX = 4096;
-    /** As RFC 6750 writes bearer tokens. */
+    /** The syntax of bearer tokens in RFC 6750. */
     private static final Pattern FORM = Pattern.compile("[A-Za-z0-9._~+/-]+=*");
 
     private ReadTokenFile() {}

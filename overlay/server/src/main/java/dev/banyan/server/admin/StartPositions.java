@@ -22,7 +22,7 @@ public final class StartPositions {
 
     private StartPositions() {}
 
-    /** Returns the options that start there; empty if the text has none of the {@link #FORMS}. */
+    /** Returns the options that start at the given position; empty if the text has none of the {@link #FORMS}. */
     public static Optional<ListenOptions> parse(String text, Instant now) {
         if (text.matches("[1-9][0-9]{0,17}")) {
             return Optional.of(ListenOptions.of(SubscribeOptions.from(Long.parseLong(text))));

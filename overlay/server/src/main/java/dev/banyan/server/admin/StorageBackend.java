@@ -14,13 +14,13 @@ import java.util.concurrent.CompletionStage;
 
 /** The disk space of a node and its group. Thread-safe; no method blocks. */
 public interface StorageBackend {
-    /** Measures this node. */
+    /** Measures this node's disk usage. */
     CompletionStage<StorageReport> own();
 
-    /** Asks the members that match a selector, or all. */
+    /** Collects the disk usage of the members that match the selector, or of all members if it is empty. */
     CompletionStage<StorageReport> ofMembers(Optional<Selector> selector);
 
-    /** Removes this node's unprotected items of some kinds. */
+    /** Removes this node's unprotected items of the given kinds. */
     CompletionStage<PruneReport> prune(Set<StorageKind> kinds, boolean dryRun);
 
     /** Pins files under the name and version of {@code pin}, on the selected members other than this node. An empty selection means all. */
@@ -29,6 +29,6 @@ public interface StorageBackend {
     /** Removes a pin from the selected members. */
     CompletionStage<PinReport.Removed> unpin(String name, List<String> to);
 
-    /** Asks all members for the pins whose names have a prefix. */
+    /** Asks all members for the pins whose names start with {@code prefix}. */
     CompletionStage<PinReport.Listed> pins(String prefix);
 }

@@ -23,7 +23,7 @@ import org.apache.pekko.NotUsed;
 import org.apache.pekko.stream.javadsl.Flow;
 import org.apache.pekko.stream.javadsl.Source;
 
-/** The topics behind the admin API. Threads are as for {@link AdminBackend}. */
+/** The topics behind the admin API. The threading rules of {@link AdminBackend} apply. */
 public interface TopicBackend {
     /**
      * Returns a source that subscribes to the topic on each materialization.
@@ -41,7 +41,7 @@ public interface TopicBackend {
     /** Returns how long the messages of a closed publisher are retained. */
     Duration topicRetention();
 
-    /** Returns when this node's subscriptions were last interrupted, since the first call; {@link Instant#EPOCH} for never. */
+    /** Returns when this node's subscriptions were last interrupted, or {@link Instant#EPOCH}. Tracking starts with the first call. */
     Instant lastTopicInterruption();
 
     /** Opens a publisher; see {@link dev.banyan.overlay.Topic#publisher(PublisherOptions, AckRequirement)}. */
@@ -80,7 +80,7 @@ public interface TopicBackend {
     /** Returns whether a known node stores the topic. */
     CompletionStage<Boolean> isStored(String topic);
 
-    /** Completes with the number of stores that have synced the messages from {@code first} to the number {@code last}, once they are enough. */
+    /** Waits until {@code copies} stores have synced the messages from {@code first} to number {@code last}, and returns the number of stores. */
     CompletionStage<Integer> awaitStored(Receipt first, long last, int copies, Duration timeout);
 
     /** See {@link dev.banyan.overlay.topic.store.DurableTopics#claim}. */
@@ -89,7 +89,7 @@ public interface TopicBackend {
     /** Saves the position of a durable name, with all acknowledgements so far. */
     CompletionStage<Void> savePosition(String name);
 
-    /** Starts to measure the lags of this node's durable names for a later status, unless they are recent. */
+    /** Starts to measure the lags of this node's durable names for a later status, unless a recent measurement exists. */
     void measureLags();
 
     /** Copies this node's stored messages to a new file. */

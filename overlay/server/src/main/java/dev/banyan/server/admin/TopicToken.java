@@ -35,7 +35,8 @@ public record TopicToken(
 
     /** Returns whether one of the token's patterns matches every topic that this pattern does. */
     public boolean maySubscribe(TopicFilter pattern) {
-        // Read as a name, a wildcard is matched only by a wildcard. That leaves '>', which '*' must not match.
+        // Match the pattern as if it were a topic name, so that only a wildcard matches a wildcard. But '*' must not
+        // cover '>'.
         return subscribe.stream()
                 .anyMatch(allowed -> allowed.matches(pattern.text())
                         && (allowed.text().endsWith(">") || !pattern.text().endsWith(">")));

@@ -21,7 +21,7 @@ final class TopicTokensFile {
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9_-]{0,31}");
     private static final Set<String> KEYS = Set.of("token", "publish", "subscribe", "may-block", "origins");
 
-    /** As a browser sends it: in lower case, and without a path or a default port. */
+    /** A web origin as a browser sends it: in lower case, and without a path or a default port. */
     private static final Pattern ORIGIN = Pattern.compile(
             "(?!http://.*:80$|https://.*:443$)[a-z][a-z0-9+.-]*://([a-z0-9_.-]+|\\[[0-9a-f:]+])(:[0-9]{1,5})?");
 

@@ -22,7 +22,7 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
 /**
- * The transfers, releases and downloads behind the admin API. Threads are as for {@link AdminBackend}; only {@link #send(Path, Optional,
+ * The transfers, releases and downloads behind the admin API. The threading rules of {@link AdminBackend} apply; only {@link #send(Path, Optional,
  * SendOptions)} blocks.
  */
 public interface TransferBackend {
@@ -38,7 +38,7 @@ public interface TransferBackend {
     /** Returns the progress of a transfer that was started through this API; empty if the ID is unknown. */
     Optional<SendReport> sent(String id);
 
-    /** Completes normally when such a transfer has ended, at once if the ID is unknown, and at the latest after {@code wait}. */
+    /** Completes normally when a transfer started through this API ends or {@code wait} elapses; at once if the ID is unknown. */
     CompletionStage<?> ended(String id, Duration wait);
 
     /**
@@ -100,9 +100,9 @@ public interface TransferBackend {
      */
     Optional<SendReport> cancel(String id);
 
-    /** Asks the members from whom they have received a transfer's content. */
+    /** Asks each member which peers sent it a transfer's content. */
     CompletionStage<TransferLinks> links(String id);
 
-    /** Measures what holds back the slowest recipient, or this node if it is not the source. */
+    /** Finds the bottleneck of a transfer: on its source, that of the slowest recipient; on any other node, that of the node itself. */
     CompletionStage<BottleneckReport> bottleneck(String id);
 }

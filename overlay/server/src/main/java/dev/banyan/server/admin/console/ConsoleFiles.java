@@ -34,7 +34,7 @@ public final class ConsoleFiles extends AllDirectives {
             RawHeader.create("Referrer-Policy", "no-referrer"),
             RawHeader.create("Cross-Origin-Opener-Policy", "same-origin"),
             RawHeader.create("Cross-Origin-Resource-Policy", "same-origin"),
-            // The node may have been upgraded by the next request.
+            // Browsers must revalidate, because an upgrade of the node changes the files.
             RawHeader.create("Cache-Control", "no-cache"));
 
     private static final List<String> SCRIPTS = List.of(

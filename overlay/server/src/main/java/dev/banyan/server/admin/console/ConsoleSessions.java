@@ -31,9 +31,9 @@ public final class ConsoleSessions {
 
     /** The permissions of a session. */
     public enum Scope {
-        /** As the admin token. */
+        /** The permissions of the admin token. */
         ALL,
-        /** As the read-only token. */
+        /** The permissions of the read-only token. */
         READING
     }
 
@@ -56,7 +56,7 @@ public final class ConsoleSessions {
     /** @param nanoClock monotonic */
     ConsoleSessions(LongSupplier nanoClock) {
         this.nanoClock = nanoClock;
-        // Browsers send cookies to all ports of a host, so those of other nodes need other names.
+        // Browsers send cookies to all ports of a host, so each node on the host needs a distinct cookie name.
         this.cookieName = "banyan-" + secret().substring(0, COOKIE_DIGITS);
     }
 

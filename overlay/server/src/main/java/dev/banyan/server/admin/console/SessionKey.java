@@ -10,7 +10,7 @@ import org.apache.pekko.http.javadsl.model.HttpRequest;
  * key is kept in local storage, which is per port.
  */
 public final class SessionKey {
-    /** A page cannot give a WebSocket headers, so it offers two subprotocols: this one and its key. */
+    /** A page cannot set headers on a WebSocket, so it offers two subprotocols instead: this constant and the session key. */
     public static final String PROTOCOL = "banyan-console";
 
     private static final String HEADER = "Banyan-Console";
@@ -19,7 +19,9 @@ public final class SessionKey {
 
     /** Returns the key; empty if the request has none or comes from another origin. */
     public static Optional<String> key(HttpRequest request) {
-        if (!header(request, "Origin").map(origin -> isOwn(origin, request)).orElse(true)) {
+        if (!header(request, "Origin")
+                .map(origin -> isSameOrigin(origin, request))
+                .orElse(true)) {
             return Optional.empty();
         }
         return header(request, HEADER)
@@ -28,8 +30,8 @@ public final class SessionKey {
                         .map(offered -> offered.substring(PROTOCOL.length() + 1).strip()));
     }
 
-    private static boolean isOwn(String origin, HttpRequest request) {
-        // A proxy may have taken TLS off.
+    private static boolean isSameOrigin(String origin, HttpRequest request) {
+        // A proxy may have terminated TLS.
         return header(request, "Host")
                 .filter(host -> origin.equalsIgnoreCase("http://" + host) || origin.equalsIgnoreCase("https://" + host))
                 .isPresent();

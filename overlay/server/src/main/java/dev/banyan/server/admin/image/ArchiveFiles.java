@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The files of an untrusted tar archive. They are stored under generated names and links are resolved in memory, so no name from the archive reaches the
- * file system. Blocking; one thread.
+ * file system. Blocks; not thread-safe.
  */
 final class ArchiveFiles {
     private static final int ENTRIES_MAX = 50_000;
@@ -89,7 +89,7 @@ final class ArchiveFiles {
         ArchiveFiles files = new ArchiveFiles(directory, bytesMax, room);
         try (LimitedInput in = files.uncompressed(archive)) {
             files.readEntries(in);
-            // The checksum of gzip is at the very end.
+            // Read to the end, so that the gzip checksum is verified.
             in.transferTo(OutputStream.nullOutputStream());
         } catch (EOFException e) {
             throw new IOException("it is truncated; save the image again", e);
@@ -198,7 +198,7 @@ final class ArchiveFiles {
         }
     }
 
-    /** Follows links; empty for one that leads to no file of the archive. */
+    /** Returns the file with this name, following links; empty if the name leads to no file of the archive. */
     Optional<Stored> find(String name) throws IOException {
         String target = normalized(name);
         for (int hop = 0; hop < LINKS_MAX; hop++) {

@@ -25,16 +25,16 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * Reads the images that podman, Jib and Docker before version 25 save. They have no manifest, so each gets one that names its configuration and layers as
- * they are. One thread.
+ * Reads the images that podman, Jib and Docker before version 25 save. These have no OCI manifest, so one is generated from the unchanged
+ * configuration and layers. Not thread-safe.
  */
 final class DockerArchive {
-    private static final Pattern DIGITS = Pattern.compile("[0-9a-f]{64}");
+    private static final Pattern SHA256_HEX = Pattern.compile("[0-9a-f]{64}");
     private static final String LAYER = "application/vnd.oci.image.layer.v1.tar";
 
     private final ArchiveFiles files;
 
-    /** The uncompressed digests of gzipped layers, which images share. */
+    /** Caches the uncompressed digests of gzipped layers, because images can share layers. */
     private final Map<String, String> diffIds = new HashMap<>();
 
     DockerArchive(ArchiveFiles files) {
@@ -62,7 +62,7 @@ final class DockerArchive {
         ArchiveFiles.Stored config = file(configName);
         JsonNode expected = config.json().at("/rootfs/diff_ids");
         JsonNode names = entry.path("Layers");
-        if ((DIGITS.matcher(configName).find() && !isNamedAfter(configName, config))
+        if ((SHA256_HEX.matcher(configName).find() && !isNamedAfter(configName, config))
                 || expected.size() != names.size()) {
             throw damaged(configName);
         }
@@ -86,7 +86,7 @@ final class DockerArchive {
         return new VerifiedImage(stored, blobs, Set.of());
     }
 
-    /** Returns the media type of a layer that matches the configuration. */
+    /** Verifies a layer against the image's configuration, and returns the layer's media type. */
     private String verifiedType(String name, ArchiveFiles.Stored layer, String diffId) throws IOException {
         if (layer.digest().equals(diffId)) {
             return LAYER;

@@ -27,9 +27,9 @@ record ImageArchive(List<ImageCommands.Source> sources, List<String> notes) {
     /**
      * Chooses, verifies and names the images.
      *
-     * @param directory receives the layouts; on the file system of the files
+     * @param directory receives the layouts; must be on the same file system as {@code files}
      * @param only the name or label of the image to push; empty for all
-     * @param tags replace the names in the archive, unless there are none
+     * @param tags the names to push under; empty to use the names in the archive
      * @param addresses see {@link PushedName#onPort}; empty for a local push
      */
     static ImageArchive of(ArchiveFiles files, Path directory, String only, List<String> tags, List<String> addresses)
@@ -46,7 +46,7 @@ record ImageArchive(List<ImageCommands.Source> sources, List<String> notes) {
         Map<String, String> digests = new HashMap<>();
         List<ImageCommands.Source> sources = new ArrayList<>();
         for (Map.Entry<PushedName, ListedImage> tag :
-                named(chosen(listed, only), tags, addresses).entrySet()) {
+                imagesByTag(chosen(listed, only), tags, addresses).entrySet()) {
             String digest = digests.get(tag.getValue().id());
             if (digest == null) {
                 VerifiedImage image = tag.getValue().reader().read();
@@ -89,17 +89,18 @@ record ImageArchive(List<ImageCommands.Source> sources, List<String> notes) {
         }
     }
 
-    private static Map<PushedName, ListedImage> named(
+    private static Map<PushedName, ListedImage> imagesByTag(
             List<ListedImage> images, List<String> tags, List<String> addresses) throws IOException {
         boolean isSingle = images.stream().map(ListedImage::id).distinct().count() == 1;
         if (!tags.isEmpty() && !isSingle) {
             throw new IOException(
                     "--tag names one image, but it has " + described(images) + "; choose one with --image");
         }
-        Map<PushedName, ListedImage> named = new LinkedHashMap<>();
+        Map<PushedName, ListedImage> imagesByTag = new LinkedHashMap<>();
         for (ListedImage image : images) {
             for (String name : tags.isEmpty() ? image.names() : tags) {
-                if (!named.computeIfAbsent(tag(name).onPort(addresses), absent -> image)
+                if (!imagesByTag
+                        .computeIfAbsent(tag(name).onPort(addresses), absent -> image)
                         .id()
                         .equals(image.id())) {
                     throw new IOException(
@@ -107,17 +108,17 @@ record ImageArchive(List<ImageCommands.Source> sources, List<String> notes) {
                 }
             }
         }
-        if (named.size() > TAGS_MAX) {
+        if (imagesByTag.size() > TAGS_MAX) {
             throw new IOException("it has more than " + TAGS_MAX + " tags; push them in parts");
         }
-        Set<String> ids = named.values().stream().map(ListedImage::id).collect(Collectors.toSet());
+        Set<String> ids = imagesByTag.values().stream().map(ListedImage::id).collect(Collectors.toSet());
         List<ListedImage> unnamed =
                 images.stream().filter(image -> !ids.contains(image.id())).toList();
         if (!unnamed.isEmpty()) {
             throw new IOException("it names no repository for " + described(unnamed) + "; add --tag NAME:TAG"
                     + (isSingle ? "" : " and --image"));
         }
-        return named;
+        return imagesByTag;
     }
 
     private static PushedName tag(String name) throws IOException {

@@ -4,14 +4,14 @@ import java.io.IOException;
 import java.util.List;
 
 /**
- * An entry in the table of contents of an archive. Only those that are pushed are verified.
+ * An entry in the table of contents of an archive. An image is verified only if it is pushed.
  *
  * @param id equal for entries of the same image
  * @param names the names that include a repository
  * @param label the reference of an OCI layout, which is often only a tag; may be empty
  */
 record ListedImage(String id, List<String> names, String label, Reader reader) {
-    /** Verifies the image. */
+    /** Reads and verifies the image. */
     @FunctionalInterface
     interface Reader {
         VerifiedImage read() throws IOException;

@@ -12,14 +12,14 @@ import java.util.function.LongConsumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Verifies a manifest or index and everything that it refers to. One thread. */
+/** Verifies a manifest or index and everything that it refers to. Not thread-safe. */
 final class ManifestReader {
     private static final int DEPTH_MAX = 8;
 
     /** Applies to all images of one reader together, because indexes can refer to the same manifest any number of times. */
     private static final int MANIFESTS_MAX = 4096;
 
-    /** Finds a blob by the digest in its descriptor. The reader checks that the two match. */
+    /** Finds a blob by the digest in its descriptor. The reader checks that the blob has this digest. */
     @FunctionalInterface
     interface Blobs {
         Optional<ArchiveFiles.Stored> find(String digest) throws IOException;
@@ -40,7 +40,7 @@ final class ManifestReader {
         return new ManifestReader(digest -> files.find("blobs/" + digest.replace(':', '/')), true, bytes -> {});
     }
 
-    /** As {@link UploadedImage#verify}: unlike in an archive, all entries of an index are required. */
+    /** Requires all entries of an index, unlike {@link #ofArchive}. The parameters are those of {@link UploadedImage#verify}. */
     static ManifestReader ofRegistry(Blobs blobs, LongConsumer reserve) {
         return new ManifestReader(blobs, false, reserve);
     }
@@ -72,7 +72,7 @@ final class ManifestReader {
         return image;
     }
 
-    /** Docker saves the whole index, but only the platforms and attestations that it has pulled. */
+    /** Tolerates missing entries in an archive: Docker saves the whole index, but only the content that it has pulled. */
     private void addPlatforms(JsonNode index, VerifiedImage image, int depth, long outerBytes) throws IOException {
         boolean isRunnable = false;
         for (JsonNode entry : index.path("manifests")) {

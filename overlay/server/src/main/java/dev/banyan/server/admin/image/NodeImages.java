@@ -55,7 +55,8 @@ public final class NodeImages implements ImageBackend {
         this.commands = commands;
         this.uploads = stateDirectory.resolve("image-uploads");
         RecursiveDelete.deleteOrWarn(uploads);
-        // Also if the remote port has been disabled since.
+        // The registry deletes its own uploads, but does not start if the remote port has been disabled since the last
+        // run.
         RecursiveDelete.deleteOrWarn(stateDirectory.resolve(DeploymentService.REGISTRY_UPLOADS));
     }
 
@@ -75,7 +76,7 @@ public final class NodeImages implements ImageBackend {
             room.require(0);
             return record(images, request, limit, permit);
         } catch (IOException e) {
-            // It may quote the archive.
+            // The message may quote the archive, so sanitize and truncate it.
             String cause = String.valueOf(e.getMessage()).replaceAll("\\p{Cc}", " ");
             throw new OverlayException(cause.substring(0, Math.min(cause.length(), MESSAGE_CHARS_MAX)), e);
         } finally {
@@ -140,7 +141,7 @@ public final class NodeImages implements ImageBackend {
         return commands.states(images, byDigest).thenCompose(states -> report(images, states));
     }
 
-    /** Describes the states of members, which are given by name. */
+    /** Converts image states, keyed by member name, to the entries of a report. */
     public static List<PushReport.Member> members(Map<String, ImageState> states) {
         return states.entrySet().stream()
                 .map(one -> new PushReport.Member(

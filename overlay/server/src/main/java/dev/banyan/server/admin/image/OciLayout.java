@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/** Reads the images of an OCI layout, which Docker 25 and later also save. Manifests and blobs stay as they are. One thread. */
+/** Reads the images of an OCI layout, which Docker 25 and later also save. Manifests and blobs stay as they are. Not thread-safe. */
 final class OciLayout {
     private final ArchiveFiles files;
     private final ManifestReader manifests;
@@ -41,7 +41,7 @@ final class OciLayout {
                 notes.accept("signatures and other artifacts that refer to an image are not pushed");
                 continue;
             }
-            // Some tools list the platforms of one image at the top, all with the same name or with none.
+            // Some tools list the platforms of one image directly in index.json, all with the same name or with none.
             List<JsonNode> group = entry.has("platform")
                     ? platforms.computeIfAbsent(List.of(name(entry), label(entry)), key -> new ArrayList<>())
                     : new ArrayList<>();
@@ -56,9 +56,9 @@ final class OciLayout {
                     name(group.get(0)).isEmpty() && label(group.get(0)).isEmpty();
             if (group.size() > 1 && isUnnamed && groups.size() == 1) {
                 images.add(new ListedImage(index.digest(), List.of(), "", () -> manifests.read(index)));
-            } else if (group.size() > 1 && !isUnnamed && arePlatforms(group)) {
-                ArchiveFiles.Stored own = files.store(new ByteArrayInputStream(indexOf(group)));
-                images.add(listed(own.digest(), group.get(0), () -> manifests.read(own)));
+            } else if (group.size() > 1 && !isUnnamed && haveDistinctPlatforms(group)) {
+                ArchiveFiles.Stored generatedIndex = files.store(new ByteArrayInputStream(indexOf(group)));
+                images.add(listed(generatedIndex.digest(), group.get(0), () -> manifests.read(generatedIndex)));
             } else {
                 group.forEach(entry -> images.add(
                         listed(entry.path("digest").asText(), entry, () -> manifests.read(manifests.blob(entry)))));
@@ -87,7 +87,7 @@ final class OciLayout {
     }
 
     /** Two entries for one platform are different images, unless they are attestations. */
-    private static boolean arePlatforms(List<JsonNode> entries) {
+    private static boolean haveDistinctPlatforms(List<JsonNode> entries) {
         List<JsonNode> platforms = entries.stream()
                 .map(entry -> entry.path("platform"))
                 .filter(platform -> !platform.path("os").asText().equals("unknown"))

@@ -13,14 +13,14 @@ import java.util.TreeMap;
 
 /** Decides from the members' states when a push has ended, and how. A pure state machine; not thread-safe. */
 public final class PushProgress {
-    /** The time for which a member may be silent or lack the record. */
+    /** The time for which a member may be silent or lack the record of the push. */
     static final Duration STALL_TIMEOUT = Duration.ofSeconds(30);
 
     private final SortedMap<String, PushReport.Member> members = new TreeMap<>();
     private final Map<String, Long> stalledSinceNanos = new HashMap<>();
     private final Set<String> responded = new HashSet<>();
 
-    /** Takes the result of a survey. */
+    /** Updates the members' states from the result of a survey. */
     public void update(long nowNanos, List<PushReport.Member> reported) {
         Map<String, PushReport.Member> next = new TreeMap<>();
         members.keySet().forEach(name -> next.put(name, new PushReport.Member(name, "OFFLINE", "")));
@@ -28,7 +28,7 @@ public final class PushProgress {
         next.forEach((name, member) -> members.put(name, withTimeouts(nowNanos, member)));
     }
 
-    /** A member that is lost during its download has failed; one that has never responded is offline, and catches up. */
+    /** A member that is lost during its download has failed; one that has never responded is offline, and will catch up later. */
     private PushReport.Member withTimeouts(long nowNanos, PushReport.Member member) {
         String name = member.name();
         boolean isAbsent = is(member, "SILENT", "OFFLINE");
@@ -65,7 +65,7 @@ public final class PushProgress {
         return List.copyOf(members.values());
     }
 
-    /** Whether this member has the image and no other does. Certificates ignore the case of names. */
+    /** Whether this member has the image and no other does. Ignores case, as the names in certificates do. */
     public boolean isOnlyOn(String name) {
         return count("READY") == 1
                 && members.values().stream()

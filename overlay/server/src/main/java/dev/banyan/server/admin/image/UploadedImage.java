@@ -17,7 +17,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
 
-/** A manifest that a registry client has uploaded, verified together with its blobs. Blocking; one thread. */
+/** A manifest that a registry client has uploaded, verified together with its blobs. Blocking; not thread-safe. */
 public final class UploadedImage {
     private final VerifiedImage image;
     private final JsonNode manifest;
@@ -30,10 +30,10 @@ public final class UploadedImage {
     /**
      * Verifies a manifest or index.
      *
-     * @param blobs returns a file that is known to have a digest, if the client may refer to it
+     * @param blobs maps a digest to a verified file, if the client may refer to that blob
      * @param reserve receives the bytes of JSON that are about to be in memory at once, and throws to refuse them
-     * @throws MissingBlobException if it refers to content that is not found
-     * @throws IOException if it is invalid
+     * @throws MissingBlobException if the manifest refers to content that is not found
+     * @throws IOException if the manifest is invalid
      */
     public static UploadedImage verify(Path manifest, Function<String, Optional<Path>> blobs, LongConsumer reserve)
             throws IOException {
@@ -68,7 +68,7 @@ public final class UploadedImage {
         return ManifestTypes.of(manifest).orElseThrow();
     }
 
-    /** The digest of the manifest that this one describes. */
+    /** The digest in the manifest's OCI {@code subject} field, which names the image that a signature or other artifact refers to. */
     public Optional<String> subject() {
         return Optional.of(manifest.path("subject"))
                 .filter(JsonNode::isObject)

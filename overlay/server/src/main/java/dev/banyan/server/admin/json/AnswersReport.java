@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param without members that have no responder for the topic, or whose responder failed
  * @param silent members that did not respond in time
  * @param failures the cause for each failed responder; omitted if there are none
- * @param error why the query failed; all other fields are empty then
+ * @param error why the query failed; if set, all other fields are empty
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record AnswersReport(
@@ -35,10 +35,10 @@ public record AnswersReport(
     }
 
     public static AnswersReport of(QueryResult<byte[]> result) {
-        GatheredAnswers<byte[]> came = result.answers();
+        GatheredAnswers<byte[]> gathered = result.answers();
         SortedMap<String, String> texts = new TreeMap<>();
-        came.byMember().forEach((member, value) -> texts.put(member, Payloads.textOrBase64(value)));
-        return new AnswersReport(texts, came.without(), came.silent(), result.failures(), null);
+        gathered.byMember().forEach((member, value) -> texts.put(member, Payloads.textOrBase64(value)));
+        return new AnswersReport(texts, gathered.without(), gathered.silent(), result.failures(), null);
     }
 
     public static AnswersReport error(String message) {

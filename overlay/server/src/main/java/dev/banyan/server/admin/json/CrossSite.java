@@ -30,7 +30,7 @@ public record CrossSite(@Nullable Long bytes, SortedMap<String, Long> bySite, in
     }
 
     /**
-     * Estimates the traffic from a dry run. A site receives what its neediest recipient lacks. If all its participants only dial out, they cannot
+     * Estimates the traffic from a dry run. A site receives the most that any of its recipients lacks. If all its participants only dial out, they cannot
      * relay to each other, and each receives its own copy.
      *
      * @param sites by member name

@@ -3,9 +3,9 @@ package dev.banyan.server.admin.json;
 import java.util.List;
 
 /**
- * The environments of a name.
+ * The environments in which a name is deployed.
  *
  * @param deployed as in {@link DeploymentHistory}, in any environment
- * @param environments sorted, with {@code default} first; removed ones only if no other remains
+ * @param environments sorted, with {@code default} first; removed environments are listed only if no other remains
  */
 public record DeploymentEnvironments(String name, boolean deployed, List<String> environments) {}

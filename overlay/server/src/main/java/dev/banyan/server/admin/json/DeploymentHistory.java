@@ -5,7 +5,7 @@ import java.util.List;
 /**
  * The history of a deployment.
  *
- * @param deployed whether this node, or one that it follows, has deployed the name and not removed it
+ * @param deployed whether this node, or a node whose deployments it follows, has deployed the name and not removed it
  * @param generations the current one first
  */
 public record DeploymentHistory(String name, boolean deployed, List<GenerationLine> generations) {}

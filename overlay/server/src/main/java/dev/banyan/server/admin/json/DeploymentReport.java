@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param counts the number of members in each state, in the order of the states
  * @param environment empty for the default environment
  * @param savings what the members saved when they received the version; only in the status of one deployment that has succeeded
- * @param hooks of the version that the members are to run, by their keys in the project file; only in the status of one deployment, like {@code images}
+ * @param hooks the hooks of the desired version, by their keys in the project file. This and {@code images} are set only in the status of one deployment
  */
 public record DeploymentReport(
         String name,
@@ -43,7 +43,7 @@ public record DeploymentReport(
         @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<String, List<String>> hooks,
         @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> images) {
     public DeploymentReport {
-        // The JSON omits them if they are empty.
+        // The JSON omits these fields if they are empty.
         hooks = Objects.requireNonNullElse(hooks, Map.of());
         images = Objects.requireNonNullElse(images, List.of());
     }
@@ -71,7 +71,7 @@ public record DeploymentReport(
         return of(status, null, Map.of(), Map.of());
     }
 
-    /** With the results of {@link Deployments#requesters} and {@link Deployments#applications}. */
+    /** Builds a report that includes the results of {@link Deployments#requesters} and {@link Deployments#applications}. */
     public static DeploymentReport of(
             DeploymentStatus status,
             @Nullable Savings savings,

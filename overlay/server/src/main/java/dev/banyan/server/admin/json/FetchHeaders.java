@@ -11,7 +11,7 @@ public final class FetchHeaders {
     /** Request: present if the client can read the node's cache directory. */
     public static final String READS_CACHE = "Banyan-Reads-Cache";
 
-    /** Request: present if the client has the bytes before the position, and verifies the digest of the whole content itself. */
+    /** Request: present if the client has the bytes before the requested offset, and verifies the digest of the whole content itself. */
     public static final String VERIFIES_DIGEST = "Banyan-Verifies-Digest";
 
     /** Present if the content is too large for the cache, so that only the client can keep an interrupted download. */
@@ -24,7 +24,7 @@ public final class FetchHeaders {
     public static final String FROM = "Banyan-From";
     /** The length of the whole content, whichever part was requested. */
     public static final String BYTES = "Banyan-Bytes";
-    /** Equal only for parts of the same content. */
+    /** Identifies the version of the content, so that a client can tell whether two parts belong together. */
     public static final String VERSION = "Banyan-Version";
     /** Why the download bypasses the cache and the group; absent if it does not. */
     public static final String BYPASS = "Banyan-Bypass";

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param state a {@link dev.banyan.overlay.DeploymentState}
  * @param created ISO 8601 in UTC
- * @param subject of a remote client; only in a history and in the status of one deployment, like {@code job}
+ * @param subject the remote client that gave the command. This and {@code job} are set only in a history and in the status of one deployment
  */
 public record GenerationLine(
         long number,

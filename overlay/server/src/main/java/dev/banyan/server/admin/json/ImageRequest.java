@@ -6,11 +6,11 @@ import java.util.OptionalInt;
 /**
  * The options of a push.
  *
- * @param tags replace the names in the archive, unless there are none
- * @param image the one to push from an archive with several; empty for all
- * @param selector empty for that of the last push
+ * @param tags the names to push under; empty to use the names in the archive
+ * @param image the image to push from an archive with several; empty for all
+ * @param selector empty to inherit the value of the last push
  * @param allMembers whether an empty selector means all members instead
- * @param keep the number of images to keep, or {@link #KEEP_ALL}; empty for that of the last push
+ * @param keep the number of images to keep, or {@link #KEEP_ALL}; empty to inherit the value of the last push
  */
 public record ImageRequest(
         List<String> tags,

@@ -10,13 +10,13 @@ import org.jspecify.annotations.Nullable;
  *
  * @param at ISO 8601 in UTC
  * @param from the previous parent, the neighbour that demoted this node, or the former driver of a rollout
- * @param to the new parent (equal to {@code from} if it has recovered), the child, the root, the slow neighbour or the new driver
+ * @param to the new parent (equal to {@code from} if that parent has recovered), the child, the root, the slow neighbour or the new driver
  * @param cause a code such as PARENT_LOST
  * @param detail the reason as text; may be empty
  * @param rttMillis round-trip time to the new parent
  * @param delayToRootMillis estimated one-way delay from the root along the tree
  * @param detachedMillis time spent without a parent, or outside the cluster
- * @param reason how the parent was chosen; omitted for other kinds
+ * @param reason how the parent was chosen; omitted if the entry is not about the choice of a parent
  */
 public record JournalEntry(
         String at,

@@ -10,7 +10,7 @@ import java.util.SortedMap;
  */
 public interface PinReport {
     /**
-     * A set was pinned.
+     * The result of pinning a set of files.
      *
      * @param members the percentage of each member's cache that is pinned
      * @param skipped the number of files that are not pinned, because their origin has not identified them

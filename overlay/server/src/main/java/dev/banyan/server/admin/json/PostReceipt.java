@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param members with ALL, the least number of subscribing members that received one of the messages
  * @param departed members that were dropped meanwhile, and may lack messages
  * @param rootChanged whether the root changed, so that {@code departed} may be incomplete
- * @param copies with STORED, the number of nodes that have at least stored them
+ * @param copies with STORED, the minimum number of nodes that have stored the messages
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record PostReceipt(

@@ -26,7 +26,7 @@ public record PublishReport(
      * @param members subscribing members that received it
      * @param departed members that were dropped meanwhile
      * @param rootChanged whether the root changed, so that {@code departed} may be incomplete
-     * @param copies with STORED, the number of nodes that have at least stored it
+     * @param copies with STORED, the minimum number of nodes that have stored the message
      */
     @JsonInclude(JsonInclude.Include.NON_NULL)
     public record OfMessage(
@@ -40,9 +40,11 @@ public record PublishReport(
             departed = List.copyOf(departed);
         }
 
-        static OfMessage of(Receipt receipt, int required) {
-            // Without a requirement, such a receipt counts copies only on a durable topic.
-            int copies = required == 0 && receipt.ack() == Ack.SENT ? Math.min(1, receipt.members()) : required;
+        static OfMessage of(Receipt receipt, int requiredCopies) {
+            // If no copies were required, a SENT receipt counts members only on a durable topic, where they have stored
+            // the message.
+            int copies =
+                    requiredCopies == 0 && receipt.ack() == Ack.SENT ? Math.min(1, receipt.members()) : requiredCopies;
             return new OfMessage(
                     receipt.number(),
                     copies > 0 ? "STORED" : receipt.ack().name(),

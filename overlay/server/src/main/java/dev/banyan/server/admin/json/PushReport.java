@@ -8,9 +8,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The state of a push.
  *
- * @param expired the images that it has removed
+ * @param expired the images that the push has caused to expire
  * @param members its targets; empty in the response to an upload
- * @param savings what the ready members saved when they received the images; null while one is downloading
+ * @param savings what the ready members saved when they received the images; null while any member is downloading
  */
 public record PushReport(
         List<ImageLine> images,

@@ -25,6 +25,7 @@ public record Reachability(
         return !kind.equals(DIRECT);
     }
 
+    /** Returns a copy with {@code member} as the relay. */
     public Reachability through(@Nullable String member) {
         return new Reachability(kind, publicAddress, metered, member);
     }

@@ -8,9 +8,9 @@ import java.util.List;
  * @param at when the revocation was signed, in ISO 8601
  * @param attempted whether every node with a known address has been contacted at least once
  * @param confirmed the number of other nodes that enforce the revocation
- * @param unconfirmed running nodes that have not confirmed it, including this node while it cannot store it
+ * @param unconfirmed running nodes that have not confirmed the revocation, including this node if it has failed to store the record
  * @param unreachable other known nodes that have not confirmed it; they are probably offline
- * @param unsupported always empty; the commands of 0.3.0 require it
+ * @param unsupported always empty; the commands of 0.3.0 require this field
  */
 public record RevocationReport(
         String name,

@@ -79,7 +79,7 @@ public record SendReport(
     /**
      * The result of a dry run.
      *
-     * @param seconds estimated duration; null without a limit or an earlier transfer to estimate from
+     * @param seconds estimated duration; null if there is neither a rate limit nor an earlier transfer to estimate from
      * @param lacking the bytes that each recipient would need, sorted by name
      * @param older recipients that cannot report this, because they or a relay run an older version
      */

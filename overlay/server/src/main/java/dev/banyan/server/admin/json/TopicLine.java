@@ -21,11 +21,11 @@ import org.jspecify.annotations.Nullable;
  * @param headers the message's headers as text, if it has any
  * @param from number of the first missing message
  * @param to number of the last missing message
- * @param cause SLOW, RELEASED or NO_ROOM for a gap, or INTERRUPTED for an empty one that stands for an unknown loss; CLOSED or LOST for an ended publisher;
+ * @param cause SLOW, RELEASED or NO_ROOM for a gap, or INTERRUPTED for an empty gap that stands for an unknown loss; CLOSED or LOST for an ended publisher;
  *     for an error, REFUSED if a repetition would fail too, or REPLACED if another client has taken the durable name
  * @param topic set in a subscription to a pattern
  * @param ack in a durable subscription, the value that acknowledges this line and all earlier ones
- * @param sparesStored true for an interruption that cannot concern a message with a stored acknowledgement
+ * @param sparesStored true for an interruption that cannot have lost any message that was acknowledged as stored
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record TopicLine(
@@ -66,7 +66,7 @@ public record TopicLine(
         return new TopicLine(ERROR, null, null, null, null, null, null, null, null, cause, message, null, null, null);
     }
 
-    /** The notice is a gap, so that it reaches every client that handles gaps. */
+    /** Returns the notice of an interruption. It is encoded as an empty gap, so that every client that handles gaps sees it. */
     public static TopicLine interrupted() {
         return interrupted(false);
     }

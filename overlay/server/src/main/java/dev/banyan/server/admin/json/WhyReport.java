@@ -19,7 +19,7 @@ public record WhyReport(String member, @Nullable JournalEntry change, SortedMap<
         sites = Collections.unmodifiableSortedMap(new TreeMap<>(sites));
     }
 
-    /** Returns the report with the relevant ones of all sites, which are given by member name, with an empty string for none. */
+    /** Builds the report. {@code allSites} maps the name of each member to its site, or to an empty string if it has none. */
     public static WhyReport of(String member, @Nullable JournalEntry change, Map<String, String> allSites) {
         List<String> named = new ArrayList<>(List.of(member));
         if (change != null && change.to() != null) {

@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
 
 /** Handles the requests below {@code /v2/NAME/blobs/}. Blocking; thread-safe. */
 record BlobRequests(StagingArea staging) {
-    /** The specification's form, and that of HTTP, which some clients send. */
+    /** Accepts the form of the OCI specification, {@code 0-99}, and that of HTTP, {@code bytes 0-99/100}, which some clients send. */
     private static final Pattern CONTENT_RANGE =
             Pattern.compile("(?:bytes[ =])?(\\d{1,18})-(\\d{1,18})(?:/(?:\\d+|\\*))?");
 
@@ -65,7 +65,7 @@ record BlobRequests(StagingArea staging) {
             staging.append(upload, OptionalLong.empty(), call.body());
             staging.complete(upload, digest.get());
         } finally {
-            // The client does not know the upload, so it cannot resume it.
+            // The client was never told the upload's ID, so it cannot resume the upload.
             staging.cancel(upload);
         }
         call.created(RegistryPath.BLOBS, digest.get());
@@ -111,7 +111,7 @@ record BlobRequests(StagingArea staging) {
             staging.append(upload, offset(call), call.body());
         } catch (RegistryException e) {
             if (e.status() == Status.RANGE_NOT_SATISFIABLE) {
-                describe(call, upload);
+                setUploadHeaders(call, upload);
             }
             throw e;
         }
@@ -134,11 +134,11 @@ record BlobRequests(StagingArea staging) {
     }
 
     private static void respond(RegistryCall call, BlobUpload upload, int status) throws IOException {
-        describe(call, upload);
+        setUploadHeaders(call, upload);
         call.exchange().respond(status, 0);
     }
 
-    private static void describe(RegistryCall call, BlobUpload upload) {
+    private static void setUploadHeaders(RegistryCall call, BlobUpload upload) {
         call.exchange()
                 .responseHeaders()
                 .set("Location", "/v2/" + call.name() + "/blobs/uploads/" + upload.id())

@@ -61,10 +61,10 @@ final class BlobUpload {
     }
 
     /**
-     * Appends a body. If the client stalls or disconnects, the bytes that have arrived stay, and it can resume.
+     * Appends a body. If the client stalls or disconnects, the bytes that have arrived stay, and the client can resume.
      *
      * @param offset at which the client means to write
-     * @throws IOException if the file cannot be written, which leaves it unusable
+     * @throws IOException if the file cannot be written, which leaves the upload unusable
      */
     void append(OptionalLong offset, RequestBody body, UploadLimits limits, DiskBudget budget) throws IOException {
         startWriting(offset);

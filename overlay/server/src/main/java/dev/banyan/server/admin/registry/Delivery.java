@@ -21,14 +21,14 @@ import java.util.concurrent.TimeoutException;
 
 /** Waits until pushes and removals are in effect on the members. Blocking; thread-safe. */
 record Delivery(ImageCommands commands) {
-    /** How long a request waits for one step. The members continue afterwards. */
+    /** How long a request waits for one step. A timeout does not stop the members. */
     static final Duration TIMEOUT = Duration.ofMinutes(15);
 
     private static final Duration POLL_MIN = Duration.ofMillis(20);
     private static final Duration POLL_MAX = Duration.ofMillis(500);
     private static final int NAMES_MAX = 5;
 
-    /** Returns when a pull from this node or from any running target gives the manifest. As in any registry, a later push may have moved its tag meanwhile. */
+    /** Returns when a pull from this node or from any running target finds the manifest. A later push may have moved the tag meanwhile. */
     void confirm(List<PushedImage> added) throws NoSpaceException, InterruptedException {
         List<String> outdated = await(commands.announce());
         if (!outdated.isEmpty()) {
@@ -36,7 +36,7 @@ record Delivery(ImageCommands commands) {
         }
     }
 
-    /** Members of 0.3.0 serve the previous image until they have stored the new one. */
+    /** Waits for the members that run 0.3.0, which serve the previous image until they have stored the new one. */
     private void awaitCopies(List<PushedImage> added, List<String> outdated)
             throws NoSpaceException, InterruptedException {
         PushProgress progress = new PushProgress();

@@ -89,8 +89,8 @@ record ManifestPush(
 
     private static ImageCommands.Options options(RegistryCall call) {
         VisibleContent content = call.content();
-        ImageRetention own = content.caller().grant().permissions().retention();
-        Retention retention = own == null ? Retention.RECORDED : own.rules();
+        ImageRetention grantRetention = content.caller().grant().permissions().retention();
+        Retention retention = grantRetention == null ? Retention.RECORDED : grantRetention.rules();
         return new ImageCommands.Options(
                 content.selector(), OptionalInt.empty(), false, 0, retention, call::requireExpectedManifest);
     }
@@ -127,7 +127,7 @@ record ManifestPush(
         } catch (MissingBlobException e) {
             throw Code.MANIFEST_BLOB_UNKNOWN.because(String.valueOf(e.getMessage()));
         } catch (FileSystemException e) {
-            // A fault of the node, and its message names a path.
+            // Not the client's fault, and the message names a local path, so this must not become MANIFEST_INVALID.
             throw e;
         } catch (IOException e) {
             throw Code.MANIFEST_INVALID.because("the manifest is invalid: " + e.getMessage());

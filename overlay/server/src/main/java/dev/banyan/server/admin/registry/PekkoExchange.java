@@ -49,7 +49,7 @@ final class PekkoExchange implements Exchange {
     private @Nullable SourceQueueWithComplete<ByteString> parts;
     private long remainingBytes;
 
-    /** Whether a connection reads the body of the response. Until then a disconnection goes unnoticed, so writes time out. */
+    /** Whether Pekko has begun to send the response body. Until then a disconnection goes unnoticed, so writes time out. */
     private volatile boolean isSending;
 
     /** @param stallTimeout how long the client may send nothing */
@@ -64,7 +64,7 @@ final class PekkoExchange implements Exchange {
         return body;
     }
 
-    /** Completes with the status, while the body may still be written. */
+    /** Completes as soon as the status and headers are known, possibly before the body has been written. */
     CompletionStage<HttpResponse> response() {
         return response;
     }

@@ -47,7 +47,7 @@ record RegistryCall(Exchange exchange, RequestBody body, VisibleContent content,
         requirePreconditions(content.resolve(reference));
     }
 
-    /** The refusal to delete a part of an image. */
+    /** Sets the Allow header, and returns the exception that refuses to delete a part of an image. */
     RegistryException undeletable(String allowedMethods, String message) {
         exchange.responseHeaders().set("Allow", allowedMethods);
         return Code.UNSUPPORTED.because(message);

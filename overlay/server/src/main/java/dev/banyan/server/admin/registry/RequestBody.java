@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/** The body of a request, as it arrives. One thread. */
+/** The body of a request, as it arrives. Not thread-safe. */
 interface RequestBody {
     /** The announced length in bytes; empty if the body is streamed. */
     OptionalLong length();

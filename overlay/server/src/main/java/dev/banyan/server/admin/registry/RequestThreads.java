@@ -9,7 +9,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 
-/** Runs each registry request on a thread of its own, within a limit for each grant, so that no grant can take all of them. Thread-safe. */
+/** Runs each registry request on a thread of its own, within a limit for each grant, so that no grant can take all threads. Thread-safe. */
 final class RequestThreads implements AutoCloseable {
     /** Allows for Jib, which uploads all layers of an image at once. */
     static final int PER_GRANT_MAX = 128;

@@ -32,10 +32,10 @@ final class StagingArea {
     /** A blob that has become part of an image stays this long, for the concurrent pushes that have already found it here. */
     static final Duration RELEASE_DELAY = Duration.ofMinutes(2);
 
-    /** The unfinished uploads of one grant. Some clients start all layers at once, and an image can have 127. */
+    /** The limit on unfinished uploads per grant. Some clients start all layers at once, and an image can have 127 layers. */
     static final int UPLOADS_MAX = 256;
 
-    /** The waiting blobs of one grant. More than the largest manifest can list. */
+    /** The limit on waiting blobs per grant. It exceeds the number of blobs that the largest manifest can list. */
     static final int BLOBS_MAX = 50_000;
 
     record Owner(String grant, String repository) {}
@@ -74,7 +74,7 @@ final class StagingArea {
     synchronized BlobUpload start(Owner owner) throws IOException {
         requireRoom(owner);
         List<BlobUpload> own = uploads.values().stream()
-                .filter(upload -> isOf(owner, upload.owner()))
+                .filter(upload -> haveSameGrant(owner, upload.owner()))
                 .toList();
         if (own.size() >= UPLOADS_MAX) {
             cancel(own.stream()
@@ -90,14 +90,14 @@ final class StagingArea {
     private void requireRoom(Owner owner) {
         if (blobs.size() >= BLOBS_MAX
                 && blobs.keySet().stream()
-                                .filter(key -> isOf(owner, key.owner()))
+                                .filter(key -> haveSameGrant(owner, key.owner()))
                                 .count()
                         >= BLOBS_MAX) {
             throw tooMany(owner, BLOBS_MAX + " blobs that wait for a manifest");
         }
     }
 
-    private static boolean isOf(Owner one, Owner other) {
+    private static boolean haveSameGrant(Owner one, Owner other) {
         return one.grant().equals(other.grant());
     }
 
@@ -106,7 +106,7 @@ final class StagingArea {
                 "the grant " + owner.grant() + " has " + what + ", which is the limit; retry later");
     }
 
-    /** Fails alike for an upload that does not exist and for one of another owner. */
+    /** Returns an upload. Throws the same exception whether the upload does not exist or belongs to another owner. */
     synchronized BlobUpload upload(Owner owner, String id) {
         return Optional.ofNullable(uploads.get(id))
                 .filter(upload -> upload.owner().equals(owner) && !upload.isExpired())
@@ -140,7 +140,7 @@ final class StagingArea {
         add(new Key(upload.owner(), digest), upload.file());
     }
 
-    /** Lets a verified file wait in a further repository. Returns false if it cannot be linked, as from another file system. */
+    /** Stages a verified file in another repository, as a hard link. Returns false if linking fails, as it does across file systems. */
     synchronized boolean mount(Owner owner, String digest, Path file) {
         requireRoom(owner);
         try {
@@ -208,7 +208,8 @@ final class StagingArea {
     synchronized void expire() {
         uploads.values().stream().filter(BlobUpload::isExpired).toList().forEach(this::cancel);
         long nowNanos = nanoClock.getAsLong();
-        // Requests do not say to which push they belong, so any unfinished one in the repository counts.
+        // Requests do not say to which push they belong, so any unfinished push to the repository keeps its blobs
+        // alive.
         Set<Owner> pushing = new HashSet<>();
         uploads.values().forEach(upload -> pushing.add(upload.owner()));
         blobs.forEach((key, blob) -> {

@@ -15,7 +15,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * The images and blobs that a request for one repository may know of. Every lookup of the registry goes through it, so no response depends on content
+ * The images and blobs that a request for one repository may know of. Every lookup of the registry goes through this class, so no response depends on content
  * outside the caller's grant. Blocking.
  */
 record VisibleContent(ImageCommands commands, StagingArea staging, Caller caller, String repository) {

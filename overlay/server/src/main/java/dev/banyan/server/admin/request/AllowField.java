@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
-/** The field or parameter {@code allow} of a send: {@link SendOptions#allowed}, named like the options {@code --allow-*}. */
+/** Converts between {@link SendOptions#allowed} and the field or parameter {@code allow}, whose values match the {@code --allow-*} options. */
 public final class AllowField {
     private AllowField() {}
 

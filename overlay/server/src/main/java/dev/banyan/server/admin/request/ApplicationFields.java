@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** The fields for the hooks and images of a version. An absent field inherits them, and an empty list removes them. */
+/** The hooks and images of a version. An absent field inherits the previous value, and an empty list clears it. */
 public record ApplicationFields(Optional<List<Hook>> hooks, Optional<List<String>> images) {
     /**
      * One hook.

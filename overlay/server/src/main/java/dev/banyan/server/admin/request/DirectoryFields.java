@@ -30,7 +30,7 @@ public record DirectoryFields(
                 .withOwners(owners.orElse(false));
     }
 
-    /** Omits the patterns, which the client has applied. */
+    /** Returns the fields for an upload. Omits the patterns, because the client has already applied them. */
     static DirectoryFields ofUpload(DirectoryOptions options) {
         return of(options.withExclude(List.of()).withInclude(List.of()).withExecutable(List.of()));
     }
@@ -46,6 +46,7 @@ public record DirectoryFields(
         return options();
     }
 
+    /** Returns the default options with the given number of versions to keep. */
     static DirectoryOptions keeping(Optional<Integer> versions) {
         try {
             return versions.map(DirectoryOptions.defaults()::withKeepVersions).orElse(DirectoryOptions.defaults());

@@ -51,7 +51,7 @@ public final class DownloadBodies {
                     + " \"headers\": {\"Authorization\": \"...\"}, \"limit\": \"40mbit\","
                     + " \"to\": [\"node-2\", \"node-3\"] or \"to\": 5 for five random members")
     public record PreloadRequest(DownloadFields download, RecipientFields recipients) {
-        /** Addresses {@code count} random members if that is positive, and otherwise those in {@code to}. */
+        /** Selects {@code count} random members if the count is positive, and otherwise the members in {@code to}. */
         public static PreloadRequest of(URI uri, FetchOptions options, List<String> to, int count) {
             return new PreloadRequest(
                     DownloadFields.of(uri, options),

@@ -23,7 +23,7 @@ import java.util.stream.Stream;
 
 /**
  * Reads {@link RequestBody} records. Unlike Jackson's data binding, it rejects nulls, coerces no types, and detects unknown
- * fields next to field groups. Thread-safe.
+ * fields even if the record has nested field groups. Thread-safe.
  */
 public final class RequestReader {
     private static final ObjectMapper MAPPER = JsonMapper.builder()
@@ -32,7 +32,7 @@ public final class RequestReader {
             .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
             .build();
 
-    /** Cached, because a batch has thousands of records. */
+    /** The reflection results for each record type. Cached, because a batch has thousands of records. */
     private static final ClassValue<Shape> SHAPES = new ClassValue<>() {
         @Override
         protected Shape computeValue(Class<?> type) {

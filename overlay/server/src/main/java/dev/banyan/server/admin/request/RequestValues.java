@@ -61,7 +61,7 @@ public final class RequestValues {
         return path;
     }
 
-    /** Returns a field that is sent only if it is used. */
+    /** Returns the value if {@code used}, and otherwise empty, so that the field is omitted from the JSON. */
     static <T> Optional<T> onlyIf(boolean used, T value) {
         return used ? Optional.of(value) : Optional.empty();
     }

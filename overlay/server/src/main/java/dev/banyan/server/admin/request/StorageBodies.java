@@ -22,7 +22,7 @@ public final class StorageBodies {
     /**
      * The body of {@code POST /v1/storage/prune}.
      *
-     * @param kinds empty for those that the node would delete anyway
+     * @param kinds absent for the kinds that the node would eventually delete anyway
      */
     @RequestBody(usage = "send {}, or for example {\"kinds\": [\"cache\", \"sent\"], \"dryRun\": true}")
     public record PruneRequest(Optional<List<String>> kinds, boolean dryRun) {
@@ -50,14 +50,14 @@ public final class StorageBodies {
                     "send {\"name\": \"model\", \"files\": [{\"url\": \"https://host/file\"}]}; optional fields: \"version\","
                             + " \"to\" and \"where\", and for a file \"digest\", \"bytes\" and \"headers\"")
     public record PinRequest(String name, Optional<String> version, List<File> files, RecipientFields recipients) {
-        /** A file of the set. With a digest and a length, its origin is not contacted. */
+        /** A file to pin. With a digest and a length, its origin is not contacted. */
         public record File(DownloadFields download, Optional<Long> bytes) {
             public static File of(URI uri, FetchOptions options, Optional<Long> bytes) {
                 return new File(DownloadFields.of(uri, options), bytes);
             }
         }
 
-        /** Returns the validated name and version, as a set without entries. */
+        /** Returns the validated name and version, as a pin without files. */
         public Pins.Pin pin() {
             try {
                 return new Pins.Pin(name, version.orElse(""), Map.of());

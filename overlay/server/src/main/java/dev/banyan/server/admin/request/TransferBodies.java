@@ -15,7 +15,7 @@ public final class TransferBodies {
     /**
      * The body of {@code POST /v1/send}.
      *
-     * @param name the name under which recipients store the file; empty to use its own
+     * @param name the name under which recipients store the file; empty to use the file's own name
      */
     @RequestBody(
             usage = "send {\"file\": \"/absolute/path\"}; optional fields: \"limit\": \"40mbit\","

@@ -47,7 +47,7 @@ import scala.jdk.javaapi.FutureConverters;
  * <p>Pekko HTTP has a public API for graceful termination only on ports that it has bound itself, so this class uses its terminators directly.
  */
 final class AdminHttp {
-    /** The first stage only widens a type, which is implicit in Scala. */
+    /** The transport without TLS. Its first stage only upcasts {@code SessionBytes}, which Scala would do implicitly. */
     private static final BidiFlow<SslTlsOutbound, ByteString, ByteString, SslTlsInbound, NotUsed> PLAIN_TEXT =
             BidiFlow.<SslTlsOutbound, SslTlsOutbound, SessionBytes, SslTlsInbound>fromFunctions(out -> out, in -> in)
                     .atop(TLSPlacebo.apply().asJava());
@@ -75,10 +75,10 @@ final class AdminHttp {
         this.transport =
                 tls.map(engines -> TLS.create(engines, TLSClosing.eagerClose())).orElse(PLAIN_TEXT);
         this.system = system;
-        this.settings =
-                (ServerSettings) HttpSettings.of(admin, system.settings().config())
-                        // The routes of the remote port must know HEAD, so that they do not read a blob for it.
-                        .withTransparentHeadRequests(tls.isEmpty());
+        this.settings = (ServerSettings) HttpSettings.of(
+                        admin, system.settings().config())
+                // The routes of the remote port must see HEAD as HEAD, not as GET, so that they do not read a blob.
+                .withTransparentHeadRequests(tls.isEmpty());
         this.routes = routes;
         this.gate = gate;
         this.pingInterval = HttpSettings.keepAlive(admin);
@@ -91,7 +91,7 @@ final class AdminHttp {
         this.respond = request -> sealed.apply(request).thenApply(HttpResponse.class::cast);
     }
 
-    /** A client that waits for its response is not idle. Routes limit the time for a request's body. */
+    /** Holds the connection open while a response is pending, so that it is not closed as idle. Routes time out slow bodies. */
     private Flow<HttpRequest, HttpResponse, Pair<CompletionStage<Done>, ServerTerminator>> handler(
             InetSocketAddress peer) {
         return Flow.<HttpRequest>create()
@@ -137,7 +137,7 @@ final class AdminHttp {
         return handler(connection.remoteAddress())
                 .join(exchanges.atop(protocol).atop(pings).atop(transport).atop(probe.observer()))
                 .watchTermination((running, closed) -> {
-                    // A WebSocket may be silent for hours, as while its client reads a pipe.
+                    // A WebSocket may be silent for hours, for example while its client reads a pipe.
                     var unused = upgraded.thenRun(() -> gate.hold(connection.remoteAddress(), closed));
                     terminators.registerConnection(running.second(), system.executionContext());
                     closed.whenComplete((done, failure) -> terminators.removeConnection(running.second()));

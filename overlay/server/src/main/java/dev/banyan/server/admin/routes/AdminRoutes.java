@@ -87,7 +87,8 @@ final class AdminRoutes extends PortRoutes {
         if (toBrowser.isPresent()) {
             return complete(toBrowser.get());
         }
-        // A page that uses DNS rebinding cannot know a token.
+        // A request with a valid token may use any host name, because a page that uses DNS rebinding cannot know a
+        // token.
         if (hosts.allows(http.getUri().host()) || bearerScope(http).isPresent()) {
             return routes(http, Optional.empty(), PROBE, NO_TOKEN).orElse(authorized(http));
         }

@@ -66,7 +66,7 @@ public final class AdminServer {
         return http != null;
     }
 
-    /** On a machine that is short of CPU time, loading can take longer than a client has for its request. */
+    /** Suspends timeouts while Pekko HTTP loads, because on a busy machine loading can outlast a client's request timeout. */
     private CompletionStage<Done> accept(Tcp.IncomingConnection connection, ActorSystem<?> system) {
         if (isLoaded()) {
             return serve(connection, system);
@@ -103,7 +103,7 @@ public final class AdminServer {
         return ((ExtendedActorSystem) system.classicSystem()).isTerminating();
     }
 
-    /** On a graceful shutdown, gives clients time to read the last messages. */
+    /** Records the binding, and registers a shutdown task that gives clients time to read the last messages. */
     private AdminServer bound(Tcp.ServerBinding port, ActorSystem<?> system) {
         binding.complete(port);
         CoordinatedShutdown.get(system)
@@ -114,7 +114,7 @@ public final class AdminServer {
         return this;
     }
 
-    /** Terminating closes a connection whose response has begun, and would cut off the end of a stream. */
+    /** Drains the streams first, because stopping the server closes connections in mid-response and would cut off their ends. */
     private synchronized CompletionStage<Done> drainAndStop() {
         return http == null
                 ? stop(SHUTDOWN_GRACE)
@@ -125,7 +125,7 @@ public final class AdminServer {
      * Binds the port and starts serving. The stage fails with an {@link OverlayException} if the port cannot be bound.
      *
      * @param system runs the server, which stops with it
-     * @param sessions may be those of a previous server of the node, like {@code topics}
+     * @param sessions may be carried over from the node's previous server, as may {@code topics}
      * @param backend its stages must complete within {@code banyan.admin.request-timeout}
      */
     public static CompletionStage<AdminServer> start(
@@ -156,7 +156,7 @@ public final class AdminServer {
     }
 
     /**
-     * Starts the server of the remote port, as {@link #start} does that of the admin port.
+     * Like {@link #start}, but for the remote port.
      *
      * @param admin provides the timeouts and limits
      */

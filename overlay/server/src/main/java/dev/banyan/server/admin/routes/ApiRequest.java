@@ -16,7 +16,7 @@ import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.server.Route;
 
 /**
- * A request that matches an {@link ApiRoute}. A handler that takes this type can serve both ports. One that takes a path on
+ * A request that matches an {@link ApiRoute}. A handler that takes this type can serve both ports. A handler that accepts a path on
  * the node or a URL to fetch must take a {@link LocalRequest}, so that the compiler keeps it off the remote port.
  */
 abstract class ApiRequest {

@@ -16,7 +16,7 @@ import org.apache.pekko.http.javadsl.model.HttpMethods;
 import org.apache.pekko.http.javadsl.server.Route;
 
 /**
- * One entry of the {@link RouteTable}. Only that class calls the methods that declare it.
+ * One entry of the {@link RouteTable}. Only that class calls the methods that configure a route.
  *
  * <p>A route is served only on the ports for which it declares a rule. By default it accepts no query parameters, and its
  * body is read into memory before the handler runs. Handlers run on Pekko's dispatcher and must not block.
@@ -26,7 +26,7 @@ final class ApiRoute {
 
     /** The credentials that a route needs on the admin port. A console session counts as the token that created it. */
     enum LocalRule {
-        /** None. Also served to topic tokens and, if the port is open to the network, under any host name. */
+        /** A health probe, which needs no credentials. Also served to topic tokens and, if the port is open to the network, under any host name. */
         PROBE,
         NO_TOKEN,
         /** The read-only token or the admin token. */

@@ -26,7 +26,7 @@ final class BrowserAccess {
         this.tokens = tokens;
     }
 
-    /** Returns the topic token of a request, from its header or its URL. */
+    /** Returns the permissions of the topic token in the request's header or URL. */
     Optional<TopicAccess> application(HttpRequest request) {
         return hasUrlToken(request)
                 ? request.getUri()
@@ -35,7 +35,7 @@ final class BrowserAccess {
                         .flatMap(tokens::find)
                         .filter(access -> origin(request)
                                 .map(access::allowsOrigin)
-                                // A page on the same origin, as behind a reverse proxy, sends none.
+                                // A page on the same origin, as behind a reverse proxy, sends no Origin header.
                                 .orElseGet(access::hasOrigins))
                 : AdminRoutes.bearer(request).flatMap(tokens::find);
     }
@@ -83,7 +83,7 @@ final class BrowserAccess {
                         RawHeader.create("Access-Control-Max-Age", PREFLIGHT_SECONDS))));
     }
 
-    /** Lets the page read the response, if its origin is allowed. */
+    /** Adds the CORS headers that let the page read the response, if its origin is allowed. */
     HttpResponse shared(HttpRequest request, HttpResponse response) {
         Optional<String> allowed = allowedOrigin(request);
         if (allowed.isEmpty()) {

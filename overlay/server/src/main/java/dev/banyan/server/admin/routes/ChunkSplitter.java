@@ -7,7 +7,7 @@ import org.apache.pekko.util.ByteString;
 
 /**
  * Divides the large chunks in the requests of one connection, because Pekko holds a whole chunk in memory and RFC 9112 does not limit its size. It changes
- * no other byte. After anything unusual it passes the rest of the connection through, for Pekko to judge. Not thread-safe.
+ * no other byte. After unexpected framing, it passes all further bytes through for Pekko to validate. Not thread-safe.
  */
 final class ChunkSplitter {
     /** The largest chunk that Pekko receives. */
@@ -21,7 +21,7 @@ final class ChunkSplitter {
             + "|(?<chunked>transfer-encoding:\\s*chunked\\s*)"
             + "|(?:content-length|transfer-encoding|sec-websocket-key|[ \\t]).*");
 
-    /** The kind of the next line. The end of a chunk is an empty one. */
+    /** The kind of the next line. The end of a chunk is an empty line. */
     private enum Line {
         HEADER,
         SIZE,
@@ -66,7 +66,7 @@ final class ChunkSplitter {
                     sent = at;
                 }
             } else if (input.size() - at > LINE_BYTES_MAX) {
-                giveUp();
+                passRestThrough();
             } else {
                 break;
             }
@@ -91,7 +91,7 @@ final class ChunkSplitter {
         }
     }
 
-    /** Pekko refuses a request that has both framings, and closes its connection. */
+    /** A request with both Content-Length and Transfer-Encoding needs no care: Pekko refuses it and closes the connection. */
     private void readHeader(String line, boolean isEmpty) {
         Matcher field = FRAMING.matcher(line);
         if (isEmpty) {
@@ -105,14 +105,14 @@ final class ChunkSplitter {
             } else if (field.group("chunked") != null) {
                 isChunked = true;
             } else {
-                giveUp();
+                passRestThrough();
             }
         }
     }
 
     private void readSize(Matcher size) {
         if (!size.matches()) {
-            giveUp();
+            passRestThrough();
             return;
         }
         long bytes = Long.parseLong(size.group(1), 16);
@@ -121,7 +121,7 @@ final class ChunkSplitter {
         dataBytes = bytes;
     }
 
-    private void giveUp() {
+    private void passRestThrough() {
         dataBytes = Long.MAX_VALUE;
     }
 }

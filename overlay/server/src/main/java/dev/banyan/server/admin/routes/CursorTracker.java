@@ -10,12 +10,12 @@ import org.jspecify.annotations.Nullable;
 /** Holds back the cursor of a subscription until the deliveries that it covers have passed the buffers of the stream and are written. Thread-safe. */
 final class CursorTracker {
 
-    /** For each delivery that is emitted and not written, the cursor that covers its predecessors. The buffers of the stream bound it. */
+    /** For each emitted but unwritten delivery, the cursor just before that delivery. The stream's buffers bound the queue's size. */
     private final Queue<Optional<String>> unwritten = new ArrayDeque<>();
 
     private @Nullable Subscription subscription;
 
-    /** Returns the source, whose deliveries must all be reported as {@link #written}. */
+    /** Returns the source with tracking added. The caller must call {@link #written} for each delivery. */
     <T> Source<T, Subscription> follow(Source<T, Subscription> source) {
         return source.map(this::emitted).mapMaterializedValue(this::started);
     }

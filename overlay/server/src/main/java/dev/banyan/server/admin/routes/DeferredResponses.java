@@ -21,7 +21,7 @@ import org.apache.pekko.util.ByteString;
 
 /** Responds to requests whose result can take long. Empty lines keep the connection open until the result is known. */
 final class DeferredResponses {
-    /** Clients time out on a node that sends nothing for much longer. */
+    /** The longest keep-alive interval. Clients time out if the node is silent for much longer. */
     private static final Duration KEEP_ALIVE_MAX = Duration.ofSeconds(5);
 
     private final OpenStreams streams;

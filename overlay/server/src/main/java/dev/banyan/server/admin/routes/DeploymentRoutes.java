@@ -121,7 +121,7 @@ final class DeploymentRoutes {
                         : view.deploy(file, body.name(), options).thenApply(DeploymentReport::of));
     }
 
-    /** Defers the response, because copying or verifying a large version takes longer than a request may. */
+    /** Defers the response, because copying or verifying a large version takes longer than the request timeout. */
     static Route execute(LocalRequest request, Command command) {
         Deployments view = view(request);
         return request.port().deferred.start(() -> command.start(view, request));

@@ -21,8 +21,8 @@ import org.apache.pekko.util.ByteString;
  * Ends the streamed response of one connection soon after its client has gone. Until then, a subscriber would count in
  * acknowledgements, and a responder would get queries.
  *
- * <p>The end of the client's input is no proof, because a client that has half-closed its connection still reads. Only
- * writing tells the two apart: the first write to a closed socket causes a reset, and the next one fails. This class
+ * <p>The end of the client's input does not prove a disconnect, because a client that has half-closed its connection still reads. Only
+ * writing tells a close from a half-close: the first write to a closed socket causes a reset, and the next one fails. This class
  * therefore writes a few keep-alives when the input ends. Thread-safe.
  */
 final class DisconnectProbe {
@@ -33,7 +33,7 @@ final class DisconnectProbe {
     private static final Map<MediaType, ByteString> KEEP_ALIVES = Map.of(
             Responses.LINES.mediaType(), Responses.LINE_END, MediaTypes.TEXT_EVENT_STREAM, EventStream.KEEP_ALIVE);
 
-    /** The stages of a connection delay a cancellation, and the delays would add up to about a second. */
+    /** Propagates a cancellation at once. By default each stage delays it, and the delays would add up to about a second. */
     private static final Attributes CANCEL_AT_ONCE =
             Attributes.apply(new Attributes.CancellationStrategy(Attributes.cancellationStrategyFailStage()));
 
@@ -67,7 +67,7 @@ final class DisconnectProbe {
 
     /** The end of one direction of the connection. */
     private static final class Signal {
-        /** One for each response, because a shared future would retain all earlier responses of the connection. */
+        /** Replaced for each response, because a shared future would retain all earlier responses of the connection. */
         private CompletableFuture<Done> raised = new CompletableFuture<>();
 
         Flow<ByteString, ByteString, NotUsed> atEnd() {
@@ -81,7 +81,7 @@ final class DisconnectProbe {
             raised.complete(Done.getInstance());
         }
 
-        /** Returns a source that emits at the end. Sources that were returned earlier no longer do. */
+        /** Returns a source that emits when this direction ends. Sources from earlier calls no longer emit. */
         synchronized Source<Done, NotUsed> next() {
             if (!raised.isDone()) {
                 raised = new CompletableFuture<>();

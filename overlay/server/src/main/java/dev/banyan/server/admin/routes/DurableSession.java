@@ -30,7 +30,7 @@ final class DurableSession {
     private final CompletableFuture<Done> ended = new CompletableFuture<>();
     private final Queue<Delivery<byte[]>> unacknowledged = new ArrayDeque<>();
     private final String topic;
-    private Consumer<Delivery<?>> processed = delivery -> {};
+    private Consumer<Delivery<?>> markProcessed = delivery -> {};
     private Runnable cancel = () -> {};
     private CompletableFuture<Done> room = CompletableFuture.completedFuture(Done.getInstance());
     private CompletionStage<Done> outcome = ended;
@@ -52,7 +52,7 @@ final class DurableSession {
     }
 
     private synchronized Subscription started(Subscription subscription) {
-        processed = subscription::acknowledge;
+        markProcessed = subscription::acknowledge;
         cancel = subscription::cancel;
         outcome = subscription.ended();
         outcome.whenComplete((done, failure) -> ended.complete(Done.getInstance()));
@@ -96,9 +96,10 @@ final class DurableSession {
         }
         while (sent - unacknowledged.size() < upTo) {
             Delivery<byte[]> delivery = unacknowledged.remove();
-            // A late acknowledgement of a notice could clear a newer one that the client has not seen.
+            // After the session has ended, acknowledging an interruption notice could clear a newer notice that the
+            // client has not seen.
             if (!hasEnded() || !delivery.marksInterruption()) {
-                processed.accept(delivery);
+                markProcessed.accept(delivery);
             }
             room.complete(Done.getInstance());
         }
@@ -109,9 +110,9 @@ final class DurableSession {
         return ended;
     }
 
-    /** Ends the session. Completes when its name is free and its position is saved, and fails if it cannot be saved. */
+    /** Ends the session. Completes when its durable name is free and its position is saved, or fails if saving fails. */
     synchronized CompletionStage<Done> end() {
-        // Unlike a broken connection, this does not count against a delivery limit.
+        // Unlike a broken connection, cancelling does not count as a failed delivery attempt.
         cancel.run();
         killSwitch.shutdown();
         CompletionStage<Done> result = outcome;

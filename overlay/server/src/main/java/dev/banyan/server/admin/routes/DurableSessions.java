@@ -29,7 +29,7 @@ final class DurableSessions {
                 .filter(session -> session.topic().equals(topic));
     }
 
-    /** Returns a new session, which has the name until it ends. */
+    /** Returns a new session, which holds the durable name until it ends. */
     synchronized DurableSession open(String name, String topic) {
         DurableSession owner = open.get(name);
         if (owner != null && !owner.hasEnded()) {
@@ -62,7 +62,7 @@ final class DurableSessions {
         return ended.stream().filter(entry -> entry.name().equals(name));
     }
 
-    /** Returns the session whose lines have {@code ack} values like this one. */
+    /** Returns the open or recently ended session that issued the {@code ack} value. */
     synchronized Optional<DurableSession> find(String name, String topic, String ack) {
         return Stream.concat(Stream.ofNullable(open.get(name)), endedOf(name).map(Ended::session))
                 .filter(session -> session.topic().equals(topic) && session.isSourceOf(ack))

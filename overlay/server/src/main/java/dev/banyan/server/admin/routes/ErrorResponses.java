@@ -41,7 +41,7 @@ final class ErrorResponses {
 
     static final String RESTARTING = "the node is stopping or rebuilding its control plane; retry later";
 
-    /** Pekko has no exception type for the use of a terminating ActorSystem. */
+    /** Matches messages, because Pekko has no exception type for the use of a terminating ActorSystem. */
     private static final Pattern TERMINATING =
             Pattern.compile("while terminating|materializer has been shutdown|after timer shutdown");
 

@@ -39,7 +39,7 @@ final class EventStream {
     private final boolean wasReplaced;
     private final boolean isEventSource;
 
-    /** A position cannot say which last values are still to come, so there are no IDs until all have been sent. */
+    /** Whether last values are still being sent. Events have no IDs meanwhile, because an ID cannot say which values remain. */
     private boolean sendsLastValues;
 
     EventStream(HttpRequest request, ListenOptions requested, long run, Duration retention, Instant lastInterruption) {
@@ -95,7 +95,7 @@ final class EventStream {
                 .prepend(Source.single(head));
     }
 
-    /** Adds keep-alives of its own, because those of {@link #body} are late while many subscribers are busy. */
+    /** Adds a second layer of keep-alives, because those of {@link #body} are late while many subscribers are busy. */
     static HttpResponse response(Source<ByteString, NotUsed> chunks, Duration keepAlive) {
         Source<ByteString, NotUsed> body = chunks.keepAlive(keepAlive.plusSeconds(1), () -> KEEP_ALIVE);
         return Responses.uncached(HttpResponse.create()
@@ -108,7 +108,7 @@ final class EventStream {
         String type = event.line().type();
         if (point != null && delivery != null) {
             cursors.written();
-            // A resumed subscription passes over all retained publishers again.
+            // A resumed subscription reports the end of every retained publisher again; drop the repeated notices.
             if (resumed && type.equals(TopicLine.ENDED) && !point.isReading(delivery.publisher())) {
                 return ByteString.emptyByteString();
             }
@@ -117,7 +117,7 @@ final class EventStream {
         } else if (point != null && type.equals(TopicLine.READY)) {
             point.ready(Instant.now());
         }
-        // Some clients adopt an ID before the event is complete, so it follows the data.
+        // Some clients adopt an ID before the event is complete, so the ID follows the data.
         return ByteString.fromString("data: ")
                 .concat(ByteString.fromArrayUnsafe(Responses.bytes(event.line())))
                 .concat(Reconnection.idOf(event.line(), wasReplaced, Instant.now())
@@ -129,7 +129,8 @@ final class EventStream {
         if (point != null) {
             point.tick(Instant.now());
         }
-        // Some libraries discard the ID of an event without data. The name keeps this one from their message handler.
+        // Some libraries discard the ID of an event without data. The event name keeps heartbeats out of their message
+        // handlers.
         boolean needsData = isEventSource && point != null && !sendsLastValues;
         return ByteString.fromString(needsData ? "event: heartbeat\ndata: {\"type\":\"heartbeat\"}" : ":")
                 .concat(end());

@@ -99,7 +99,7 @@ final class FetchRoutes {
                         FetchRoutes::errorResponse);
     }
 
-    /** 411 tells the client to download the content itself, and 502 that it may try again. */
+    /** Status 411 tells the client to download the content itself, and status 502 tells it that it may retry. */
     private static HttpResponse errorResponse(Throwable failure) {
         Throwable cause = ErrorResponses.cause(failure);
         String message = String.valueOf(cause.getMessage());

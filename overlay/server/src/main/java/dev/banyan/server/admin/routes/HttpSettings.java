@@ -12,7 +12,7 @@ import org.apache.pekko.http.javadsl.settings.ServerSettings;
 
 /** The Pekko HTTP settings of the admin API, which override those for other servers in the process. */
 final class HttpSettings {
-    /** Authenticated connections that fit beside a flood of unauthenticated ones: all streams, and ordinary requests. */
+    /** The connections reserved for authenticated clients, even during an anonymous flood: all streams, plus 16 ordinary requests. */
     private static final int CONNECTIONS_MAX = AdminSettings.STREAM_LIMIT_MAX + 16;
 
     /** Added to the request timeout to give the idle timeout. Short, because idle connections occupy slots. */
@@ -33,13 +33,13 @@ final class HttpSettings {
                         // The PortGate closes idle connections. Pekko would count a pause of this process as idle time.
                         "infinite",
                         "websocket.periodic-keep-alive-max-idle",
-                        // WebSocketPings sends them.
+                        // WebSocketPings sends the keep-alives.
                         "infinite",
                         "parsing.max-content-length",
                         settings.requestLimitBytes(),
                         "parsing.error-handler",
                         ParsingErrors.class.getName(),
-                        // A header that Pekko cannot read may hold the token.
+                        // The warning would log the malformed header, which may hold the token.
                         "parsing.illegal-header-warnings",
                         "off"))
                 .atPath("pekko.http.server")
@@ -57,12 +57,12 @@ final class HttpSettings {
         return CONNECTIONS_MAX + PendingConnections.LIMIT + restrictedConnectionsMax(settings);
     }
 
-    /** The quota of topic tokens and the read-only token. A subscriber may have a second connection for its acknowledgements. */
+    /** The connection quota of topic tokens and the read-only token. A subscriber may have a second connection for its acknowledgements. */
     static int restrictedConnectionsMax(AdminSettings settings) {
         return 2 * settings.subscriberLimit() + PublishRoutes.REQUESTS_MAX;
     }
 
-    /** Longest time for which a connection may be idle, or an unauthenticated one go without a complete request. */
+    /** The longest time that a connection may be idle, and that an unauthenticated connection may take to complete a request. */
     static Duration idleTimeout(AdminSettings settings) {
         return settings.requestTimeout().plus(IDLE_TIME);
     }

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param <R> the result of a request
  */
 final class IdempotencyKeys<R> {
-    /** Counted from the completion of the first request. */
+    /** How long a key is remembered, counted from the completion of its first request. */
     static final Duration WINDOW = Duration.ofMinutes(2);
 
     static final int KEYS_MAX = 100_000;

@@ -77,13 +77,14 @@ final class ImageRoutes {
                 .mapAsync(1, parts -> pushOnOwnThread(request.port().system, parts.second(), push));
     }
 
-    /** A pipe may pause for hours, so each push has its own thread. The limit on streams bounds them. */
+    /** A pipe may pause for hours, so each push has its own thread. The limit on streams bounds the number of threads. */
     private static CompletionStage<PushReport> pushOnOwnThread(
             ActorSystem<?> system, Source<ByteString, NotUsed> parts, Function<InputStream, PushReport> push) {
         CompletableFuture<PushReport> result = new CompletableFuture<>();
         InputStream archive = parts.mapError(new PFBuilder<Throwable, Throwable>()
                         .matchAny(failure -> {
-                            // The reader would report this as a damaged archive.
+                            // Fail with the real cause first, because the archive reader would report a damaged
+                            // archive.
                             result.completeExceptionally(failure);
                             return failure;
                         })
@@ -102,14 +103,14 @@ final class ImageRoutes {
         return new ImageRequest(
                 given.list("tags").orElse(List.of()),
                 given.text("image").orElse(""),
-                given.selector().map(ImageRoutes::recordable).orElse(""),
+                given.selector().map(ImageRoutes::validatedSelectorText).orElse(""),
                 given.flag("allMembers"),
                 keep.map(OptionalInt::of).orElseGet(OptionalInt::empty),
                 given.flag("pin"),
                 given.positive("maxFailures").orElse(0));
     }
 
-    private static String recordable(Selector selector) {
+    private static String validatedSelectorText(Selector selector) {
         try {
             return DeployOptions.defaults()
                     .withSelector(selector)

@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The idempotency keys of durable topics on disk, as lines of JSON. A key is synced before its request publishes. The
- * file is rotated once per window, and its predecessor is kept, so {@link IdempotencyKeys} bounds their size. Thread-safe.
+ * file is rotated once per window, and its predecessor is kept, so {@link IdempotencyKeys} bounds the size of both files. Thread-safe.
  */
 final class KeyJournal {
     private static final Logger LOG = LoggerFactory.getLogger(KeyJournal.class);
@@ -38,10 +38,10 @@ final class KeyJournal {
 
     static final String FILE = "idempotency-keys";
 
-    /** Downtime does not count towards a key's window, up to this age. An older key may be in use for another request. */
+    /** Downtime does not count towards a key's window, up to this age. A client may have reused an older key for another request. */
     static final Duration AGE_MAX = Duration.ofMinutes(15);
 
-    /** A request can wait for an hour for subscribers, and again for its acknowledgement. */
+    /** The longest duration of a request: one hour of waiting for subscribers, and another for the acknowledgement. */
     private static final Duration RUNNING_MAX = Duration.ofHours(2);
 
     enum State {
@@ -98,7 +98,7 @@ final class KeyJournal {
                 () -> {
                     Optional<Entry> entry =
                             Optional.ofNullable(restored().get(key)).filter(this::isCurrent);
-                    // A client that waits for an offline store keeps its key.
+                    // Restart the window, so that a client that retries while a store is offline does not lose its key.
                     entry.ifPresent(wanted -> restoredSinceNanos = nanoClock.getAsLong());
                     return entry;
                 },
@@ -169,7 +169,7 @@ final class KeyJournal {
         return synced;
     }
 
-    /** Records the end of a request that has begun. If that is lost, the stores still know what was published. */
+    /** Records the end of a request that has begun. If this entry is lost, the stores still know what was published. */
     void end(String key, State state, @Nullable String receipt) {
         disk.execute(() -> Optional.ofNullable(running.remove(key))
                 .ifPresent(begun -> append(new Entry(
@@ -182,7 +182,7 @@ final class KeyJournal {
                         receipt))));
     }
 
-    /** All entries that are queued meanwhile share one write. */
+    /** Queues an entry. All entries that are queued before the next flush share one write. */
     private void append(Entry entry) {
         boolean isFirst = unwritten.size() == 0;
         encode(entry);

@@ -39,7 +39,7 @@ final class KeyedPublication {
 
     private static final int HASH_BYTES = 16;
 
-    /** Allows for a step of the clock. Shorter than the window, so that an earlier use of the key is not found. */
+    /** Allows for a step of the clock. Shorter than {@link IdempotencyKeys#WINDOW}, so that an earlier use of the key is not found. */
     private static final Duration CLOCK_MARGIN = Duration.ofMinutes(1);
 
     /**
@@ -66,7 +66,7 @@ final class KeyedPublication {
     private final PublishTarget target;
     private final String hash;
 
-    /** Covers the content too, because clients of other nodes may use the same key for other messages. */
+    /** The hash that the messages carry. It covers the content too, because clients of other nodes may reuse the key for other messages. */
     private final String storedKey;
 
     private final Function<List<PostedMessage>, CompletionStage<HttpResponse>> publish;
@@ -98,15 +98,15 @@ final class KeyedPublication {
         return Base64.getUrlEncoder().withoutPadding().encodeToString(Arrays.copyOf(digest, HASH_BYTES));
     }
 
-    /** For a key that the running node does not know. Fails only if this request has published nothing. */
+    /** Executes a request whose key is not in {@link IdempotencyKeys}. Fails only if this request has published nothing. */
     CompletionStage<HttpResponse> run() {
-        return journal.map(kept -> kept.earlier(hash))
+        return journal.map(keyJournal -> keyJournal.earlier(hash))
                 .orElseGet(() -> CompletableFuture.completedStage(Optional.empty()))
                 .thenComposeAsync(
                         entry -> entry.map(this::repeat).orElseGet(this::publishFirst), system.executionContext());
     }
 
-    /** Stores may have synced the messages since their acknowledgement failed. A client that cannot learn this has to publish a duplicate. */
+    /** If a repeated request first timed out, checks whether the stores have synced its messages since, which saves the client a duplicate. */
     CompletionStage<HttpResponse> confirmIfTimedOut(Result first) {
         if (!first.isRepeated()
                 || !first.response().status().equals(StatusCodes.GATEWAY_TIMEOUT)
@@ -131,7 +131,7 @@ final class KeyedPublication {
                                 system.executionContext());
     }
 
-    /** Publishes, unless the stores know that some node has. */
+    /** Publishes, unless the stores know that some node has already published under this key. */
     private CompletionStage<HttpResponse> publishIfClaimed() {
         CompletableFuture<Boolean> ended = new CompletableFuture<>();
         return unlessFound(
@@ -160,10 +160,11 @@ final class KeyedPublication {
         if (journal.isEmpty()) {
             return publish.apply(tagged);
         }
-        KeyJournal kept = journal.get();
-        return kept.begin(hash, request.fingerprint())
+        KeyJournal keyJournal = journal.get();
+        return keyJournal
+                .begin(hash, request.fingerprint())
                 .thenComposeAsync(synced -> publish.apply(tagged), system.executionContext())
-                .whenComplete((response, failure) -> kept.end(
+                .whenComplete((response, failure) -> keyJournal.end(
                         hash,
                         failure == null ? KeyJournal.State.ENDED : KeyJournal.State.ABANDONED,
                         failure == null
@@ -177,10 +178,12 @@ final class KeyedPublication {
         if (!entry.fingerprint().equals(request.fingerprint())) {
             throw IdempotencyKeys.reused();
         }
-        // A replay on this node would skip the messages for other members.
+        // Messages with selected recipients cannot be looked up, because a replay on this node skips those for other
+        // members.
         boolean isSelective = !target.options().receivers().isEmpty();
         String receipt = entry.receipt();
-        // A message that was only sent may have been lost with the node.
+        // Do not trust the receipt of a message that was only sent, because the message may have been lost in the
+        // restart.
         if (receipt != null && (target.isConfirmed() || isSelective)) {
             return replayed(Responses.of(
                     StatusCodes.OK, ContentTypes.APPLICATION_JSON, receipt.getBytes(StandardCharsets.UTF_8)));
@@ -205,7 +208,7 @@ final class KeyedPublication {
                 .runWith(Sink.seq(), system);
     }
 
-    /** Only this node's messages count, because they must be of one publisher. {@link #publishIfClaimed} finds those of other nodes. */
+    /** Only this node's messages count, because all receipts must have the same publisher. {@link #publishIfClaimed} finds those of other nodes. */
     private Optional<Receipt> receiptOf(Delivery<byte[]> delivery) {
         return delivery instanceof Delivery.Message<byte[]> message
                         && message.publisher().node().equals(backend.nodeName())
@@ -215,7 +218,7 @@ final class KeyedPublication {
                 : Optional.empty();
     }
 
-    /** A replay does not show how many stores have synced a message. */
+    /** Waits until enough stores have synced the messages, because a replay does not show how many have. */
     private CompletionStage<List<Receipt>> confirmed(List<Receipt> found) {
         return target.durableCopies() == 0
                 ? CompletableFuture.completedStage(found)

@@ -93,7 +93,7 @@ final class NodeRoutes {
         });
     }
 
-    /** A member whose labels have not arrived would match every negated condition. */
+    /** Excludes a member whose labels have not arrived, because it would match every negated condition of the selector. */
     private static boolean isWithin(Caller caller, MemberLine member) {
         return caller.limit().isEmpty() || (member.labelsKnown() && caller.reaches(member.labels()));
     }

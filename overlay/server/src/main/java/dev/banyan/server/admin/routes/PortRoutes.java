@@ -41,12 +41,12 @@ abstract class PortRoutes extends AllDirectives {
     /** Returns the complete route, which turns all rejections and exceptions into responses. */
     abstract Route sealed();
 
-    /** Adapts a response to its client. It also gets those that the server creates while it stops. */
+    /** Adapts a response to its client. Also called for the responses that the server creates while it stops. */
     HttpResponse finished(HttpRequest request, HttpResponse response) {
         return response;
     }
 
-    /** Returns the bytes of a new connection, through which the routes may abort it. */
+    /** Returns the byte flow of a new connection. A subclass may wrap the flow, so that it can abort the connection. */
     Flow<ByteString, ByteString, NotUsed> supervised(Tcp.IncomingConnection connection) {
         return connection.flow();
     }

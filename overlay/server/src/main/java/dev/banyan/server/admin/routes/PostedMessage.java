@@ -25,20 +25,20 @@ record PostedMessage(ByteString value, Headers headers) {
     private static final String TRACE_PARENT = "traceparent";
     private static final String TRACE_STATE = "tracestate";
 
-    /** Of W3C Trace Context. Versions after 00 may add fields. */
+    /** The {@code traceparent} syntax of W3C Trace Context. Versions after 00 may add fields. */
     private static final Pattern VALID_TRACE_PARENT =
             Pattern.compile("(?!ff|00.{54})[0-9a-f]{2}-(?!0{32})[0-9a-f]{32}-(?!0{16})[0-9a-f]{16}-[0-9a-f]{2}(-.*)?");
 
     /** The whole body is the message. */
     static List<PostedMessage> single(HttpRequest request, ByteString body) {
-        return List.of(new PostedMessage(body, traced(request)));
+        return List.of(new PostedMessage(body, headersWithTrace(request)));
     }
 
     /** The body lists the messages. The headers of the request apply to each. */
     static List<PostedMessage> batch(HttpRequest request, ByteString body) {
         List<BatchRequest.Entry> entries =
                 RequestReader.read(body.toArray(), BatchRequest.class).entries();
-        Headers common = traced(request);
+        Headers common = headersWithTrace(request);
         List<PostedMessage> messages = new ArrayList<>();
         for (BatchRequest.Entry entry : entries) {
             Headers headers = common;
@@ -52,7 +52,7 @@ record PostedMessage(ByteString value, Headers headers) {
     }
 
     /** Adds the trace context of the request, unless it is invalid or the sender has given the message one. */
-    private static Headers traced(HttpRequest request) {
+    private static Headers headersWithTrace(HttpRequest request) {
         Headers given = headersOf(request);
         String parent = joined(request, TRACE_PARENT);
         if (given.names().contains(TRACE_PARENT)
@@ -71,7 +71,10 @@ record PostedMessage(ByteString value, Headers headers) {
                 .collect(Collectors.joining(","));
     }
 
-    /** Without the trace context, which differs when a request is repeated. Names are lower case, because HTTP clients do not preserve their case. */
+    /**
+     * Returns the message headers of a request, without the trace context, which differs when a request is repeated. Names are
+     * lower case, because HTTP clients do not preserve their case.
+     */
     static Headers headersOf(HttpRequest request) {
         SortedMap<String, String> values = new TreeMap<>();
         for (HttpHeader header : request.getHeaders()) {
@@ -90,22 +93,22 @@ record PostedMessage(ByteString value, Headers headers) {
     }
 
     private static Headers with(Headers headers, String name, String value) {
-        // Such names are reserved for the node's own headers.
+        // Names with control characters are reserved for the node's own headers.
         if (name.chars().anyMatch(Character::isISOControl)) {
             throw new BadRequestException("the name of a header must not contain control characters");
         }
         if (name.equals(KeyedPublication.HEADER)) {
             throw new BadRequestException("the header '" + name + "' is reserved; send an Idempotency-Key instead");
         }
-        return withAny(headers, name, value);
+        return withUnchecked(headers, name, value);
     }
 
     /** Returns a copy with a reserved header. */
     PostedMessage withOwnHeader(String name, String text) {
-        return new PostedMessage(value, withAny(headers, name, text));
+        return new PostedMessage(value, withUnchecked(headers, name, text));
     }
 
-    private static Headers withAny(Headers headers, String name, String value) {
+    private static Headers withUnchecked(Headers headers, String name, String value) {
         try {
             return headers.with(name, value);
         } catch (IllegalArgumentException e) {

@@ -19,7 +19,7 @@ final class PublishQueue {
      * The result of a batch whose publication has begun.
      *
      * @param receipts of the messages before the first that failed
-     * @param failure if present, the other messages may or may not be delivered
+     * @param failure if present, the remaining messages may or may not be delivered
      */
     record Outcome(List<Receipt> receipts, Optional<Throwable> failure) {}
 

@@ -139,7 +139,7 @@ final class PublishRoutes extends AllDirectives {
         return Base64.getEncoder().encodeToString(digest.digest());
     }
 
-    /** The node's own header counts towards the size of a message. */
+    /** Checks the sizes again, because the idempotency header that the node adds counts towards the size of a message. */
     private List<PostedMessage> withinLimit(List<PostedMessage> messages) {
         if (messages.stream().anyMatch(message -> message.bytes() > backend.messageBytesMax())) {
             throw tooLarge();
@@ -195,7 +195,7 @@ final class PublishRoutes extends AllDirectives {
         Flow<byte[], Receipt, NotUsed> publisher =
                 backend.publish(target.topic(), target.options(), target.requirement());
         AtomicLong published = new AtomicLong();
-        Flow<Message, Message, NotUsed> flow = streams.messages(this::checked)
+        Flow<Message, Message, NotUsed> flow = streams.messages(this::requireMessageSize)
                 .map(ByteString::toArray)
                 .via(publisher)
                 .map(receipt -> {
@@ -222,7 +222,7 @@ final class PublishRoutes extends AllDirectives {
                 .map(receipts -> PublishReport.receipts(receipts, copies));
     }
 
-    private ByteString checked(ByteString bytes) {
+    private ByteString requireMessageSize(ByteString bytes) {
         int max = backend.messageBytesMax();
         if (bytes.size() > max) {
             throw new BadRequestException(

@@ -13,7 +13,7 @@ import java.util.Optional;
 /**
  * The topic and the parameters of a request to publish. Equal targets share a publisher.
  *
- * @param awaitsStore whether a durable topic requires a stored copy, also if {@code copies} is 0
+ * @param awaitsStore whether a durable topic requires a stored copy, even if {@code copies} is 0
  */
 record PublishTarget(String topic, PublisherOptions options, int minMembers, int copies, boolean awaitsStore) {
     static final List<String> PARAMETERS = List.of("ack", "to", RequestValues.WHERE, "minMembers", "copies", "timeout");

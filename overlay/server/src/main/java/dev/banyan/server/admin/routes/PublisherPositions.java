@@ -25,7 +25,7 @@ final class PublisherPositions {
 
     private static final long BEYOND_ANY_MESSAGE = Long.MAX_VALUE / 2;
 
-    /** The cursor travels as the entry of a node with this prefix, which no node has. Nodes of release 0.2.0 accept such an ID, and pass the entry on. */
+    /** The cursor is encoded as an entry whose node name has this prefix, which no real name has. Nodes of 0.2.0 preserve such an entry. */
     private static final String CURSOR = "\0";
 
     private record Incarnation(String node, long number) {}
@@ -119,7 +119,8 @@ final class PublisherPositions {
     }
 
     /**
-     * Drops the entries that do not fit, and encodes the rest. After a flag for dropped entries, each is {@code ~FIRST.FURTHER.POSITION.OWNER}. An owner is {@code
+     * Drops the entries that do not fit, and encodes the rest. The text starts with the {@link #isIncomplete} flag. Each entry is
+     * {@code ~FIRST.FURTHER.POSITION.OWNER}, where FURTHER is {@code last - first}. An owner is {@code
      * INCARNATION.NODE} the first time, and its index afterwards.
      */
     String encode() {

@@ -31,7 +31,7 @@ record QueryParameters(Map<String, List<String>> values) {
         return text(name).map(items -> List.of(items.split(",", -1)));
     }
 
-    /** Returns the value of a parameter that is {@code true} or {@code false}, which is the default. */
+    /** Returns the value of a boolean parameter; false if it is absent. */
     boolean flag(String name) {
         return Boolean.parseBoolean(choice(name, "false", "true"));
     }
@@ -56,7 +56,7 @@ record QueryParameters(Map<String, List<String>> values) {
                         .map(Integer::valueOf));
     }
 
-    /** Returns the value, if there is one. The parser returns empty for an invalid one. */
+    /** Returns the value, if there is one. The parser returns empty for an invalid value. */
     <T> Optional<T> parsed(String name, String expected, Function<String, Optional<T>> parser) {
         return text(name)
                 .map(text -> parser.apply(text)

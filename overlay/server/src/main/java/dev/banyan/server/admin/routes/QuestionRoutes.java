@@ -37,7 +37,7 @@ final class QuestionRoutes extends AllDirectives {
     /** The parameter that lists the permitted askers, separated by commas. */
     static final String FROM = "from";
 
-    /** Pending queries per responder. A further one fails, unless it can replace one that is overdue. */
+    /** The limit on pending queries per responder. A further query fails, unless it can replace an overdue query. */
     private static final int WAITING_MAX = 100;
 
     /** Short, so that the node soon notices a disconnected responder and another one can register. */
@@ -89,13 +89,14 @@ final class QuestionRoutes extends AllDirectives {
                     .watchTermination(Keep.both())
                     .preMaterialize(system);
             BoundedSourceQueue<QuestionLine> queue = running.first().first();
-            Map<String, Pending> own = new ConcurrentHashMap<>();
-            Function<byte[], CompletionStage<byte[]>> responder = question -> enqueue(question, queue, own);
+            Map<String, Pending> responderQueries = new ConcurrentHashMap<>();
+            Function<byte[], CompletionStage<byte[]>> responder =
+                    question -> enqueue(question, queue, responderQueries);
             AutoCloseable answering = from.isPresent()
                     ? backend.questions(topic).answerLater(from.get(), responder)
                     : backend.questions(topic).answerLater(responder);
             // The queue also ends if the response is never sent, at its subscription timeout or with the ActorSystem.
-            running.first().second().whenComplete((done, failure) -> end(answering, own));
+            running.first().second().whenComplete((done, failure) -> end(answering, responderQueries));
             Source<QuestionLine, NotUsed> lines =
                     running.second().via(left.flow()).watchTermination(streams::counted);
             return complete(Responses.lines(lines, RESPONDER_KEEP_ALIVE));
@@ -104,24 +105,24 @@ final class QuestionRoutes extends AllDirectives {
 
     @SuppressWarnings("FutureReturnValueIgnored") // the caller observes the future itself; the callback only cleans up
     private CompletionStage<byte[]> enqueue(
-            byte[] question, BoundedSourceQueue<QuestionLine> to, Map<String, Pending> own) {
+            byte[] question, BoundedSourceQueue<QuestionLine> to, Map<String, Pending> responderQueries) {
         String id = UUID.randomUUID().toString();
         CompletableFuture<byte[]> answer = new CompletableFuture<>();
         long nowNanos = System.nanoTime();
-        if (own.size() >= WAITING_MAX) {
+        if (responderQueries.size() >= WAITING_MAX) {
             // Skipped queries and lost responses would otherwise occupy their slots until the responder reconnects.
-            own.values().stream()
+            responderQueries.values().stream()
                     .max(Comparator.comparingLong(pending -> nowNanos - pending.askedNanos()))
                     .filter(oldest -> nowNanos - oldest.askedNanos() >= overdueAfter.toNanos())
                     .ifPresent(oldest -> failAtLimit(oldest.answer()));
         }
-        own.put(id, new Pending(answer, nowNanos));
+        responderQueries.put(id, new Pending(answer, nowNanos));
         open.put(id, answer);
         answer.whenComplete((value, failure) -> {
-            own.remove(id);
+            responderQueries.remove(id);
             open.remove(id);
         });
-        boolean isAccepted = own.size() <= WAITING_MAX
+        boolean isAccepted = responderQueries.size() <= WAITING_MAX
                 && to.offer(QuestionLine.of(id, question)).isEnqueued();
         if (!isAccepted) {
             failAtLimit(answer);
@@ -133,13 +134,14 @@ final class QuestionRoutes extends AllDirectives {
         answer.completeExceptionally(new OverlayException("the responder has " + WAITING_MAX + " unanswered queries"));
     }
 
-    private static void end(AutoCloseable answering, Map<String, Pending> own) {
+    private static void end(AutoCloseable answering, Map<String, Pending> responderQueries) {
         try {
             answering.close();
         } catch (Exception e) {
             throw new IllegalStateException(e);
         }
-        own.values()
+        responderQueries
+                .values()
                 .forEach(pending ->
                         pending.answer().completeExceptionally(new OverlayException("the responder has stopped")));
     }

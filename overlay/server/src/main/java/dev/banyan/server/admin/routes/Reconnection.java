@@ -19,7 +19,7 @@ import org.apache.pekko.util.ByteString;
 
 /**
  * Controls whether a client of Server-Sent Events comes back. An {@code EventSource} reconnects after every response
- * with status 200, and after no other. An error that is found after the status therefore gets an event ID, by which
+ * with status 200, and after no other. An error that occurs after the status has been sent therefore gets an event ID, by which
  * the next request is recognized.
  */
 final class Reconnection {
@@ -32,7 +32,7 @@ final class Reconnection {
     private static final Pattern REFUSED_ID = Pattern.compile("refused\\.([0-9]{1,12})");
     private static final String REPLACED_ID = "replaced";
 
-    /** Overwrites {@link #REPLACED_ID} once the client has its name again. */
+    /** Overwrites {@link #REPLACED_ID} once the client has regained its durable name. */
     private static final String RESTORED_ID = "restored";
 
     private Reconnection() {}
@@ -42,7 +42,7 @@ final class Reconnection {
                 "retry: " + ThreadLocalRandom.current().nextInt(RETRY_MILLIS, 3 * RETRY_MILLIS) + "\n\n");
     }
 
-    /** The standard makes an {@code EventSource} bypass caches. Other clients, such as curl, can handle a status. */
+    /** Detects an {@code EventSource} by the no-cache header that the standard requires. Other clients, such as curl, can handle an error status. */
     static boolean isEventSource(HttpRequest request) {
         return request.method().equals(HttpMethods.GET)
                 && EventStream.isRequested(request)
@@ -86,14 +86,14 @@ final class Reconnection {
         return Optional.empty();
     }
 
-    /** Whether another client has taken this one's durable name. */
+    /** Whether another client has taken this client's durable name. */
     static boolean wasReplaced(HttpRequest request) {
         return request.getHeader("Last-Event-ID")
                 .filter(id -> id.value().equals(REPLACED_ID))
                 .isPresent();
     }
 
-    /** Returns the ID that an event needs in place of a position. A subscription is refused before it has any. */
+    /** Returns the special ID that an event needs in place of a position. A refusal always precedes the first position. */
     static Optional<String> idOf(TopicLine line, boolean wasReplaced, Instant now) {
         if (TopicLine.REFUSED.equals(line.cause())) {
             return Optional.of("refused." + now.getEpochSecond());

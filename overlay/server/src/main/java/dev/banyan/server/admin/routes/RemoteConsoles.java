@@ -18,11 +18,11 @@ import org.apache.pekko.http.javadsl.model.headers.Cookie;
 import org.apache.pekko.http.javadsl.model.headers.HttpCookie;
 import org.apache.pekko.http.javadsl.model.headers.SameSite;
 
-/** The console sessions of the remote port. Each caller has its own, so that its logins cannot evict those of others. Thread-safe. */
+/** The console sessions of the remote port. Each caller has its own table of sessions, so that its logins cannot evict those of others. Thread-safe. */
 final class RemoteConsoles {
     private static final int CALLERS_MAX = 256;
 
-    /** Browsers accept such a cookie only over TLS, and not from another host of the domain. */
+    /** Browsers accept a {@code __Host-} cookie only over TLS, and not from another host of the domain. */
     private final String cookieName = "__Host-" + new ConsoleSessions().cookieName();
 
     /** Oldest login first. */
@@ -40,7 +40,7 @@ final class RemoteConsoles {
         return sessions.newCode(Scope.ALL);
     }
 
-    /** A client can be any number of callers by stating other jobs, so the grant with the most loses its oldest. */
+    /** Evicts the oldest caller of the grant with the most callers, because a client can create callers at will by stating other jobs. */
     private void evict() {
         Map<String, List<Caller>> byGrant = byCaller.keySet().stream()
                 .collect(Collectors.groupingBy(
@@ -66,7 +66,7 @@ final class RemoteConsoles {
         return Optional.empty();
     }
 
-    /** Returns the caller whose session the request proves. Its grant may have been removed since. */
+    /** Returns the caller whose session cookie and key the request carries. Its grant may have been removed since. */
     synchronized Optional<Caller> caller(HttpRequest request) {
         return proof(request)
                 .flatMap(proof -> byCaller.entrySet().stream()

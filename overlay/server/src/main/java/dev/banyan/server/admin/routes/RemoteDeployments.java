@@ -85,8 +85,8 @@ final class RemoteDeployments {
                 .toList();
     }
 
-    /** The environment of the query or, without one, the only one within the grant. A query prefers the default environment. */
-    private static Deployments view(RemoteRequest request, boolean isQuery) {
+    /** Selects the environment named in the URL, or else the only one within the grant. Among several, a read uses the default environment. */
+    private static Deployments view(RemoteRequest request, boolean isRead) {
         if (request.query().text(ENVIRONMENT).isPresent() || request.caller().hasAllEnvironments()) {
             return DeploymentRoutes.view(request);
         }
@@ -94,7 +94,7 @@ final class RemoteDeployments {
         if (own.size() == 1) {
             return request.backend().deployments().environment(own.get(0));
         }
-        if (own.isEmpty() || (isQuery && own.contains(Permissions.DEFAULT_ENVIRONMENT))) {
+        if (own.isEmpty() || (isRead && own.contains(Permissions.DEFAULT_ENVIRONMENT))) {
             request.caller().requireEnvironment("");
             return request.backend().deployments().environment(Permissions.DEFAULT_ENVIRONMENT);
         }
@@ -121,7 +121,7 @@ final class RemoteDeployments {
         return RemoteWork.start(request, () -> command.start(view, request));
     }
 
-    /** A promotion reads its source, and may name other images. */
+    /** Requires the grant to include the source environment of a promotion, and any images that the promotion names. */
     static void requireSource(RemoteRequest request) {
         PromoteRequest promotion = request.body(PromoteRequest.class);
         request.caller().requireEnvironment(promotion.from());

@@ -25,7 +25,7 @@ final class RemoteImages {
         return caller.can(Verb.READ, image.repository()) && caller.covers(image.selector());
     }
 
-    /** An unknown push is refused like that of another grant. */
+    /** Refuses an unknown push in the same way as a push outside the grant. */
     static void requireOwnPush(RemoteRequest request) {
         List<ImageLine> images = request.backend().images().list().stream()
                 .filter(image -> image.push().equals(request.variable("push")))
@@ -40,7 +40,7 @@ final class RemoteImages {
         return onSuccess(ImageRoutes.status(request), Responses::ok);
     }
 
-    /** Spares the upload of a push that must fail. The repositories in the archive are checked when it is complete. */
+    /** Checks the requested tags early, to avoid uploading a push that must fail. Names in the archive are checked after the upload. */
     static void requireTags(RemoteRequest request) {
         ImageRoutes.options(request.query())
                 .tags()

@@ -116,7 +116,7 @@ final class RemoteRequest extends ApiRequest {
         return new Requester(client.subject(), client.job(), key, client.limit());
     }
 
-    /** Takes the result for the audit log from this stage, for work that outlasts the status of the response. A WebSocket must call this. */
+    /** Audits the result of this stage instead of the response, for work that continues after the status is sent. WebSocket handlers must call this. */
     void resultFrom(CompletionStage<?> work) {
         synchronized (this) {
             hasLaterResult = true;
@@ -167,7 +167,7 @@ final class RemoteRequest extends ApiRequest {
                 write(AuditLog.Part.ANONYMOUS, unknown.grant().orElse(""), AuditEntry.REFUSED, cause.getMessage());
             }
         } else if (cause instanceof DeploymentBusyException) {
-            // The client repeats the request until it has its turn.
+            // The client repeats the request until it has its turn, so do not audit each attempt.
             synchronized (this) {
                 isRecorded = true;
             }

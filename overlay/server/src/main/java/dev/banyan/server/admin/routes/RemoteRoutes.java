@@ -43,7 +43,7 @@ import org.apache.pekko.util.ByteString;
 
 /** Serves the remote port: authenticates a request, checks its rule, calls its handler, and audits the result. */
 final class RemoteRoutes extends PortRoutes {
-    /** Authenticated connections. Further ones are treated like unauthenticated ones, and may be closed to make room. */
+    /** The limit on authenticated connections. Further connections count as unauthenticated, and may be closed to make room. */
     static final int CONNECTIONS_MAX = 256;
 
     /** The commands and WebSocket uploads that one grant may have in progress. */
@@ -95,13 +95,13 @@ final class RemoteRoutes extends PortRoutes {
                 .matchAny(failure -> refuse(request, ErrorResponses.cause(failure)))
                 .build();
         return mapResponse(
-                response -> withoutOtherNames(http, request.responded(response)),
+                response -> withoutDiskUsage(http, request.responded(response)),
                 () -> handleExceptions(refusals, () -> extractRequest(same -> admit(request)))
                         .seal(rejections, exceptions));
     }
 
-    /** Any report can quote a member whose disk is full. The registry serves content unchanged, and cleans its own errors. */
-    private static HttpResponse withoutOtherNames(HttpRequest http, HttpResponse response) {
+    /** Removes the names of stored content from disk-full errors, which any report can quote. The registry cleans its own errors. */
+    private static HttpResponse withoutDiskUsage(HttpRequest http, HttpResponse response) {
         if (isRegistry(http) || !response.entity().getContentType().equals(ContentTypes.APPLICATION_JSON)) {
             return response;
         }
@@ -147,7 +147,7 @@ final class RemoteRoutes extends PortRoutes {
         });
     }
 
-    /** The audited routes are those that start an operation. The registry's are streamed, and have their own limit. */
+    /** The audited routes are those that start an operation. The registry's routes are streamed, and have their own limit. */
     private boolean hasRoom(RemoteRequest request) {
         return request.route.action.isEmpty()
                 || gateway.operations.hasRoom(request.caller().grant().name(), 1);

@@ -48,7 +48,7 @@ record RemoteRule(boolean isOpen, Consumer<RemoteRequest> condition) {
         });
     }
 
-    /** Also needs the environment in the query. If it names none, the handler must choose one within the grant. */
+    /** Also needs the environment in the query. If the query names none, the handler must choose one within the grant. */
     RemoteRule inNamedEnvironment() {
         return and(request -> request.query().text(ENVIRONMENT).ifPresent(request.caller()::requireEnvironment));
     }

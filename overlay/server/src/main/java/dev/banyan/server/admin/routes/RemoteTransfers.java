@@ -36,12 +36,12 @@ import org.apache.pekko.util.ByteString;
 final class RemoteTransfers {
     private RemoteTransfers() {}
 
-    /** Restricts the recipients to the grant. Dropping one that is named would report success for a partial delivery. */
+    /** Restricts the recipients to the grant. A named recipient outside the grant is refused, because dropping it would hide a partial delivery. */
     static SendOptions bounded(RemoteRequest request, SendOptions options) {
         Caller caller = request.caller();
-        Set<String> reached = reached(request);
+        Set<String> membersInGrant = membersInGrant(request);
         for (String recipient : Selector.namesAndLabels(options.receivers())) {
-            if (caller.limit().isPresent() && !recipient.contains("=") && !reached.contains(recipient)) {
+            if (caller.limit().isPresent() && !recipient.contains("=") && !membersInGrant.contains(recipient)) {
                 throw new ForbiddenException("the grant '" + caller.grant().name() + "' includes no member "
                         + BadRequestException.quoted(recipient) + "; 'banyan member list' lists its members");
             }
@@ -49,7 +49,7 @@ final class RemoteTransfers {
         return caller.bound(options);
     }
 
-    private static Set<String> reached(RemoteRequest request) {
+    private static Set<String> membersInGrant(RemoteRequest request) {
         Caller caller = request.caller();
         Set<String> labelled = request.backend().membersWithKnownLabels();
         return request.backend().groupMembers().stream()
@@ -77,7 +77,7 @@ final class RemoteTransfers {
         return ok(Map.of("transfers", own));
     }
 
-    /** An unknown transfer is refused like that of another grant. */
+    /** Refuses an unknown transfer in the same way as another grant's transfer. */
     static void requireOwn(RemoteRequest request) {
         if (!request.gateway().transfers.isOwner(request.caller(), id(request))) {
             throw new ForbiddenException(
@@ -107,17 +107,17 @@ final class RemoteTransfers {
     static Route releases(RemoteRequest request) {
         return onSuccess(request.backend().transfers().releases(Optional.of(SendRoutes.name(request))), answers -> {
             ReleasesReport all = ReleasesReport.of(answers);
-            Set<String> reached = reached(request);
+            Set<String> membersInGrant = membersInGrant(request);
             return ok(new ReleasesReport(
                     all.versions().stream()
-                            .filter(version -> reached.contains(version.member()))
+                            .filter(version -> membersInGrant.contains(version.member()))
                             .toList(),
-                    all.silent().stream().filter(reached::contains).toList(),
-                    all.members().stream().filter(reached::contains).toList()));
+                    all.silent().stream().filter(membersInGrant::contains).toList(),
+                    all.members().stream().filter(membersInGrant::contains).toList()));
         });
     }
 
-    /** With its version named, a repeated request cannot go back further. */
+    /** Requires an explicit version, so that a repeated request cannot roll back a second step. */
     static Route rollback(RemoteRequest request) {
         String name = request.name();
         ReleaseRollbackRequest rollback = request.body(ReleaseRollbackRequest.class);
@@ -135,15 +135,15 @@ final class RemoteTransfers {
         return onSuccess(begun, report -> complete(Responses.json(StatusCodes.ACCEPTED, report)));
     }
 
-    /** Members fetch a version that they lack from any other member, which may be outside the grant. */
+    /** Requires a member within the grant to hold the version. Members would otherwise fetch it from outside the grant. */
     private static CompletionStage<?> requireHeld(RemoteRequest request, String name, String digits) {
         if (request.caller().limit().isEmpty()) {
             return CompletableFuture.completedStage(name);
         }
         return request.backend().transfers().releases(Optional.of(name)).thenAccept(answers -> {
-            Set<String> reached = reached(request);
+            Set<String> membersInGrant = membersInGrant(request);
             if (ReleasesReport.of(answers).versions().stream()
-                    .filter(version -> reached.contains(version.member()))
+                    .filter(version -> membersInGrant.contains(version.member()))
                     .noneMatch(version -> version.version().startsWith(digits.toLowerCase(Locale.ROOT)))) {
                 throw new OverlayException("no member of the grant has a version of " + name + " that begins with "
                         + BadRequestException.quoted(digits) + "; 'banyan release list " + name

@@ -25,7 +25,7 @@ final class RemoteWork {
 
     private RemoteWork() {}
 
-    /** Starts a command, and takes its result for the audit log. */
+    /** Starts a command, and records its result in the audit log. */
     static Route start(RemoteRequest request, Supplier<CompletionStage<?>> command) {
         return request.port().deferred.start(() -> {
             CompletionStage<?> result = command.get()
@@ -35,7 +35,7 @@ final class RemoteWork {
         });
     }
 
-    /** The message about a full disk names the largest content on the node. */
+    /** Replaces a disk-full failure, whose message names the node's largest content, which may be outside the grant. */
     static Throwable withoutOtherNames(Throwable failure) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             if (cause instanceof NoSpaceException) {
@@ -46,7 +46,7 @@ final class RemoteWork {
         return failure;
     }
 
-    /** Fails the upload if it stalls or exceeds its size, and takes the result for the audit log from its only report. */
+    /** Fails the upload if it stalls or exceeds the size limit, and records its single report in the audit log. */
     static <T> Flow<ByteString, T, NotUsed> supervised(RemoteRequest request, Flow<ByteString, T, NotUsed> upload) {
         long bytesMax = request.gateway().settings().uploadBytesMax();
         CompletableFuture<T> result = new CompletableFuture<>();

@@ -7,13 +7,13 @@ import java.util.Map;
 import java.util.function.Supplier;
 import org.apache.pekko.http.javadsl.model.StatusCodes;
 
-/** Binds each request key to the command that has first used it, so that another command is never answered with that one's result. Thread-safe. */
+/** Binds each idempotency key to the first command that uses it, so that no other command gets that command's result. Thread-safe. */
 final class RequestKeys {
     /** Beyond this many, the oldest key is forgotten. */
     private static final int KEYS_MAX = 4096;
 
     /**
-     * Both are digests.
+     * The digests of the body and the meaning of a command; see {@link #bind}.
      *
      * @param body of the latest request, whose upload may have been deleted since
      */
@@ -22,11 +22,11 @@ final class RequestKeys {
     private final Map<String, Use> uses = new LinkedHashMap<>();
 
     /**
-     * Returns the key under which the command takes effect once. It covers the meaning, so another command is not taken for a repetition even after a
+     * Returns the key under which the command takes effect once. The key includes a digest of {@code meaning}, so another command is not taken for a repetition even after a
      * restart.
      *
      * @param scope the caller, the target of the request and the client's key
-     * @param meaning the same for all repetitions, even if their bodies name different uploads; must not block
+     * @param meaning a text that is the same for all repetitions, even if their bodies name different uploads; must not block
      * @throws RefusedException if the key has been used for another command
      */
     synchronized String bind(List<String> scope, byte[] body, Supplier<String> meaning) {

@@ -23,15 +23,17 @@ final class ResumePoint {
     private static final long MICROS_PER_SECOND = 1_000_000;
     private static final long SECONDS_MAX = 1L << 40;
 
-    /** Publishers are not ordered, so only a whole interval without a late message shows that there is no backlog. */
+    /** Messages of different publishers are unordered, so only this much time without a late message proves that there is no backlog. */
     private static final Duration INTERVAL = Duration.ofSeconds(4);
 
+    /** A message is late if it is older than this when it is delivered. */
     private static final Duration LATE = Duration.ofSeconds(10);
 
     /** The start time for publishers that have no position. */
     private final Instant start;
 
     private final PublisherPositions positions;
+    /** See {@link TopicGateway#run}. */
     private long run;
 
     /** When the subscriber last had no backlog. */
@@ -90,7 +92,7 @@ final class ResumePoint {
                 positions.encode());
     }
 
-    /** Returns the options that continue from here. A message can arrive late by as much as the retention, so forgotten publishers are repeated for that long. */
+    /** Returns the options that continue from here. A message can arrive late by as much as the retention, so publishers whose position was dropped are replayed that far back. */
     ListenOptions options(Duration retention) {
         ListenOptions options = ListenOptions.after(positions.processed(), resumedStart(retention));
         return positions.cursor().map(options::withCursor).orElse(options);
@@ -101,13 +103,13 @@ final class ResumePoint {
     }
 
     /**
-     * Continues on a new connection. Half of the retention is reserved for messages that were delayed when the old one ended.
+     * Continues on a new connection. Half of the retention is reserved for messages that were delayed when the old connection ended.
      *
      * @return whether messages may have disappeared without a trace, which the subscriber must be told before it gets another ID
      */
     boolean resume(long currentRun, Instant now, Duration retention, Instant lastInterruption) {
         Instant informed = later(opened, caughtUp);
-        // A pending replay looks like an idle topic, so a later start can pass over unread stored messages.
+        // A pending replay looks like an idle topic, so moving the start forward can skip unread stored messages.
         boolean interrupted = resumedStart(retention).isAfter(start)
                 || run != currentRun
                 || !lastInterruption.isBefore(informed)

@@ -263,7 +263,7 @@ final class RouteTable {
         route(DELETE, "/v1/uploads/{id}").remote(mayUpload, UploadRoutes::remove);
     }
 
-    /** The OCI distribution API. A repository name may contain {@code blobs} or {@code manifests}, so the end of a path decides. */
+    /** The OCI distribution API. A repository name may contain {@code blobs} or {@code manifests}, so routes are matched by the end of the path. */
     private static void registry() {
         get("/v2/").acceptsAny().remote(can(READ), request -> PushRegistry.ping());
         get("/v2").acceptsAny().remote(can(READ), request -> PushRegistry.ping());

@@ -25,7 +25,7 @@ import org.apache.pekko.util.ByteString;
 
 /**
  * Starts transfers. With an upload, the node needs no access to the file. Uploads have no time limit, because piped input
- * can pause for hours. A request body takes a fraction of the CPU time of a WebSocket, but browsers cannot stream one.
+ * can pause for hours. A request body takes a fraction of the CPU time of a WebSocket, but browsers cannot stream a request body.
  */
 final class SendRoutes {
     static final String NAME = "name";
@@ -38,7 +38,7 @@ final class SendRoutes {
     private SendRoutes() {}
 
     /**
-     * Sends a file on the node. Any send can wait for the node to attach. Scanning a large directory takes longer, so its
+     * Sends a file on the node. Any send can wait for the node to attach. Scanning a large directory can take longer, so for a directory the
      * response is deferred.
      */
     static Route file(LocalRequest request) {

@@ -3,13 +3,13 @@ package dev.banyan.server.admin.routes;
 import java.util.HashMap;
 import java.util.Map;
 
-/** A limit of which one topic token can use a quarter, and all together three quarters, so that the admin always has room. Not thread-safe. */
+/** A limit of which one topic token can use a quarter, and all topic tokens together three quarters, so that the admin always has room. Not thread-safe. */
 final class SharedBudget {
     private static final int SHARES = 4;
 
     private final long limit;
 
-    /** By namespace; only those that use something. */
+    /** The usage by token namespace, without zero entries. */
     private final Map<String, Long> used = new HashMap<>();
 
     private long total;

@@ -16,12 +16,12 @@ import java.util.concurrent.TimeUnit;
 
 /** The publishers of POST requests: one per topic and set of parameters, because each publisher occupies a stream on other nodes. Thread-safe. */
 final class SharedPublishers {
-    /** Not below the number of concurrent requests, so that one is always idle when the table is full. */
+    /** Not below the number of concurrent requests, so that some publisher is always idle when the table is full. */
     private static final int PUBLISHERS_MAX = PublishRoutes.REQUESTS_MAX;
 
     private static final Duration IDLE_CHECK = Duration.ofMinutes(1);
 
-    /** Also bounds the number of pending receipts of small messages. */
+    /** The bytes charged per message on top of its size. This also bounds the number of pending receipts of small messages. */
     private static final int OVERHEAD_BYTES = 256;
 
     /** A direct executor would run callbacks under locks, and CompletableFuture replaces a small common pool by a thread per task. */
@@ -38,7 +38,7 @@ final class SharedPublishers {
             this.queue = queue;
         }
 
-        /** Only a publisher that has stopped refuses at once to wait for subscribers. */
+        /** Probes with an unsatisfiable wait for subscribers, which ends at once only if the publisher has stopped. */
         boolean hasStopped() {
             return publisher
                     .awaitSubscribers(Integer.MAX_VALUE, Duration.ofSeconds(1))

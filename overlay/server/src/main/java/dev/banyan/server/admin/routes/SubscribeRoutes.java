@@ -49,7 +49,7 @@ final class SubscribeRoutes extends AllDirectives {
     private static final String DISPATCHER = "pekko.actor.http-subscriber-dispatcher";
     private static final int CHUNK_BYTES = 32 << 10;
 
-    /** Messages wait this long for the {@code ready} line. A node that is cut off then sends what it has. */
+    /** Messages wait this long for the {@code ready} line. After that, a node that is cut off sends the messages that it has. */
     private static final long READY_WAIT_MILLIS = 500;
 
     /** The failures that need a change of the request or the configuration. A subscription reports them only as text. */
@@ -192,7 +192,7 @@ final class SubscribeRoutes extends AllDirectives {
             TopicAccess access, String topic, QueryParameters query, ListenOptions options) {
         if (!query.flag("pattern")) {
             access.checkSubscribe(topic);
-            // The mistake would bind the name to a topic that nobody publishes.
+            // A forgotten pattern=true would bind the durable name to a topic that nobody publishes.
             if (options.durableName().isPresent()
                     && query.text("pattern").isEmpty()
                     && topic.matches("(.*\\.)?[*>](\\..*)?")) {
@@ -238,7 +238,8 @@ final class SubscribeRoutes extends AllDirectives {
         CompletionStage<List<SubscriptionEvent>> late =
                 early.thenCombine(ready, (sent, event) -> sent.isEmpty() ? event : List.of());
         return source.watchTermination(limit::counted)
-                // An error would overtake the messages in later buffers; a line does not.
+                // A stream failure would overtake the messages that are buffered downstream, so turn it into an
+                // ordinary line.
                 .recover(OpenStreams.failed(SubscribeRoutes::errorEvent))
                 .prependLazy(Source.completionStage(early).mapConcat(event -> event))
                 .merge(Source.completionStage(late).mapConcat(event -> event))

@@ -24,7 +24,7 @@ final class TopicAccess {
     private final @Nullable TopicToken token;
     private final SharedKillSwitch revocation = KillSwitches.shared("topic-token");
 
-    /** One for each waiting request, which {@link PublishRoutes} bounds. */
+    /** One future for each waiting request. {@link PublishRoutes} bounds their number. */
     private final Set<CompletableFuture<?>> waits = ConcurrentHashMap.newKeySet();
 
     private volatile boolean revoked;

@@ -6,7 +6,7 @@ import java.util.Map;
 
 /** Remembers which grant has started a transfer. Thread-safe. */
 final class TransferOwners {
-    /** More than the node keeps reports of. */
+    /** Exceeds the number of transfers whose reports the node keeps. */
     private static final int TRANSFERS_MAX = 4096;
 
     /** Oldest first. */

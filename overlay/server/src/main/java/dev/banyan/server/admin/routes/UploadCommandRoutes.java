@@ -29,7 +29,7 @@ final class UploadCommandRoutes {
         request.caller().requireImages(request.body(DeployUploadRequest.class).options());
     }
 
-    /** A repetition may name another upload of the same content. */
+    /** Identifies the request by the upload's digest instead of its ID, because a repetition may name another upload of the same content. */
     private static Requester requester(RemoteRequest request, String upload) {
         return request.requester(body -> body.replace(upload, "")
                 + request.gateway()
@@ -42,7 +42,7 @@ final class UploadCommandRoutes {
     static Route deploy(RemoteRequest request) {
         DeployUploadRequest body = request.body(DeployUploadRequest.class);
         DeployOptions options = body.options();
-        // The view bounds the selector too, but only after the upload has been found.
+        // Refuse a selector outside the grant early. The view checks it too, but only after the upload has been found.
         request.caller().bound(options.selector());
         Deployments view = DeploymentRoutes.view(request).onBehalfOf(requester(request, body.upload()));
         UploadCommands uploads = request.gateway().uploads;

@@ -33,13 +33,13 @@ import org.apache.pekko.http.javadsl.server.Route;
 final class UploadRoutes {
     private static final String ID = "id";
 
-    /** For the largest index in Base64, and the notes. */
+    /** The size limit of an upload's description. It fits the largest chunk index in Base64, and the notes. */
     private static final int DESCRIPTION_BYTES_MAX = 2 << 20;
 
     /** A body that trickles in is dropped after this time. A silent connection is closed sooner. */
     private static final Duration BODY_TIMEOUT = Duration.ofMinutes(2);
 
-    /** The memory of the bodies that are being received or stored. */
+    /** The limit on the memory of all bodies that are being received or stored. */
     static final int BUFFERED_BYTES_MAX = 48 << 20;
 
     /** Small bodies count as this size, because the work on each occupies a thread. */
@@ -116,7 +116,7 @@ final class UploadRoutes {
         return completeWithFuture(request.port().deferred.of(work, StatusCodes.OK, ErrorResponses::ofFailure));
     }
 
-    /** Reads a body within the limits of its size, its duration and the memory of all bodies. It is valid until the handler's stage completes. */
+    /** Reads a body within the limits of its size, its duration and the memory of all bodies. The buffer is valid until the handler's stage completes. */
     private static Route withBody(RemoteRequest request, int bytesMax, Function<ByteBuf, CompletionStage<?>> handler) {
         long announced = request.http.entity().getContentLengthOption().orElse(bytesMax);
         if (announced > bytesMax) {
@@ -129,7 +129,7 @@ final class UploadRoutes {
             return complete(Responses.error(
                     StatusCodes.TOO_MANY_REQUESTS, "the node is receiving too many uploads at once; retry later"));
         }
-        // On the heap, bodies would outlive young collections and cause full ones.
+        // On the heap, bodies would outlive young collections and cause full collections.
         ByteBuf bytes = BufferPools.FILES.directBuffer((int) announced, bytesMax);
         CompletableFuture<ByteBuf> body = request.http
                 .entity()

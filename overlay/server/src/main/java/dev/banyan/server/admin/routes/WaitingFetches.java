@@ -10,10 +10,10 @@ import java.util.function.Supplier;
 
 /**
  * Fetches that wait for their first byte. A client that loses its connection meanwhile repeats its request. Joining the
- * first one keeps a slow origin from starting over each time. Thread-safe.
+ * first fetch keeps a slow origin from starting over each time. Thread-safe.
  */
 final class WaitingFetches {
-    /** Further requests work, but cannot be joined. */
+    /** The limit on waiting fetches. Further fetches still run, but a repeated request cannot join them. */
     private static final int COUNT_MAX = 1024;
 
     private record Key(String id, FetchRequest request) {}
