@@ -47,7 +47,7 @@ public final class Console {
     private final PrintStream err;
     private final Features features;
     private final Map<String, String> environment;
-    /** The path of stdout, if that is the process's. */
+    /** The path of stdout; empty if this console does not write to the stdout of the process. */
     private final Optional<Path> outPath;
 
     private final LongSupplier unreadBytes;
@@ -135,7 +135,7 @@ public final class Console {
         }
     }
 
-    /** Linux reports the content of a pipe at both of its ends. */
+    /** Linux reports the number of unread bytes in a pipe even at its writing end. */
     private static long unreadBytes(FileInputStream stdout) {
         try {
             return stdoutType() == PIPE ? stdout.available() : 0;
@@ -144,7 +144,7 @@ public final class Console {
         }
     }
 
-    /** Returns the number of bytes that the reader of stdout has not read; 0 unless it is a pipe whose content the system reports. */
+    /** Returns the number of bytes that the reader of stdout has not read; 0 unless stdout is a pipe and the system reports this number. */
     public long unreadBytes() {
         return unreadBytes.getAsLong();
     }
@@ -196,16 +196,16 @@ public final class Console {
     }
 
     /**
-     * Makes stdout private to its owner if it is a file, which the shell has created for all users to read. Call it before creating or printing a secret.
+     * Makes stdout private to its owner if it is a file, because shells usually create world-readable files. Call this before creating or printing a secret.
      *
      * @throws CommandFailedException if the file remains readable by others
      */
     public void makeOutPrivate() {
         Path file = outPath.filter(Files::isRegularFile).orElse(null);
         try {
-            if (file != null && isShared(file)) {
+            if (file != null && isAccessibleToOthers(file)) {
                 Permissions.set(file, Permissions.PRIVATE_FILE);
-                if (isShared(file)) {
+                if (isAccessibleToOthers(file)) {
                     throw new IOException("the file system ignores modes");
                 }
             }
@@ -217,7 +217,7 @@ public final class Console {
         }
     }
 
-    private static boolean isShared(Path file) throws IOException {
+    private static boolean isAccessibleToOthers(Path file) throws IOException {
         return Permissions.arePosix(file) && !Permissions.of(file).endsWith("------");
     }
 
@@ -227,8 +227,8 @@ public final class Console {
     }
 
     /**
-     * Returns whether the reader has closed the pipe, as {@code head} does. A pipe fails for no other reason, and the
-     * text of the error depends on the locale.
+     * Returns whether the reader has closed the pipe, as {@code head} does. Any failed write to a pipe or socket counts,
+     * because there is no other cause and the text of the error depends on the locale.
      */
     public boolean readerHasGone() {
         return outFailed() && outPath.isPresent() && (stdoutType() == PIPE || stdoutType() == SOCKET);
@@ -302,7 +302,7 @@ public final class Console {
      * Like {@link #progress(String, long)}, but without a terminal it prints a line every 10 %. Set the
      * {@linkplain Progress#remark remark} before reporting the bytes that it belongs to.
      *
-     * @param rateSuffix follows the rate in those lines; may be empty
+     * @param rateSuffix the text after the rate in the printed lines; may be empty
      */
     public Progress steadyProgress(String task, long totalBytes, String rateSuffix) {
         return features.errTerminal()
@@ -319,7 +319,7 @@ public final class Console {
                 err, features.columns(), task, total, new ProgressText(amount), () -> progressShown = false);
     }
 
-    /** Erases the progress bar before the line. The bar reappears with its next update. A single write prevents interleaving. */
+    /** Erases the progress bar and writes a line. The bar reappears with its next update. A single write prevents interleaving. */
     private void line(PrintStream stream, String line, boolean isTerminal) {
         String prefix = isTerminal && progressShown ? "\r" + " ".repeat(features.columns() - 1) + "\r" : "";
         stream.print(prefix + line + System.lineSeparator());

@@ -12,7 +12,7 @@ public final class DurationConverter implements ITypeConverter<Duration> {
 
     @Override
     public Duration convert(String text) {
-        // Config alone would take a bare number as milliseconds.
+        // The HOCON parser alone would take a bare number as milliseconds.
         if (!FORM.matcher(text).matches()) {
             throw new TypeConversionException("'" + text + "' is not a duration such as 90s, 20m or 500ms");
         }

@@ -11,14 +11,14 @@ public final class ExitCode {
     /** The arguments or the configuration are invalid. */
     public static final int USAGE = 2;
 
-    private static final int SIGNAL = 128;
+    private static final int SIGNAL_BASE = 128;
     private static final Map<String, Integer> SIGNALS = Map.of("SIGHUP", 1, "SIGINT", 2, "SIGTERM", 15);
 
     private ExitCode() {}
 
     /** Returns the exit code of a command that was interrupted by the signal with this number. */
     public static int ofSignal(int number) {
-        return SIGNAL + number;
+        return SIGNAL_BASE + number;
     }
 
     /** Like {@link #ofSignal(int)}, for a name such as {@code SIGTERM}. */

@@ -62,7 +62,7 @@ public final class Failures {
                         + ShellWord.of("./" + file) + ".")
                 .or(() -> listWithoutCommas(error, arguments))
                 .or(() -> singularForm(error).or(() -> suggestion(error)).map(s -> " Did you mean " + s + "?"))
-                .or(() -> verbs(error))
+                .or(() -> subcommandHint(error))
                 .orElse("");
         String message = withDocumentedValues(error);
         for (String argument : arguments) {
@@ -129,7 +129,7 @@ public final class Failures {
                         "expected one of [" + String.join(", ", argument.completionCandidates()) + "]"));
     }
 
-    /** Recognises {@code --faults kill pause}. */
+    /** Returns a hint if the values of a list option are separated by spaces, as in {@code --faults kill pause}. */
     private static Optional<String> listWithoutCommas(ParameterException error, String... arguments) {
         if (!(error instanceof UnmatchedArgumentException unmatched) || unmatched.isUnknownOption()) {
             return Optional.empty();
@@ -146,7 +146,7 @@ public final class Failures {
                         .map(option -> " Separate the values of " + option.longestName() + " with commas.");
     }
 
-    /** Recognises the plural of a noun, as in {@code members} or {@code transfers cancel}. */
+    /** Suggests the right command if a command group was typed in the plural, as in {@code members} or {@code transfers cancel}. */
     private static Optional<String> singularForm(ParameterException error) {
         CommandLine root = error.getCommandLine();
         if (!(error instanceof UnmatchedArgumentException unmatched) || root.getParent() != null) {
@@ -172,8 +172,8 @@ public final class Failures {
         return Optional.ofNullable(GUESSES.get(command + " " + word.replaceFirst("=.*", "")));
     }
 
-    /** Lists the subcommands of a noun that was typed without one. */
-    private static Optional<String> verbs(ParameterException error) {
+    /** Lists the subcommands of a command group that was typed without a subcommand. */
+    private static Optional<String> subcommandHint(ParameterException error) {
         CommandSpec noun = error.getCommandLine().getCommandSpec();
         if (noun.parent() == null || !String.valueOf(error.getMessage()).startsWith("Missing required subcommand")) {
             return Optional.empty();

@@ -25,14 +25,14 @@ public class FirstSignal implements Signals.Receiver {
 
     @Override
     public final void received(String name, int number) {
-        if (isFirst(name)) {
+        if (recordIfFirst(name)) {
             receiver.received(name, number);
         } else if (!isDuplicate(name)) {
             signals.halt(ExitCode.ofSignal(number));
         }
     }
 
-    private synchronized boolean isFirst(String name) {
+    private synchronized boolean recordIfFirst(String name) {
         if (!first.isEmpty()) {
             return false;
         }

@@ -3,12 +3,12 @@ package dev.banyan.server.cli;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 
-/** Lets a signal end the wait of a command whose work continues on the node. */
+/** Lets a signal stop a command from waiting for work that continues on the node. */
 public final class Interruptible {
     private Interruptible() {}
 
     /**
-     * Runs a wait that throws {@link CommandFailedException} when its thread is interrupted.
+     * Runs {@code wait}, a blocking call that must throw {@link CommandFailedException} when its thread is interrupted.
      *
      * @param message the error after a signal, which says that the work continues
      */

@@ -18,7 +18,7 @@ public final class JvmSignals implements Signals {
             try {
                 handle(name, receiver);
             } catch (InvocationTargetException e) {
-                // Windows has no SIGHUP, and -Xrs leaves signals to the operating system. They then terminate the
+                // Windows has no SIGHUP, and -Xrs leaves signals to the operating system. Such signals terminate the
                 // process.
                 if (!(e.getCause() instanceof IllegalArgumentException)) {
                     throw new IllegalStateException("cannot handle SIG" + name, e);

@@ -19,8 +19,8 @@ public enum LogLevel {
     debug(Level.DEBUG),
     trace(Level.TRACE);
 
-    /** Whether a level has been set in this process. Until then, {@link LogSetup} sets warn. */
-    private static volatile boolean set;
+    /** Whether a level has been set in this process. Until then, the level is {@code warn}, the default of {@link LogSetup}. */
+    private static volatile boolean isLevelSet;
 
     @SuppressWarnings("ImmutableEnumChecker") // Level is immutable, but not annotated
     private final Level level;
@@ -31,10 +31,10 @@ public enum LogLevel {
 
     /** Sets the level of the root logger. */
     public void apply() {
-        if (this == warn && !set) {
+        if (this == warn && !isLevelSet) {
             return; // initialising Logback takes longer than a short command runs
         }
-        set = true;
+        isLevelSet = true;
         ((Logger) LoggerFactory.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME)).setLevel(level);
     }
 
@@ -46,13 +46,13 @@ public enum LogLevel {
 
     /** Applies this level to a node. Pekko logs only warnings and errors unless the level is debug or trace. */
     public void applyToNode() {
-        set = true;
+        isLevelSet = true;
         apply();
         applyAtMost("org.apache.pekko", warn);
         // Artery warns of every refused connection. The membership log and the event log already name the peer.
         applyAtMost("org.apache.pekko.remote.artery", error);
-        // Late heartbeats need no action. A starved node reports its pauses itself, and an unreachable one is still a
-        // warning.
+        // Late heartbeats need no action. A node that lacks CPU time reports its own pauses, and an unreachable node
+        // still causes a warning.
         applyAtMost("org.apache.pekko.remote.PhiAccrualFailureDetector", error);
         applyAtMost("org.apache.pekko.cluster.ClusterHeartbeat", error);
         // The caller that binds a port reports a conflict itself.

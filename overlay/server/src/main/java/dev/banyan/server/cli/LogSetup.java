@@ -20,7 +20,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Sends logs to stderr, because results go to stdout. An XML file with a pattern would load 500 more classes at every start. A file that
+ * Sends logs to stderr, because results go to stdout. Logback is configured in code, because an XML file with a pattern layout
+ * would load 500 more classes at every start. A file that
  * {@code logback.configurationFile} names, or {@code logback.xml} on the class path, replaces this configuration.
  */
 public final class LogSetup extends ContextAwareBase implements Configurator {
@@ -33,10 +34,10 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
     public ExecutionStatus configure(LoggerContext loggers) {
         // The debug output of Apache HttpClient has URLs and headers, with their credentials.
         for (String prefix : List.of("", "banyan.shaded.")) {
-            // The build would relocate the name if it were one literal.
+            // Shading would rewrite the package name if it were a single string literal.
             loggers.getLogger(prefix + String.join(".", "org", "apache", "hc")).setLevel(Level.OFF);
         }
-        if (hasFile()) {
+        if (hasConfigFile()) {
             return ExecutionStatus.INVOKE_NEXT_IF_ANY;
         }
         LayoutWrappingEncoder<ILoggingEvent> encoder = new LayoutWrappingEncoder<>();
@@ -56,8 +57,8 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
         return ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY;
     }
 
-    /** Whether Logback will find a file. Without one, it would write all levels to stdout. */
-    private static boolean hasFile() {
+    /** Whether Logback will find a configuration file. Without a file, Logback would write all levels to stdout. */
+    private static boolean hasConfigFile() {
         String named = System.getProperty(ClassicConstants.CONFIG_FILE_PROPERTY);
         if (named != null && (URL_WITH_SCHEME.matcher(named).matches() || new File(named).isFile())) {
             return true;

@@ -8,7 +8,7 @@ public interface Progress extends AutoCloseable {
     /** Reports the completed amount, which must not decrease. */
     void reached(long bytes);
 
-    /** States how long the task had run before this display began, which its rate must include. */
+    /** States how long the task had run before this display began. The displayed rate includes that time. */
     default void ranFor(Duration earlier) {}
 
     /** Corrects the total. */

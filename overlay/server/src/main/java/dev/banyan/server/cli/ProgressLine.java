@@ -41,7 +41,7 @@ final class ProgressLine implements Progress {
                 .setInitialMax(total)
                 .setRenderer(text)
                 .setUpdateIntervalMillis(UPDATE_MILLIS)
-                // Otherwise an update during a redraw would not appear until the next one.
+                // Otherwise an update that arrives during a redraw would not appear until the next update.
                 .continuousUpdate()
                 .setConsumer(line)
                 .build();

@@ -13,9 +13,9 @@ final class ProgressLog implements Progress {
     private final String rateSuffix;
     private long startNanos = System.nanoTime();
     private String remark = "";
-    private int shown;
+    private int lastShownStep;
 
-    /** @param rateSuffix follows the rate; may be empty */
+    /** @param rateSuffix the text after the rate; may be empty */
     ProgressLog(Console console, String task, long totalBytes, String rateSuffix) {
         this.console = console;
         this.task = task;
@@ -26,8 +26,8 @@ final class ProgressLog implements Progress {
     @Override
     public void reached(long bytes) {
         int step = totalBytes == 0 ? STEPS : (int) (bytes * STEPS / totalBytes);
-        if (step > shown) {
-            shown = step;
+        if (step > lastShownStep) {
+            lastShownStep = step;
             double perSecond = bytes * 1e9 / Math.max(1, System.nanoTime() - startNanos);
             console.note(task + ": " + step * 100 / STEPS + " %, " + Format.bytes(Math.round(perSecond)) + "/s"
                     + (rateSuffix.isEmpty() ? "" : " " + rateSuffix) + (remark.isEmpty() ? "" : ", " + remark));

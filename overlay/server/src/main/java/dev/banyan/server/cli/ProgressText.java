@@ -13,14 +13,14 @@ import me.tongfei.progressbar.ProgressBarRenderer;
 import me.tongfei.progressbar.ProgressState;
 
 /**
- * Renders a progress line. A narrow terminal omits whole parts, least important first, and the bar gets the remaining
+ * Renders a progress line. On a narrow terminal, whole parts are omitted, least important first, and the bar gets the remaining
  * width.
  */
 final class ProgressText implements ProgressBarRenderer {
     private static final int BAR_MIN = 12;
     private static final int BAR_MAX = 32;
 
-    private final LongFunction<String> amount;
+    private final LongFunction<String> formatAmount;
     private volatile Duration earlier = Duration.ZERO;
 
     /**
@@ -30,9 +30,9 @@ final class ProgressText implements ProgressBarRenderer {
      */
     private record Part(String text, int rank) {}
 
-    /** @param amount formats an amount with its unit */
-    ProgressText(LongFunction<String> amount) {
-        this.amount = amount;
+    /** @param formatAmount formats an amount with its unit */
+    ProgressText(LongFunction<String> formatAmount) {
+        this.formatAmount = formatAmount;
     }
 
     /** See {@link Progress#ranFor}. */
@@ -59,9 +59,9 @@ final class ProgressText implements ProgressBarRenderer {
         double seconds = elapsed.toMillis() / 1e3;
         boolean moving = done > 0 && seconds > 0;
         List<Part> parts = List.of(
-                new Part(amount.apply(done) + " of " + amount.apply(total), 4),
-                new Part(moving ? amount.apply(Math.round(done / seconds)) + "/s" : "", 3),
-                new Part(moving && done < total ? left(seconds * (total - done) / done) : "", 2),
+                new Part(formatAmount.apply(done) + " of " + formatAmount.apply(total), 4),
+                new Part(moving ? formatAmount.apply(Math.round(done / seconds)) + "/s" : "", 3),
+                new Part(moving && done < total ? timeLeft(seconds * (total - done) / done) : "", 2),
                 new Part(remark, 1));
         String name = Wrapping.name(task, width - length(share) - length(remark));
         int room = width - name.length() - length(share);
@@ -88,7 +88,7 @@ final class ProgressText implements ProgressBarRenderer {
         return text.isEmpty() ? 0 : text.length() + 2;
     }
 
-    private static String left(double seconds) {
+    private static String timeLeft(double seconds) {
         return Format.estimate(seconds) + " left";
     }
 

@@ -13,18 +13,18 @@ import java.util.List;
 import java.util.zip.Deflater;
 import java.util.zip.GZIPOutputStream;
 
-/** The body of a request that carries chunks: a gzip stream in which each chunk follows its number, as four big-endian bytes. */
+/** The body of a request that carries chunks: a gzip stream in which each chunk is preceded by its number (32 bits, big-endian). */
 public final class ChunkBatch {
     /** Every node accepts a batch with this many bytes of chunks, or with a single chunk. */
     public static final int CONTENT_BYTES = 1 << 20;
 
-    /** The limit that a node may offer instead. It saves the fixed cost of most requests. */
+    /** The larger limit that a node may offer instead of {@link #CONTENT_BYTES}, so that an upload needs fewer requests. */
     static final int CONTENT_BYTES_MAX = 4 << 20;
 
     /** Room for the chunk numbers, and for content that grows when it is compressed. */
     private static final int OVERHEAD_BYTES = 64 * 1024;
 
-    /** The limit of an encoded batch, which the largest chunk determines. */
+    /** The maximum size of an encoded batch: the largest possible chunk plus overhead. */
     public static final int BYTES_MAX = (int) (ChunkIndex.BYTES_MAX / ChunkIndex.CHUNKS_MAX) + OVERHEAD_BYTES;
 
     /** The sample that decides whether a batch is compressed. Compressing incompressible content would only limit the upload rate. */

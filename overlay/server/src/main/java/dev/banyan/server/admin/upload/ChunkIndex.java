@@ -28,7 +28,7 @@ public final class ChunkIndex {
     private static final int DIGEST_BYTES = 32;
     private static final int THREADS_MAX = 8;
 
-    /** Threads take turns at runs of this size, so that the disk still reads almost sequentially. */
+    /** Each hashing thread takes the next range of this size, so that the disk still reads almost sequentially. */
     private static final int RUN_BYTES = 8 << 20;
 
     private static final int ENTRY_BYTES = DIGEST_BYTES + ChunkSums.BYTES;
@@ -87,7 +87,7 @@ public final class ChunkIndex {
     }
 
     /**
-     * Checks that this index describes one version of the content, although a write through a memory mapping may not
+     * Checks that the content still matches this index. Mutable content is read again, because a write through a memory mapping may not
      * change the modification time. Skips the chunks that are about to be uploaded, because they are read again and verified anyway.
      */
     public void requireUnchanged(SourceContent content, BitSet uploaded) throws StoreException {

@@ -7,7 +7,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Arrays;
 
-/** Copies the missing chunks of an upload from an earlier version, at any offset in that version. Blocking; one thread. */
+/** Copies the missing chunks of an upload from an earlier version, where they may lie at any offset. Blocking; not thread-safe. */
 final class ChunkReuse implements ChunkSearch.Hit<IOException> {
     /** The search ends after this many checksum matches with a wrong digest. Each costs a SHA-256, and only forged checksums cause many. */
     private static final int FALSE_HITS_MAX = 256;
@@ -16,9 +16,9 @@ final class ChunkReuse implements ChunkSearch.Hit<IOException> {
     private int falseHits;
 
     /** The buffer of the search, and the position of the last hit in it. */
-    private byte[] hit = new byte[0];
+    private byte[] searchBuffer = new byte[0];
 
-    private int hitAt;
+    private int hitOffset;
 
     private ChunkReuse(Upload upload) {
         this.upload = upload;
@@ -30,7 +30,7 @@ final class ChunkReuse implements ChunkSearch.Hit<IOException> {
         ChunkSearch.Reading<IOException> reading = (position, into, from, length) -> base.read(
                 position, length, Unpooled.wrappedBuffer(into, from, length).clear());
         int last = index.count() - 1;
-        // The search finds only chunks of the full size.
+        // The search finds only chunks of the full size, so compare the last chunk with the end of the base.
         if (last >= 0 && base.sizeBytes() >= index.length(last)) {
             byte[] tail = new byte[index.length(last)];
             reading.read(base.sizeBytes() - tail.length, tail, 0, tail.length);
@@ -53,8 +53,8 @@ final class ChunkReuse implements ChunkSearch.Hit<IOException> {
 
     @Override
     public boolean isRight(int chunk, byte[] bytes, int from, int length) throws IOException {
-        hit = bytes;
-        hitAt = from;
+        searchBuffer = bytes;
+        hitOffset = from;
         boolean isRight = upload.offer(chunk, bytes, from);
         if (!isRight && ++falseHits > FALSE_HITS_MAX) {
             throw new IOException("the checksums of the upload do not belong to its digests");
@@ -65,7 +65,7 @@ final class ChunkReuse implements ChunkSearch.Hit<IOException> {
     @Override
     public void alike(int right, int other) {
         try {
-            upload.offer(other, hit, hitAt);
+            upload.offer(other, searchBuffer, hitOffset);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -5,7 +5,7 @@ import dev.banyan.overlay.engine.bulk.disk.SourceContent;
 import io.netty.buffer.Unpooled;
 import java.io.IOException;
 
-/** Reads content from its start. Closing the stream leaves the content open. Blocking; one thread. */
+/** Reads content from its start. Closing the stream leaves the content open. Blocking; not thread-safe. */
 public final class ContentStream extends BlockInputStream {
     private final SourceContent content;
     private long position;

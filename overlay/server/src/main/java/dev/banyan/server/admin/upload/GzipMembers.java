@@ -9,7 +9,7 @@ import java.util.zip.GZIPInputStream;
 public final class GzipMembers {
     private GzipMembers() {}
 
-    /** Opens all members. The JDK alone stops after one if no further byte is available without blocking. */
+    /** Returns a stream of all members. A plain {@link GZIPInputStream} stops after a member if no further byte is available without blocking. */
     public static InputStream open(InputStream compressed, int bufferBytes) throws IOException {
         InputStream waiting = new PushbackInputStream(compressed) {
             @Override

@@ -7,7 +7,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
 /**
- * Executes a request once for each key, and gives its result to every repetition. A failure frees the key. Thread-safe.
+ * Executes a request once for each key, and gives its result to every repetition. A failed request can be executed again. Thread-safe.
  *
  * @param <R> the result of a request
  */

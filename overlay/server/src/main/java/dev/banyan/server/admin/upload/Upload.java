@@ -33,9 +33,9 @@ public final class Upload {
     private final Owner owner;
     private final UploadDescription description;
     private final ScratchFile file;
-    private final Claim room;
+    private final Claim diskClaim;
     private final LongSupplier nanoClock;
-    private volatile long usedNanos;
+    private volatile long lastUsedNanos;
 
     /** Guarded by this object, like the following fields. */
     private final BitSet missing = new BitSet();
@@ -48,15 +48,15 @@ public final class Upload {
             Owner owner,
             UploadDescription description,
             ScratchFile file,
-            Claim room,
+            Claim diskClaim,
             LongSupplier nanoClock) {
         this.id = id;
         this.owner = owner;
         this.description = description;
         this.file = file;
-        this.room = room;
+        this.diskClaim = diskClaim;
         this.nanoClock = nanoClock;
-        this.usedNanos = nanoClock.getAsLong();
+        this.lastUsedNanos = nanoClock.getAsLong();
         missing.set(0, description.index().count());
     }
 
@@ -73,7 +73,7 @@ public final class Upload {
     }
 
     long idleNanos() {
-        return nanoClock.getAsLong() - usedNanos;
+        return nanoClock.getAsLong() - lastUsedNanos;
     }
 
     boolean isExpired() {
@@ -81,7 +81,7 @@ public final class Upload {
     }
 
     void touch() {
-        usedNanos = nanoClock.getAsLong();
+        lastUsedNanos = nanoClock.getAsLong();
     }
 
     /** The numbers of the chunks that the client has yet to send. */
@@ -111,7 +111,7 @@ public final class Upload {
         }
     }
 
-    /** Stores the bytes at {@code from} if they have the digest of the chunk, and returns whether they have. */
+    /** Stores the bytes at {@code from} if they have the digest of the chunk, and returns whether they matched. */
     boolean offer(int chunk, byte[] data, int from) throws IOException {
         ChunkIndex index = description.index();
         if (!index.matches(chunk, data, from)) {
@@ -121,7 +121,7 @@ public final class Upload {
         return true;
     }
 
-    /** Consumes consecutive verified chunks, and writes them at once unless the file has them all. */
+    /** Takes consecutive verified chunks from {@code source}, and stores them in one write unless all are stored already. */
     private synchronized void store(int first, int count, ByteBuf source) throws IOException {
         if (isDiscarded) {
             throw UploadException.unknown();
@@ -134,7 +134,7 @@ public final class Upload {
                 .map(index::length)
                 .sum();
         if (newBytes > 0) {
-            room.write(newBytes);
+            diskClaim.write(newBytes);
             file.write(index.offset(first), bytes);
             missing.clear(first, first + count);
             touch();
@@ -166,7 +166,7 @@ public final class Upload {
     /** Frees the disk space, as soon as no reader needs it. Idempotent. */
     synchronized void discard() {
         isDiscarded = true;
-        room.close();
+        diskClaim.close();
         closeIfUnused();
     }
 

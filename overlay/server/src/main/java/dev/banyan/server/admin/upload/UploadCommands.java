@@ -44,7 +44,7 @@ public final class UploadCommands {
                 List<String> notes,
                 SendOptions options);
 
-        /** The newest retained version that was sent under this name, or one that differs only in a version. */
+        /** The newest retained version that was sent under this name, or under a name that differs only in its version number. */
         Optional<SourceContent> lastSent(String name) throws IOException;
 
         /**
@@ -71,12 +71,15 @@ public final class UploadCommands {
         this.blocking = blocking;
     }
 
-    /** Includes the grant's ID: an upload can hold chunks of anything within its grant, so a later grant of the same name must not see it. */
+    /**
+     * The owner includes the grant's ID. An upload can hold chunks of any content that its grant may read, so a later grant of the
+     * same name must not see the upload.
+     */
     private static Upload.Owner owner(Caller caller) {
         return new Upload.Owner(caller.grant().name(), caller.grant().id() + " " + caller.subject());
     }
 
-    /** The verb that an upload needs for its names. */
+    /** The verb that the caller's grant must allow on the names of an upload with this purpose. */
     public static Verb verb(Purpose purpose) {
         return switch (purpose) {
             case DEPLOY -> Verb.DEPLOY;
@@ -101,8 +104,8 @@ public final class UploadCommands {
                 deployments.versions(name, caller::hasEnvironment, caller::covers).stream()
                         .map(base -> base::open);
             case PUSH -> deployments.images(name, caller::covers).stream().map(base -> base::open);
-            // Sent versions are retained by family, as in app-*.jar. A pattern matches that text only if it matches all
-            // names of the family.
+            // Sent versions are retained by family, such as app-*.jar. A grant's pattern matches this literal text only
+            // if the pattern matches every name of the family.
             case SEND ->
                 caller.can(Verb.SEND, VersionedName.family(name))
                         ? Stream.of(() -> sent.openFor(caller, () -> node.lastSent(name)))
@@ -135,9 +138,9 @@ public final class UploadCommands {
     }
 
     /**
-     * Starts a deployment and returns its report, or returns its plan.
+     * Starts a deployment and returns its report. A dry run only returns the plan.
      *
-     * @param view acts on behalf of the caller, and so recognises a repeated request
+     * @param view the deployments as accessed on behalf of the caller; this view recognises a repeated request
      */
     public CompletionStage<?> deploy(
             Caller caller, String id, Deployments view, String name, DeployOptions options, boolean isDryRun) {
@@ -146,7 +149,7 @@ public final class UploadCommands {
         if (!description.names().contains(name)) {
             throw UploadException.invalid("the upload was made for " + description.label() + ", not for this name");
         }
-        return reading(upload, !isDryRun, content -> {
+        return withContent(upload, !isDryRun, content -> {
             UploadedVersion version = new UploadedVersion(
                     content, description.manifestBytes(), description.singleFile(), description.notes());
             return isDryRun
@@ -155,15 +158,15 @@ public final class UploadCommands {
         });
     }
 
-    private <T> CompletionStage<T> reading(
-            Upload upload, boolean consumes, Function<Upload.Content, CompletionStage<T>> command) {
+    private <T> CompletionStage<T> withContent(
+            Upload upload, boolean removeOnSuccess, Function<Upload.Content, CompletionStage<T>> command) {
         return CompletableFuture.supplyAsync(upload::open, blocking)
                 .thenCompose(content -> CompletableFuture.completedFuture(content)
                         .thenComposeAsync(command, blocking)
                         .whenCompleteAsync(
                                 (result, failure) -> {
                                     content.close();
-                                    if (consumes && failure == null) {
+                                    if (removeOnSuccess && failure == null) {
                                         store.remove(upload);
                                     }
                                 },
@@ -173,7 +176,7 @@ public final class UploadCommands {
     /**
      * Starts a transfer.
      *
-     * @param options have recipients within the grant
+     * @param options the options, whose recipients must already be limited to the grant
      * @param authorise is given the name, and throws to refuse it
      */
     public CompletionStage<SendReport> send(
@@ -217,7 +220,7 @@ public final class UploadCommands {
     /**
      * Pushes the images of an archive.
      *
-     * @param request has a selector within the grant, or inherits one
+     * @param request the request, whose selector must be within the grant unless it is inherited
      * @param authorise as in {@link Node#push}
      */
     public CompletionStage<PushReport> push(
@@ -225,7 +228,7 @@ public final class UploadCommands {
         return pushes.once(
                 owner(caller),
                 requestKey,
-                () -> reading(
+                () -> withContent(
                         get(caller, id, Purpose.PUSH),
                         true,
                         content -> CompletableFuture.completedFuture(node.push(

@@ -12,7 +12,7 @@ import java.util.List;
  * @param names the one name of a deployment or a transfer, or the repositories of an image archive as far as the client knows them
  * @param manifestBytes the length of the manifest at the start of the content; 0 for a plain file
  * @param singleFile whether the manifest of a deployment wraps one file
- * @param metadata of a plain file
+ * @param metadata the file metadata, if the content is a plain file
  * @param notes the warnings of the client's scan, which the result repeats
  */
 public record UploadDescription(
@@ -56,7 +56,7 @@ public record UploadDescription(
         }
     }
 
-    /** Identifies the content and its use. The notes do not count. */
+    /** Identifies the content and its use. The digest does not cover the notes. */
     public String digest() {
         return Sha256.hex(List.of(purpose, names, index.digest(), manifestBytes, singleFile, metadata)
                 .toString());

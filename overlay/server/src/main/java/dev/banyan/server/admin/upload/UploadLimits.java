@@ -5,7 +5,7 @@ import java.time.Duration;
 /**
  * The limits of temporary uploads.
  *
- * @param bytesMax the size of one upload
+ * @param bytesMax the maximum size of one upload
  */
 public record UploadLimits(long bytesMax) {
     /** The setting for {@link #bytesMax}. */
@@ -14,12 +14,12 @@ public record UploadLimits(long bytesMax) {
     /** An upload is deleted after this time without a new chunk or a request that uses it. */
     public static final Duration IDLE_TIMEOUT = Duration.ofMinutes(10);
 
-    /** The uploads that one grant may have at a time. */
+    /** The number of uploads that one grant may have at a time. */
     public static final int PER_GRANT_MAX = 16;
 
-    /** The uploads of all grants. */
+    /** The number of uploads that all grants together may have at a time. */
     public static final int TOTAL_MAX = 64;
 
-    /** At the limit of a grant, a new upload replaces one that has been idle this long, so that cancelled jobs do not block later ones. */
+    /** At either limit, a new upload replaces an upload of its grant that has been idle this long, so that cancelled jobs block nothing. */
     public static final Duration REPLACEABLE_AFTER = Duration.ofMinutes(3);
 }

@@ -24,13 +24,13 @@ import org.slf4j.LoggerFactory;
 public final class UploadStore implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(UploadStore.class);
 
-    /** The caller's other uploads that are searched for chunks. */
+    /** The maximum number of the caller's other uploads that are searched for chunks. */
     private static final int PARTIAL_BASES_MAX = 2;
 
     /** An earlier version that the caller is allowed to read, and from which chunks are reused. */
     @FunctionalInterface
     public interface Base {
-        /** Opens it, if the node still has it. */
+        /** Opens the version, if the node still has it. */
         Optional<SourceContent> open() throws IOException;
     }
 
@@ -44,7 +44,7 @@ public final class UploadStore implements AutoCloseable {
 
     private boolean isClosed;
 
-    /** @param directory exists, and selects the file system */
+    /** @param directory an existing directory, on whose file system the unlinked files are created */
     public UploadStore(Path directory, UploadLimits limits, DiskBudget budget, LongSupplier nanoClock) {
         this.directory = directory;
         this.limits = limits;
@@ -143,19 +143,20 @@ public final class UploadStore implements AutoCloseable {
 
     private Upload create(Upload.Owner owner, UploadDescription description) {
         String id = UUID.randomUUID().toString();
-        Claim room = budget.claim(directory.resolve(id), "the upload of " + description.label());
+        Claim diskClaim = budget.claim(directory.resolve(id), "the upload of " + description.label());
         try {
-            room.require(description.index().bytes());
-            // A transfer reads whole chunks, but archives and deployments are read file by file.
+            diskClaim.require(description.index().bytes());
+            // The size lets ScratchFile choose direct I/O. That suits a transfer, which reads whole chunks, but not
+            // archives and deployments, which are read file by file.
             boolean isTransfer = description.purpose() == UploadDescription.Purpose.SEND;
             ScratchFile file = ScratchFile.create(
                     directory, ".upload", isTransfer ? description.index().bytes() : 0);
-            return new Upload(id, owner, description, file, room, nanoClock);
+            return new Upload(id, owner, description, file, diskClaim, nanoClock);
         } catch (NoSpaceException e) {
-            room.close();
+            diskClaim.close();
             throw new UploadException(UploadException.Reason.NO_SPACE, String.valueOf(e.getMessage()));
         } catch (IOException e) {
-            room.close();
+            diskClaim.close();
             throw new OverlayException("the node cannot create a file for the upload: " + e, e);
         }
     }

@@ -1,8 +1,9 @@
 /**
- * Temporary uploads of remote clients. A client describes its content by the digests of its chunks, and sends those that the node does not find in earlier
- * versions. A deployment, a transfer or a push then reads the complete upload.
+ * Temporary uploads of remote clients. A client describes its content by the digests of its chunks, and sends the chunks that the node does not find in earlier
+ * versions, called <em>bases</em>. A deployment, a transfer or a push then reads the complete upload.
  *
- * <p>An upload is one unlinked file. No name in it reaches the file system here, and it disappears however the process ends. This package knows no HTTP.
+ * <p>An upload is stored in one unlinked file, which disappears even if the process crashes. This package never uses a name from an
+ * upload as a path, and does not depend on HTTP.
  */
 @NullMarked
 package dev.banyan.server.admin.upload;

@@ -39,7 +39,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code banyan access}: manages the grants of a node's remote port. */
+/** {@code banyanSettings access}: manages the grants of a node's remote port. */
 @Command(
         name = "access",
         description = {
@@ -286,7 +286,7 @@ public final class AccessCommand {
         return AccessDirectory.in(node.stateDirectory());
     }
 
-    private Section banyan() {
+    private Section banyanSettings() {
         node.explainMissingNode();
         Config config = node.settings().config();
         Enrolment.requireJoined(config);
@@ -294,13 +294,13 @@ public final class AccessCommand {
     }
 
     private RemoteSettings settings() {
-        return RemoteSettings.from(banyan())
+        return RemoteSettings.from(banyanSettings())
                 .orElseThrow(() -> new CommandFailedException("this node has no remote port; add a line such as"
                         + " 'banyan.remote.port = 7443' to " + node.file() + " and restart the node"));
     }
 
     private RemoteCertificates certificates(RemoteSettings settings) {
-        Section banyan = banyan();
+        Section banyan = banyanSettings();
         settings.requireCertificates(banyan);
         SecuritySettings.Files files =
                 SecuritySettings.from(banyan.section("security")).credentials().orElseThrow();

@@ -147,9 +147,10 @@ final class GrantOptions {
 
     /** Fails the command if the replacement of a grant would lose one of its limits because an option was omitted. */
     void requireLimitsOf(Grant former) {
-        List<String> limited = former.permissions().environments();
-        if (environments == null && !limited.contains("*")) {
-            throw omitted(former, "is limited to " + String.join(",", limited), "--environments", "'*' for all");
+        List<String> formerEnvironments = former.permissions().environments();
+        if (environments == null && !formerEnvironments.contains("*")) {
+            throw omitted(
+                    former, "is limited to " + String.join(",", formerEnvironments), "--environments", "'*' for all");
         }
         ImageRetention retention = former.permissions().retention();
         if (pins.isEmpty() && retention != null && !retention.pin().isEmpty()) {
@@ -165,7 +166,7 @@ final class GrantOptions {
                 + ", and was not replaced; pass " + option + " again, with " + unlimited);
     }
 
-    /** Returns 0 for never. */
+    /** Returns the expiry in epoch milliseconds, or 0 if the grant never expires. */
     long expiresMillis(Instant now) {
         Duration lifetime = ttl == null ? Duration.ZERO : Ttl.parse(ttl, "8h or 90d");
         return lifetime.isZero() ? 0 : now.plus(lifetime).toEpochMilli();

@@ -7,9 +7,9 @@ import java.util.stream.Stream;
 /**
  * An OIDC issuer at which anyone can obtain tokens, with any audience, branch or environment.
  *
- * @param owners the claims that identify a customer, and that others cannot forge; error messages suggest the first
+ * @param ownerClaims the claims that identify a customer and that other customers cannot forge; error messages suggest the first claim
  */
-record HostedIssuer(String name, String url, List<String> owners) {
+record HostedIssuer(String name, String url, List<String> ownerClaims) {
     private static final List<HostedIssuer> ALL = List.of(
             new HostedIssuer(
                     "github",
@@ -50,10 +50,10 @@ record HostedIssuer(String name, String url, List<String> owners) {
             if (hosted.url.equals(trust.issuer())
                     && trust.claims().entrySet().stream()
                             .noneMatch(claim -> claim.getValue().stream()
-                                    .allMatch(pattern -> hosted.fixesOwner(claim.getKey(), pattern)))) {
+                                    .allMatch(pattern -> hosted.restrictsToOneOwner(claim.getKey(), pattern)))) {
                 throw new IllegalArgumentException(
                         "an OIDC grant needs a claim that identifies your project, such as --claim "
-                                + hosted.owners.get(0)
+                                + hosted.ownerClaims.get(0)
                                 + "=acme/shop, without '*' before the first '/'; otherwise every user of "
                                 + hosted.name + " could use it");
             }
@@ -61,13 +61,13 @@ record HostedIssuer(String name, String url, List<String> owners) {
     }
 
     /** Whether a pattern restricts a claim to one customer. The claim {@code sub} has the form {@code CLAIM:VALUE:...}. */
-    private boolean fixesOwner(String claim, String pattern) {
+    private boolean restrictsToOneOwner(String claim, String pattern) {
         if (!claim.equals("sub")) {
-            return owners.contains(claim) && pattern.matches("[^*/]+(/.*)?");
+            return ownerClaims.contains(claim) && pattern.matches("[^*/]+(/.*)?");
         }
         String[] parts = pattern.split(":", 3);
         return parts.length > 1
-                && Stream.concat(Stream.of("repo"), owners.stream()).anyMatch(parts[0]::equals)
-                && fixesOwner(owners.get(0), parts[1]);
+                && Stream.concat(Stream.of("repo"), ownerClaims.stream()).anyMatch(parts[0]::equals)
+                && restrictsToOneOwner(ownerClaims.get(0), parts[1]);
     }
 }

@@ -69,13 +69,13 @@ public final class AdminClient {
     /**
      * Limits how long a remote command uploads, waits for its turn, and retries.
      *
-     * @param limit empty for none, and zero for a command that does not follow its operation, which has no limit either
+     * @param limit empty or zero for no limit; a command passes zero if it does not wait for its operation to finish
      */
     public void waitAtMost(Optional<Duration> limit) {
         connection.waitAtMost(limit);
     }
 
-    /** The part of the limit given to {@link #waitAtMost} that is left for following the operation. */
+    /** The part of the limit given to {@link #waitAtMost} that remains for waiting until the operation finishes. */
     public Optional<Duration> remaining(Optional<Duration> limit) {
         return connection.remaining(limit);
     }
@@ -137,7 +137,7 @@ public final class AdminClient {
         return connection.get("/v1/members", Members.class).members();
     }
 
-    /** Fills in the members' relays, which stay unknown if the tree cannot be queried. Makes no request if none needs a relay. */
+    /** Fills in the members' relays, which stay unknown if the tree cannot be queried. Makes no request if no member needs a relay. */
     public List<MemberLine> withRelays(List<MemberLine> members) {
         try {
             return !isRemote() && members.stream().anyMatch(MemberLine::needsRelay)
@@ -213,7 +213,7 @@ public final class AdminClient {
         return connection.post("/v1/reload", new EmptyRequest(), ReloadReport.class);
     }
 
-    /** Asks the node to leave, and returns once it has started to. */
+    /** Asks the node to leave, and returns once the node has started leaving. */
     public void leave() {
         connection.post("/v1/leave", new EmptyRequest());
     }

@@ -61,7 +61,7 @@ abstract class AdminConnection {
         post(target, body, EmptyBody.class);
     }
 
-    /** Posts a request that may take so long that the node sends a success status first, and an error in the body. */
+    /** Posts a slow request. The node may send a success status before it has the result, and then reports an error in the body. */
     <T> T postDeferred(String target, Object body, Class<T> type) {
         return readDeferred(send(target, body), type);
     }
@@ -118,7 +118,7 @@ abstract class AdminConnection {
     /** Returns the response whatever its status. Posts {@code body} as JSON, or sends a GET if it is null. */
     abstract Response exchange(String target, @Nullable Object body) throws IOException;
 
-    /** Sends a GET whose response the node may delay by {@code wait}, in whole seconds, until it has a final result. */
+    /** Sends a GET whose response the node may delay until it has a final result, but by at most {@code wait} (whole seconds). */
     Response getWithin(String target, Duration wait) throws IOException {
         return exchange(target, null);
     }

@@ -15,18 +15,21 @@ import java.util.stream.Stream;
 import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
 import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
 
-/** Finds the repositories of a push, in which the node looks for chunks. The node validates the archive, so this ignores whatever it cannot read. */
+/**
+ * Finds the repositories that an image archive is pushed to, so that the node can reuse chunks of their images. Unreadable parts of
+ * the archive are ignored, because the node validates the archive.
+ */
 final class ArchiveRepositories {
     private static final int JSON_BYTES_MAX = 4 << 20;
 
     private ArchiveRepositories() {}
 
     /** @param tags the values of {@code --tag}; empty to use the names in the archive */
-    static List<String> of(SourceContent archive, List<String> tags, UnaryOperator<PushedName> onNode) {
+    static List<String> of(SourceContent archive, List<String> tags, UnaryOperator<PushedName> toNameOnNode) {
         return (tags.isEmpty() ? namesIn(archive) : tags)
                 .stream()
                         .flatMap(ArchiveRepositories::parsed)
-                        .map(name -> onNode.apply(name).repository())
+                        .map(name -> toNameOnNode.apply(name).repository())
                         .distinct()
                         .limit(UploadDescription.NAMES_MAX)
                         .toList();

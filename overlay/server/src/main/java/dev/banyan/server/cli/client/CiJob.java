@@ -43,7 +43,7 @@ record CiJob(Map<String, String> environment) {
     /**
      * Returns the job's OIDC ID token, which is a secret.
      *
-     * @throws IOException if GitHub does not respond, so that a retry may succeed
+     * @throws IOException if GitHub does not respond or has a server error; a retry may succeed
      * @throws CommandFailedException if the job has no ID token
      */
     String idToken(String grant, Consumer<String> notes) throws IOException {

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 public final class DeploymentClient {
     private final AdminConnection connection;
 
-    /** Empty to leave the choice to the node. */
+    /** Empty to let the node choose the environment. */
     private final Optional<String> environment;
 
     record Listed(List<DeploymentReport> deployments) {}
@@ -37,8 +37,8 @@ public final class DeploymentClient {
     }
 
     /** Returns a client for one environment, or this client if the name is null. */
-    public DeploymentClient in(@Nullable String named) {
-        return named == null ? this : new DeploymentClient(connection, Optional.of(named));
+    public DeploymentClient in(@Nullable String environmentName) {
+        return environmentName == null ? this : new DeploymentClient(connection, Optional.of(environmentName));
     }
 
     private static String path(String name) {
@@ -47,20 +47,20 @@ public final class DeploymentClient {
 
     private String query() {
         return environment
-                .map(named -> "?environment=" + UrlText.segment(named))
+                .map(environmentName -> "?environment=" + UrlText.segment(environmentName))
                 .orElse("");
     }
 
-    /** A deployment or a promotion that has not been sent. Each supplier sends it: for real, or as a dry run. */
+    /** A deployment or a promotion that has not been sent. {@code start} sends the real request, and {@code plan} sends a dry run. */
     public record Rollout(Supplier<DeploymentReport> start, Supplier<DeploymentPlan> plan) {}
 
-    private Rollout posting(String path, Record request, Record dryRun) {
+    private Rollout postedRollout(String path, Record request, Record dryRun) {
         return new Rollout(
                 () -> connection.postDeferred(path + query(), request, DeploymentReport.class),
                 () -> connection.postDeferred(path + query(), dryRun, DeploymentPlan.class));
     }
 
-    /** The node keeps the upload of a dry run, so that the deployment need not repeat it. */
+    /** The node keeps the upload of a dry run, so that the deployment need not upload the content again. */
     private <T> T upload(Path file, String name, DeployOptions options, boolean dryRun, Class<T> type) {
         return new Uploader(connection.remote().orElseThrow(), UploadDescription.Purpose.DEPLOY, query(), name)
                 .execute(
@@ -79,7 +79,7 @@ public final class DeploymentClient {
                     () -> upload(file, name, remote, false, DeploymentReport.class),
                     () -> upload(file, name, remote, true, DeploymentPlan.class));
         }
-        return posting(
+        return postedRollout(
                 "/v1/deploy",
                 DeployRequest.of(file, name, options, false),
                 DeployRequest.of(file, name, options, true));
@@ -88,7 +88,7 @@ public final class DeploymentClient {
     /** Prepares a promotion to this client's environment. */
     public Rollout promotion(String name, String from, Optional<String> version, DeployOptions given) {
         DeployOptions options = withImageNames(given);
-        return posting(
+        return postedRollout(
                 path(name) + "/promote",
                 PromoteRequest.of(from, version, options, false),
                 PromoteRequest.of(from, version, options, true));
@@ -104,7 +104,7 @@ public final class DeploymentClient {
                 .orElse(options);
     }
 
-    /** Whether the node is remote, so that failed requests have already been repeated. */
+    /** Whether the node is remote. If so, this client retries failed requests itself. */
     public boolean isRemote() {
         return connection.remote().isPresent();
     }
@@ -117,7 +117,7 @@ public final class DeploymentClient {
         return connection.get(path(name) + query(), DeploymentReport.class);
     }
 
-    /** Returns the current state of the same generation. */
+    /** Returns the current state of the generation that {@code earlier} describes. */
     public DeploymentReport refresh(DeploymentReport earlier) {
         return connection.poll(
                 path(earlier.name()) + "?generation=" + earlier.generation().id(), DeploymentReport.class);

@@ -45,7 +45,7 @@ public final class DownloadClient {
      *
      * @param to names and labels of the recipients; empty for all members
      * @param count if positive, that many arbitrary members are the recipients instead
-     * @param onWait called once if the node must wait before it can start
+     * @param onWait called once if the node's response is delayed
      */
     public SendReport preload(URI uri, FetchOptions options, List<String> to, int count, Runnable onWait) {
         PreloadRequest request = PreloadRequest.of(uri, options, to, count);

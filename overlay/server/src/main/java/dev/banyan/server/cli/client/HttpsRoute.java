@@ -49,7 +49,7 @@ final class HttpsRoute {
     private final boolean isPinned;
 
     /**
-     * @param pinned verifies the server, including its name; empty for the checks of the JVM
+     * @param pinned a socket factory that verifies the server, including its name; empty to use the JVM's default verification
      * @param notes receives warnings about the proxy variables
      */
     HttpsRoute(URL origin, Optional<SSLSocketFactory> pinned, Map<String, String> environment, Consumer<String> notes) {
@@ -74,7 +74,7 @@ final class HttpsRoute {
     }
 
     /**
-     * Returns the complete response, whatever its status. The JDK may send the request twice, so it must be idempotent.
+     * Returns the complete response, whatever its status. The JDK may send the request twice, so the request must be idempotent.
      *
      * @param readTimeout how long the server may be silent
      */

@@ -79,13 +79,13 @@ public final class ImageClient {
         return connection.get("/v1/images", Listed.class).images();
     }
 
-    /** Asks the members about a push. With {@code byDigest}, a tag that has moved is no failure. */
+    /** Asks the members for the status of a push. With {@code byDigest}, a tag that now names another image is not a failure. */
     public PushReport status(String push, boolean byDigest) {
         return connection.poll(
                 "/v1/images/pushes/" + UrlText.segment(push) + (byDigest ? "?by=digest" : ""), PushReport.class);
     }
 
-    /** Returns the removed images. */
+    /** Removes an image, or all tags of its repository, and returns the removed images. */
     public List<ImageLine> remove(String image, boolean allTags) {
         return connection
                 .postDeferred("/v1/images/remove", new RemoveImageRequest(image, allTags), Listed.class)

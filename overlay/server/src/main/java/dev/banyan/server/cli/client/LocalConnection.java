@@ -141,7 +141,7 @@ final class LocalConnection extends AdminConnection {
         }
     }
 
-    /** A node of 0.3.0 runs on between the installation of a package and its restart, and accepts only a WebSocket. */
+    /** Uploads over a WebSocket, as a node of 0.3.0 requires. After a package upgrade, such a node runs until it is restarted. */
     private Object uploadToPreviousRelease(String target, InputStream content, String errorPrefix) {
         record Result(
                 @Nullable SendReport sent,
@@ -164,8 +164,8 @@ final class LocalConnection extends AdminConnection {
 
     Response put(String target, InputStream content) throws IOException {
         try {
-            // A node of 0.3.0 may ask for the body before it refuses the method, and a pipe cannot be read again. Other
-            // nodes refuse this probe for its unknown parameter.
+            // Probe with an empty body first: a node of 0.3.0 may read the body before it refuses PUT, and a pipe
+            // cannot be read again. Later nodes reject the probe because of its unknown parameter.
             Response probe = StreamingPut.send(
                     uri(target + "&probe="), token(), InputStream.nullInputStream(), RESPONSE_TIMEOUT);
             return probe.status() == HttpURLConnection.HTTP_BAD_METHOD
@@ -195,7 +195,7 @@ final class LocalConnection extends AdminConnection {
                     int status = response.statusCode();
                     CommandFailedException rejection =
                             rejection(status, new String(body.readAllBytes(), StandardCharsets.UTF_8));
-                    // A node that restarts replaces its token.
+                    // 401 is transient too, because a node that restarts replaces its token.
                     throw status == HttpURLConnection.HTTP_UNAUTHORIZED
                                     || status >= HttpURLConnection.HTTP_INTERNAL_ERROR
                             ? new CommandFailedException(
@@ -227,7 +227,7 @@ final class LocalConnection extends AdminConnection {
     }
 
     /**
-     * Has no connect timeout, because the JDK's includes the start of the client and, for a WebSocket, the node's response. Both can be slow
+     * Has no connect timeout, because the JDK would count the client's start-up and a WebSocket's handshake against it. Both can be slow
      * on a busy machine. {@link #await} limits the whole request.
      */
     private HttpClient streamingClient() {
@@ -301,7 +301,7 @@ final class LocalConnection extends AdminConnection {
         }
     }
 
-    /** If the token is unreadable and the node is not running, reports the latter, which is the likely cause. */
+    /** Returns the admin token. If it is unreadable and the node is unreachable, reports the unreachable node as the likely cause. */
     private String token() {
         if (token == null) {
             try {

@@ -49,12 +49,12 @@ public record NodeAddress(Path config, String hostAndPort, Path tokenFile) {
         int port = settings.getInt(PORT);
         String address = port == 0
                 ? recordedAddress(config, Path.of(state, "admin.address"))
-                : reachable(settings.getString(HOST)) + ":" + port;
+                : connectableHost(settings.getString(HOST)) + ":" + port;
         return new NodeAddress(config, address, Path.of(state, "admin.token"));
     }
 
     /** Replaces a wildcard address with loopback. */
-    private static String reachable(String host) {
+    private static String connectableHost(String host) {
         try {
             InetAddress address = InetAddress.getByName(host);
             return inUrl(address.isAnyLocalAddress() ? LOOPBACK : host);

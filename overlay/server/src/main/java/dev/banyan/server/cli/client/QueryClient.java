@@ -43,7 +43,7 @@ public final class QueryClient {
     /**
      * Registers as the node's responder for a topic, and streams the queries.
      *
-     * @param from the permitted askers; empty for all members
+     * @param from the members that may send queries; empty for all members
      */
     public LineStream listen(String topic, List<String> from) {
         String parameter = from.isEmpty() ? "" : "?from=" + UrlText.encoded(String.join(",", from));

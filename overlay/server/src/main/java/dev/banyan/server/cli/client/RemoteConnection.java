@@ -119,7 +119,7 @@ final class RemoteConnection extends AdminConnection {
                 : post(target, (Record) body, newRequestKey());
     }
 
-    /** Posts JSON. The node executes all requests with the same key once. */
+    /** Posts JSON. Of all requests with the same key, the node executes only one. */
     Response post(String target, Record body, String requestKey) {
         return send(new HttpsRoute.Request(
                 "POST",
@@ -155,7 +155,10 @@ final class RemoteConnection extends AdminConnection {
         }
     }
 
-    /** A node that rejects the token closes the connection without reading a large body, so its response is lost. */
+    /**
+     * Sends the request once. A node that rejects the token closes the connection without reading a large body, and its response is
+     * lost. If a large request fails, a small request therefore checks the token.
+     */
     private Response attempt(HttpsRoute.Request request) throws IOException {
         try {
             return transport.send(request);

@@ -16,7 +16,7 @@ public final class RemoteNode {
         this.connection = new RemoteConnection(token, source, console);
     }
 
-    /** Parses a token, or throws a {@link CommandFailedException} that names its source and does not quote it. */
+    /** Parses a token, or throws a {@link CommandFailedException} that names the token's source but does not contain the token. */
     public static AccessToken parse(String text, String source) {
         try {
             return AccessToken.parse(text);

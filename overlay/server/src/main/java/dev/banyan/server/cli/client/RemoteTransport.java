@@ -76,7 +76,7 @@ final class RemoteTransport {
         }
     }
 
-    /** The CAs for a server with a supplied certificate, in addition to those of the JVM. */
+    /** The CAs in {@code SSL_CERT_FILE}, trusted in addition to the JVM's; none if the token pins the identity of a node. */
     private List<X509Certificate> authorities(Map<String, String> environment) {
         String file = environment.getOrDefault("SSL_CERT_FILE", "");
         if (file.isEmpty() || !token.pin().node().isEmpty()) {
@@ -90,45 +90,45 @@ final class RemoteTransport {
         }
     }
 
-    /** The {@code host:port} that has responded last, or else the first one. */
+    /** The {@code host:port} that has responded last, or the first address if none has responded. */
     String address() {
         return routes.get(preferred).address();
     }
 
-    /** Returns the response, whatever its status. If a session cannot be created, returns the response to that request. */
+    /** Returns the response, whatever its status. If a session cannot be created, returns the node's refusal of the session. */
     Response send(HttpsRoute.Request request) throws IOException {
         for (boolean mayRenew = token.secret().isEmpty(); ; mayRenew = false) {
-            Optional<Response> refusal = requireSession();
+            Optional<Response> refusal = ensureSession();
             if (refusal.isPresent()) {
                 return refusal.get();
             }
             String used = credential();
-            Response response = toAnyAddress(request.with("Authorization", "Bearer " + used));
+            Response response = sendToAnyAddress(request.with("Authorization", "Bearer " + used));
             if (response.status() != HttpURLConnection.HTTP_UNAUTHORIZED || !mayRenew) {
                 return response;
             }
-            forget(used);
+            forgetSession(used);
         }
     }
 
-    /** The bearer token, which is a secret. For an OIDC grant, it is a session once a request has succeeded. */
+    /** The bearer token, which is a secret. For an OIDC grant, it is the session token once a request has succeeded. */
     synchronized String credential() {
         return session == null ? token.text() : session;
     }
 
-    private synchronized void forget(String expired) {
+    private synchronized void forgetSession(String expired) {
         if (expired.equals(session)) {
             session = null;
         }
     }
 
     /** Creates a session if the grant needs one. Returns the response only if the node refuses. */
-    private synchronized Optional<Response> requireSession() throws IOException {
+    private synchronized Optional<Response> ensureSession() throws IOException {
         if (token.secret().isPresent() || session != null) {
             return Optional.empty();
         }
         String jwt = job.idToken(token.grant(), notes);
-        Response response = toAnyAddress(new HttpsRoute.Request(
+        Response response = sendToAnyAddress(new HttpsRoute.Request(
                 "POST",
                 "/v1/sessions",
                 Map.of("Content-Type", "application/json"),
@@ -140,7 +140,7 @@ final class RemoteTransport {
         return Optional.empty();
     }
 
-    private Response toAnyAddress(HttpsRoute.Request request) throws UnreachableException {
+    private Response sendToAnyAddress(HttpsRoute.Request request) throws UnreachableException {
         HttpsRoute.Request named =
                 job.url().map(url -> request.with("Banyan-Job", url)).orElse(request);
         List<String> failures = new ArrayList<>();

@@ -20,7 +20,7 @@ final class RetryPolicy {
     /** A node that has restarted may not know a rollout until it has rejoined its group. */
     static final Duration REJOIN_TIMEOUT = Duration.ofMinutes(1);
 
-    /** Well below the time for which the node keeps a request's place in the queue. */
+    /** The delay between attempts. Well below the time for which the node keeps a request's place in the queue. */
     private static final Duration INTERVAL = Duration.ofSeconds(2);
 
     private static final Duration FIRST_INTERVAL = Duration.ofMillis(200);
@@ -44,7 +44,7 @@ final class RetryPolicy {
         this.notes = notes;
     }
 
-    /** Limits the next upload and wait in the queue together, and shortens the wait for an unreachable node. */
+    /** Sets one timeout for the next upload and its queueing. The timeout also caps the retries while the node is unreachable. */
     synchronized void limitTo(Duration limit) {
         timeout = Optional.of(limit);
         startNanos = Optional.empty();
@@ -62,7 +62,7 @@ final class RetryPolicy {
         return timeout.map(limit -> limit.minus(startNanos.map(this::since).orElse(Duration.ZERO)));
     }
 
-    /** Returns the read timeout. A shorter limit reduces it, but not below the time that a busy node needs to respond. */
+    /** Returns the read timeout. A shorter {@linkplain #limitTo limit} reduces the timeout, but not below the time that a busy node needs to respond. */
     synchronized Duration readTimeout() {
         return timeout.filter(limit -> limit.compareTo(HttpsRoute.READ_TIMEOUT) < 0)
                 .map(limit -> Collections.max(List.of(limit, AdminConnection.RESPONSE_TIMEOUT)))

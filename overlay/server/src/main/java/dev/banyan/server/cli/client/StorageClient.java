@@ -20,7 +20,7 @@ public final class StorageClient {
         this.connection = connection;
     }
 
-    /** The usage of the members that match a selector, of all members, or else of the node. */
+    /** The disk usage of the members that match the selector. Without a selector: of all members if {@code all}, else of this node. */
     public StorageReport usage(boolean all, Optional<Selector> selector) {
         String query = selector.map(where -> "?where=" + UrlText.encoded(where.toString()))
                 .orElse(all ? "?all=true" : "");
@@ -31,7 +31,7 @@ public final class StorageClient {
         return connection.postDeferred("/v1/storage/prune", request, PruneReport.class);
     }
 
-    /** Pins a set on members. Returns empty if the node runs an earlier release, which has no pins. */
+    /** Pins cached files on members, which protects the files from eviction. Returns empty if the node runs an earlier release, which has no pins. */
     public Optional<PinReport.Added> pin(PinRequest request) {
         Response response = connection.send("/v1/pins", request);
         return response.status() == HttpURLConnection.HTTP_NOT_FOUND
@@ -39,13 +39,13 @@ public final class StorageClient {
                 : Optional.of(connection.readDeferred(response, PinReport.Added.class));
     }
 
-    /** Removes a pin from the selected members, or from all. */
+    /** Removes a pin from the selected members, or from all members if {@code to} is empty. */
     public PinReport.Removed unpin(String name, List<String> to) {
         return connection.postDeferred(
                 "/v1/pins/remove", new UnpinRequest(name, RecipientFields.of(to)), PinReport.Removed.class);
     }
 
-    /** The pins of all members whose names have a prefix. */
+    /** The pins whose names start with the prefix, on all members. */
     public PinReport.Listed pins(String prefix) {
         return connection.getDeferred("/v1/pins?prefix=" + UrlText.encoded(prefix), PinReport.Listed.class);
     }

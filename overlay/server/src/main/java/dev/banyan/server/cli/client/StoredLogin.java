@@ -17,7 +17,7 @@ public record StoredLogin(Path file) {
 
     record Content(int format, @Nullable String token) {}
 
-    /** Locates the file in {@code $XDG_CONFIG_HOME}, or else in {@code ~/.config}. It need not exist. */
+    /** Locates the file in {@code $XDG_CONFIG_HOME}, or else in {@code ~/.config}. The file need not exist. */
     public static StoredLogin in(Map<String, String> environment) {
         String config = environment.getOrDefault("XDG_CONFIG_HOME", "");
         String home = environment.getOrDefault("HOME", "");
@@ -27,7 +27,7 @@ public record StoredLogin(Path file) {
         return new StoredLogin(directory.resolve("banyan").resolve("login.json"));
     }
 
-    /** Whether a token is stored. Never fails, because every local command asks. */
+    /** Whether a token is stored. Never fails, because even local commands call this method. */
     public static boolean existsIn(Map<String, String> environment) {
         try {
             return Files.exists(in(environment).file);
@@ -36,7 +36,7 @@ public record StoredLogin(Path file) {
         }
     }
 
-    /** Returns the token. Errors do not quote the file. */
+    /** Returns the token. Error messages never contain the file's content. */
     public AccessToken read() {
         String json;
         try {
@@ -77,7 +77,7 @@ public record StoredLogin(Path file) {
                 .createDirectories();
     }
 
-    /** Returns whether there was a token. */
+    /** Deletes the stored token, and returns whether a token was stored. */
     public boolean delete() {
         try {
             return Files.exists(file) && AtomicFile.at(file).delete();

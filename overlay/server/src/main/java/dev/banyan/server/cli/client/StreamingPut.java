@@ -23,8 +23,8 @@ import java.util.regex.Pattern;
 final class StreamingPut {
     private static final int PART_BYTES = 256 * 1024;
 
-    /** The length of a part as six hexadecimal digits, and CRLF. */
-    private static final int HEAD_BYTES = 8;
+    /** The size of an HTTP chunk header: the length as six hexadecimal digits, and CRLF. */
+    private static final int CHUNK_HEADER_BYTES = 8;
 
     private static final int CONTINUE = 100;
     private static final int RESPONSE_HEAD_BYTES_MAX = 8192;
@@ -36,11 +36,11 @@ final class StreamingPut {
     /**
      * Uploads the content. Nothing is read from it before the server has accepted the request.
      *
-     * @param timeout for the connection and that acceptance; the upload itself has none
+     * @param timeout limits connecting, and waiting for the server to accept the request; the upload itself has no timeout
      * @throws IOException if the connection or the content fails. The server then sees an incomplete body
      */
     static Response send(URI uri, String token, InputStream content, Duration timeout) throws IOException {
-        AtomicReference<IOException> unreadable = new AtomicReference<>();
+        AtomicReference<IOException> readFailure = new AtomicReference<>();
         try (Socket socket = new Socket(Proxy.NO_PROXY)) {
             socket.connect(new InetSocketAddress(uri.getHost(), uri.getPort()), (int) timeout.toMillis());
             socket.setSoTimeout((int) timeout.toMillis());
@@ -54,13 +54,13 @@ final class StreamingPut {
             if (response.status() == CONTINUE) {
                 socket.setSoTimeout(0);
 
-                Threads.daemon("banyan-sender", () -> copy(content, socket, unreadable))
+                Threads.daemon("banyan-sender", () -> copy(content, socket, readFailure))
                         .start();
                 response = receive(responses);
             }
             return response;
         } catch (IOException e) {
-            throw Objects.requireNonNullElse(unreadable.get(), e);
+            throw Objects.requireNonNullElse(readFailure.get(), e);
         }
     }
 
@@ -81,21 +81,21 @@ final class StreamingPut {
         return new Response(Integer.parseInt(fields.group(1)), new String(body, StandardCharsets.UTF_8));
     }
 
-    private static void copy(InputStream content, Socket socket, AtomicReference<IOException> unreadable) {
-        byte[] part = new byte[HEAD_BYTES + PART_BYTES + 2];
+    private static void copy(InputStream content, Socket socket, AtomicReference<IOException> readFailure) {
+        byte[] part = new byte[CHUNK_HEADER_BYTES + PART_BYTES + 2];
         try {
             for (int count = -1; count != 0; ) {
                 try {
-                    count = content.readNBytes(part, HEAD_BYTES, PART_BYTES);
+                    count = content.readNBytes(part, CHUNK_HEADER_BYTES, PART_BYTES);
                 } catch (IOException | RuntimeException e) {
-                    unreadable.set(new IOException(e.getMessage(), e));
+                    readFailure.set(new IOException(e.getMessage(), e));
                     socket.close();
                     return;
                 }
-                System.arraycopy(ascii(HexFormat.of().toHexDigits(count, 6) + "\r\n"), 0, part, 0, HEAD_BYTES);
-                part[HEAD_BYTES + count] = '\r';
-                part[HEAD_BYTES + count + 1] = '\n';
-                socket.getOutputStream().write(part, 0, HEAD_BYTES + count + 2);
+                System.arraycopy(ascii(HexFormat.of().toHexDigits(count, 6) + "\r\n"), 0, part, 0, CHUNK_HEADER_BYTES);
+                part[CHUNK_HEADER_BYTES + count] = '\r';
+                part[CHUNK_HEADER_BYTES + count + 1] = '\n';
+                socket.getOutputStream().write(part, 0, CHUNK_HEADER_BYTES + count + 2);
             }
         } catch (IOException e) {
             // The connection has ended. The reading thread finds the node's reason, or the same failure.

@@ -20,10 +20,10 @@ public final class TopicClient {
     }
 
     /**
-     * Publishes all messages, and returns the node's final report, which has their number.
+     * Publishes all messages, and returns the node's final report, which has the number of messages.
      *
      * @param parameters the query parameters; a node of an earlier release rejects any that it does not know
-     * @param onAcknowledged unless {@code ack} is {@code sent}, called for each message in order, on another thread
+     * @param onAcknowledged called for each message in order, on another thread; not called if the parameter {@code ack} is {@code sent}
      */
     public PublishReport publish(
             String topic,
@@ -47,7 +47,7 @@ public final class TopicClient {
         return report.published() == null ? null : report;
     }
 
-    /** Subscribes to a topic, with these parameters of the request. */
+    /** Subscribes to a topic, with the given query parameters. */
     public LineStream subscribe(String topic, Map<String, String> parameters) {
         return subscribe(topic, parameters, Map.of());
     }
@@ -57,7 +57,7 @@ public final class TopicClient {
         return connection.lines(target(topic, "messages", parameters), "the subscription", headers);
     }
 
-    /** Acknowledges the lines of a durable subscription, up to the one with this {@code ack} value, and optionally ends it. */
+    /** Acknowledges the lines of a durable subscription, up to the line with this {@code ack} value. {@code end} ends the subscription. */
     public void acknowledge(String topic, String durableName, @Nullable String ack, boolean end) {
         connection.post(
                 target(topic, "ack", Map.of("durable", durableName)), new AckRequest(Optional.ofNullable(ack), end));

@@ -28,7 +28,7 @@ import java.util.Optional;
 
 /** The admin API calls for transfers and releases. See {@link AdminClient} for threads and errors. */
 public final class TransferClient {
-    /** Recipients report their progress once a second, so asking more often would only cost CPU time. */
+    /** How long the node may delay a progress response. Recipients report once a second, so polling faster would only cost CPU time. */
     public static final Duration END_WAIT = Duration.ofSeconds(1);
 
     /** The time for which progress requests are retried. A node does not respond while it rejoins its cluster after an eviction. */
@@ -69,10 +69,10 @@ public final class TransferClient {
     }
 
     /**
-     * Starts sending a file or a directory. A local node reads it itself, and a remote one receives it as an upload.
+     * Starts sending a file or a directory. A local node reads the path directly, and a remote node receives the content as an upload.
      *
      * @param file an absolute path
-     * @param name the name under which recipients store it; empty for its own
+     * @param name the name under which recipients store the content; empty for the last element of the path
      */
     public SendReport send(Path file, Optional<String> name, SendOptions options) {
         if (connection.remote().isEmpty()) {
@@ -98,7 +98,7 @@ public final class TransferClient {
     }
 
     /**
-     * Uploads a stream to the node, and returns when it has ended. A local node sends it as it arrives.
+     * Uploads a stream to the node, and returns when the stream has ended. A local node forwards the content while it is still arriving.
      */
     public SendReport send(InputStream content, String name, SendOptions options) {
         if (connection.remote().isPresent()) {
@@ -141,7 +141,7 @@ public final class TransferClient {
         }
     }
 
-    /** Sets each node's upload limit for a transfer whose source is this node; 0 removes it. */
+    /** Sets each node's upload limit for a transfer whose source is this node; 0 removes the limit. */
     public SendReport limit(String id, BitRate limit) {
         return connection.post(
                 "/v1/transfers/" + id + "/limit", new TransferLimitRequest(limit.toString()), SendReport.class);

@@ -23,7 +23,7 @@ import javax.net.ssl.SSLSocketFactory;
 
 /**
  * Makes {@code HttpsURLConnection} connect to one target, directly or through a proxy, and gives its writes a timeout. The JDK's own tunnels disable Basic
- * authentication and report little of a refusal. Thread-safe.
+ * authentication and give few details when the proxy refuses. Thread-safe.
  */
 final class TunnelSocketFactory extends SSLSocketFactory {
     private static final Duration WRITE_TIMEOUT = Duration.ofSeconds(60);
@@ -39,7 +39,7 @@ final class TunnelSocketFactory extends SSLSocketFactory {
         this.proxy = proxy;
     }
 
-    /** Returns a plain socket. The caller connects it, and then adds TLS with the next method. */
+    /** Returns a plain socket. The caller connects it, and then adds TLS with {@link #createSocket(Socket, String, int, boolean)}. */
     @Override
     public Socket createSocket() {
         return new TunnelSocket();

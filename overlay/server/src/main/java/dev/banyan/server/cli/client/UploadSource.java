@@ -103,7 +103,7 @@ record UploadSource(SourceContent content, long manifestBytes, boolean singleFil
         }
     }
 
-    /** Buffers a stream in a temporary file, because its digests come first and chunks may have to be repeated. */
+    /** Buffers a stream in a temporary file, because its digests are uploaded before its content, and chunks may have to be resent. */
     static UploadSource piped(String name, InputStream in, OptionalInt mode) throws IOException {
         FileChannel file = temporaryFile();
         try {
@@ -119,7 +119,7 @@ record UploadSource(SourceContent content, long manifestBytes, boolean singleFil
         }
     }
 
-    /** The file is unlinked at once, so it disappears however the process ends. */
+    /** The file is unlinked at once, so it disappears even if the process crashes. */
     private static FileChannel temporaryFile() throws IOException {
         String configured = System.getenv().getOrDefault("TMPDIR", "");
         Path directory = configured.isEmpty() ? Scratch.directory() : Path.of(configured);

@@ -34,27 +34,27 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
-/** Uploads the chunks that a node lacks, and then executes the command that uses the upload. Blocking; one thread. */
+/** Uploads the chunks that a node lacks, and then executes the command that uses the upload. Blocking; not thread-safe. */
 final class Uploader {
     private static final String UPLOADS = "/v1/uploads";
 
     /** Concurrent requests hide the round-trip time. The JDK keeps five idle connections to a server. */
     private static final int REQUESTS_IN_FLIGHT = 4;
 
-    /** A node forgets an upload when it restarts, and when another job has used the same one. */
+    /** A node forgets an upload when it restarts, or when another job's command has consumed the same upload. */
     private static final int ATTEMPTS_MAX = 10;
 
-    /** Without a terminal, only an upload of this size prints its progress. */
+    /** Without a terminal, only an upload of at least this size prints its progress. */
     private static final long LOGGED_BYTES_MIN = 16 * 1024 * 1024;
 
-    /** Batches grow only while one takes less time than this, so that a slow uplink stays within the node's timeout. */
+    /** Batches grow only while a batch takes less time than this, so that a slow uplink stays within the node's timeout. */
     private static final Duration QUICK_BATCH = Duration.ofSeconds(2);
 
     private static final class UploadLostException extends RuntimeException {
         private static final long serialVersionUID = 1;
     }
 
-    /** @param sentBytes after compression */
+    /** @param sentBytes the size after compression */
     private record SentBatch(long contentBytes, long sentBytes) {}
 
     /** @param batchBytes the limit for the next batch; 0 if the node states none */
@@ -99,7 +99,7 @@ final class Uploader {
             for (int attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
                 try {
                     String id = upload(description, source.content(), index);
-                    return result(unlessLost(connection.post(path + query, request.apply(id), requestKey)), type);
+                    return result(requireNotLost(connection.post(path + query, request.apply(id), requestKey)), type);
                 } catch (UploadLostException e) {
                     connection
                             .console()
@@ -145,7 +145,7 @@ final class Uploader {
                 index.encoded());
     }
 
-    private static Response unlessLost(Response response) {
+    private static Response requireNotLost(Response response) {
         if (UploadException.Reason.UNKNOWN
                 .code()
                 .equals(RemoteConnection.Failure.in(response).code())) {
@@ -156,7 +156,7 @@ final class Uploader {
 
     private String upload(UploadRequest description, SourceContent content, ChunkIndex index) throws IOException {
         UploadState state = connection.readDeferred(
-                unlessLost(connection.exchange(UPLOADS + query, description)), UploadState.class);
+                requireNotLost(connection.exchange(UPLOADS + query, description)), UploadState.class);
         BitSet missing = state.missingChunks();
         index.requireUnchanged(content, missing);
         long missingBytes = missing.stream().mapToLong(index::length).sum();
@@ -218,7 +218,7 @@ final class Uploader {
         } catch (InterruptedException e) {
             throw CommandFailedException.interrupted(e);
         } finally {
-            // An interrupt would close the files, which the next attempt needs.
+            // Not shutdownNow(): an interrupt would close the file channels, which the next attempt needs.
             unsent.clear();
             threads.shutdown();
         }
@@ -235,7 +235,7 @@ final class Uploader {
         Response response = connection.send(
                 new HttpsRoute.Request("PUT", upload + "/chunks", Map.of("Content-Type", "application/gzip"), body));
         int offered =
-                connection.readDeferred(unlessLost(response), Stored.class).batchBytes();
+                connection.readDeferred(requireNotLost(response), Stored.class).batchBytes();
         boolean wasQuick = System.nanoTime() - startNanos < QUICK_BATCH.toNanos();
         batchBytes = Math.max(ChunkBatch.CONTENT_BYTES, wasQuick ? offered : 0);
         return new SentBatch(batch.stream().mapToLong(index::length).sum(), body.length);

@@ -39,7 +39,7 @@ final class ApplicationArguments {
                 : project.flatMap(ProjectFile::images).map(hooked::withImages).orElse(hooked);
     }
 
-    /** Accepts the names that {@code image push} and {@code docker pull} accept. */
+    /** Normalizes image names. Accepts the forms that {@code image push} and {@code docker pull} accept. */
     static List<String> normalized(List<String> names) {
         return names.stream()
                 .map(name -> PushedName.parse(name.strip()).toString())

@@ -70,7 +70,7 @@ final class DeployArguments {
     /**
      * Returns the options, or throws {@link UsageException}.
      *
-     * @param project supplies the hooks and images; empty for a promotion, which keeps the tested ones
+     * @param project supplies the hooks and images; empty for a promotion, which keeps those of the promoted version
      */
     DeployOptions options(CommandSpec spec, Supplier<DirectoryOptions> directory, Optional<ProjectFile> project) {
         TargetOptions.requireNoSelector(allMembers, spec);

@@ -89,19 +89,20 @@ public final class DeployCommand implements Runnable {
                             + other.name() + ", not " + name));
         }
         Path path = path(project.flatMap(ProjectFile::path));
-        String deployed =
+        String deploymentName =
                 name != null ? name : project.map(ProjectFile::name).orElse(String.valueOf(path.getFileName()));
-        // Without --name, a path other than the project's must not be deployed under the project's name.
+        // Without --name, the project's name must not be applied to a path that may belong to something else.
         boolean isAmbiguous = name == null
-                && (!path.endsWith(deployed)
+                && (!path.endsWith(deploymentName)
                         || project.flatMap(ProjectFile::path)
-                                .filter(usual -> usual.startsWith(path))
+                                .filter(projectContent -> projectContent.startsWith(path))
                                 .isPresent())
-                && project.filter(found ->
-                                found.path().map(usual -> !usual.equals(path)).orElse(environment == null))
+                && project.filter(found -> found.path()
+                                .map(projectContent -> !projectContent.equals(path))
+                                .orElse(environment == null))
                         .isPresent();
         if (isAmbiguous) {
-            throw new UsageException("the project file describes " + deployed + ", and " + path
+            throw new UsageException("the project file describes " + deploymentName + ", and " + path
                     + " is not its 'path'; add --name to say what it is");
         }
         if (name == null && project.isEmpty()) {
@@ -117,8 +118,8 @@ public final class DeployCommand implements Runnable {
                 new RolloutMonitor(console, new JvmSignals(), node, json),
                 admin,
                 client,
-                deployed,
-                client.deployment(path, deployed, options));
+                deploymentName,
+                client.deployment(path, deploymentName, options));
     }
 
     private Path path(Optional<Path> projectPath) {

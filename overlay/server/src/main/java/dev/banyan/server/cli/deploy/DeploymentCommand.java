@@ -39,7 +39,7 @@ public final class DeploymentCommand {
 
     static final String NAME = "The name of the deployment.";
 
-    /** Members in these states have not read their files. */
+    /** Members in these states have not verified their files. */
     private static final List<DeploymentStatus.MemberState> UNVERIFIED = List.of(
             DeploymentStatus.MemberState.REFUSED,
             DeploymentStatus.MemberState.WAITING,
@@ -113,7 +113,7 @@ public final class DeploymentCommand {
         return environment != null && !environment.equalsIgnoreCase(expected);
     }
 
-    /** Returns the environments of a deployment, or an empty list if it has only one or the command selects one. */
+    /** Returns the environments of a deployment, or an empty list if there is only one or {@code --environment} is given. */
     private List<String> environmentsToShow(String deployment) {
         List<String> all = environment == null ? client().environments(deployment) : List.of();
         return all.size() > 1 ? all : List.of();
@@ -147,13 +147,13 @@ public final class DeploymentCommand {
         report(named.name(), checks);
     }
 
-    /** Shows one deployment in detail, or without a name lists all. */
+    /** Shows the named deployment in detail, or lists all deployments if the name is null. */
     private void report(@Nullable String name, Checks checks) {
         DeploymentClient client = client();
         List<DeploymentReport> reports = (name == null ? client.list() : statuses(client, name))
-                .stream().map(report -> checked(client, report, checks)).toList();
+                .stream().map(report -> applyChecks(client, report, checks)).toList();
         if (json) {
-            // A deployment with a default environment prints only that one, for scripts that are unaware of
+            // If the deployment has a default environment, print only that environment, for scripts that are unaware of
             // environments.
             console.printJson(
                     name == null
@@ -189,7 +189,7 @@ public final class DeploymentCommand {
                 : all.stream().map(one -> client.in(one).status(deployment)).toList();
     }
 
-    private DeploymentReport checked(DeploymentClient client, DeploymentReport report, Checks checks) {
+    private DeploymentReport applyChecks(DeploymentClient client, DeploymentReport report, Checks checks) {
         if (checks.repair) {
             return monitor()
                     .await(client, client.command(report.name(), "repair", new EmptyRequest()), Optional.empty());

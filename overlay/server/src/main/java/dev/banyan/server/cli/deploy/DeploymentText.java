@@ -24,7 +24,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Formats deployments. The details of one fit on a screen, however many members it has. */
+/** Formats deployments. A deployment's details fit on one screen, however many members it has. */
 final class DeploymentText {
     private static final int NAMES_MAX = 5;
     private static final int CAUSES_MAX = 3;
@@ -60,7 +60,7 @@ final class DeploymentText {
         return member.unhealthy() ? UNHEALTHY : word(member.state());
     }
 
-    /** The number of members by the word for their state, in the order of the states, without zeros. */
+    /** Maps the display name of each state to its number of members, in the order of the states. Omits states without members. */
     private static Map<String, Integer> counts(DeploymentReport report) {
         int unhealthy =
                 (int) report.members().stream().filter(Member::unhealthy).count();
@@ -91,7 +91,7 @@ final class DeploymentText {
         return Format.names(members.stream().map(Member::name).toList(), NAMES_MAX);
     }
 
-    /** The members that need an operator. */
+    /** The members that need an operator's attention. */
     static List<Member> troubled(DeploymentReport report) {
         return report.members().stream()
                 .filter(member -> member.state() == MemberState.BEHIND
@@ -121,7 +121,7 @@ final class DeploymentText {
                 + (tally(report).isEmpty() ? "" : "; " + tally(report));
     }
 
-    /** The version that the members are to run in the end. */
+    /** The version that the members should run: the stable version if the rollout is rolling back or has been rolled back. */
     private static String desired(GenerationLine generation) {
         boolean isReverted = generation.state().endsWith("_BACK");
         return version(isReverted ? generation.stableVersion() : generation.version());
@@ -195,7 +195,8 @@ final class DeploymentText {
                 .limit(CAUSES_MAX)
                 .forEach(member -> lines.add(member.name() + ": " + cause(member)));
         lines.addAll(otherVersions(report));
-        // One log is enough, because members usually fail alike. After a rollback, only the recorded failures have one.
+        // One log is enough, because members usually fail alike. After a rollback, only the recorded failures have
+        // logs.
         Stream.concat(
                         report.members().stream().map(member -> log(member.name(), member.output())),
                         report.failures().stream().map(failure -> log(failure.member(), failure.output())))

@@ -34,8 +34,8 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 
 /**
- * The file in an application's repository that holds its name, its environments and their options. Its keys are options of {@code deploy}. Methods throw
- * {@link ConfigException} for a mistake in it.
+ * The file in an application's repository that holds the application's name, environments and options. The keys are options of {@code deploy}. Methods throw
+ * {@link ConfigException} if the file is invalid.
  */
 record ProjectFile(Path file, Config config) {
     static final String NAME = "banyan-deploy.conf";
@@ -50,7 +50,7 @@ record ProjectFile(Path file, Config config) {
             .flatMap(keys -> keys)
             .toList();
 
-    /** The options whose values add up across levels, so that one exclude pattern does not cancel another. */
+    /** The options whose values from the top level, the environment and the command line are combined instead of overridden. */
     private static final List<String> CUMULATIVE = List.of("shared", "exclude", "include", "executable");
 
     /** The option that names the file. */
@@ -62,7 +62,7 @@ record ProjectFile(Path file, Config config) {
                         + " in the working directory or above it in the repository).")
         private @Nullable Path given;
 
-        /** The typed name, or else that in the file. */
+        /** The name from the command line, or else the name in the project file. */
         String name(@Nullable String typed) {
             return typed != null
                     ? typed
@@ -74,7 +74,7 @@ record ProjectFile(Path file, Config config) {
 
         /**
          * Returns the file of {@code --project}, or else searches for one. A file from the search must describe {@code name},
-         * unless that is null.
+         * unless {@code name} is null.
          */
         Optional<ProjectFile> find(@Nullable String name) {
             return given != null
@@ -86,8 +86,8 @@ record ProjectFile(Path file, Config config) {
     }
 
     /**
-     * Finds the nearest project file. Other users may write to parent directories, so a file there must be in the same
-     * repository and have the same owner.
+     * Finds the nearest project file. Other users may write to parent directories, so a file in a parent must be in the
+     * same Git repository as {@code directory} and have the same owner.
      */
     static Optional<Path> search(Path directory) {
         // Notepad appends ".txt" and Explorer hides it. Without the project file, its exclusions would not apply.
@@ -129,7 +129,7 @@ record ProjectFile(Path file, Config config) {
 
     String name() {
         String name = config.getString("name");
-        // Such a name would differ from that of --name, and the file would be skipped.
+        // A name with typographic quotes or invisible characters would not match --name, so the file would be skipped.
         if (name.matches("(?s).*[\\p{Pi}\\p{Pf}\\u200B\\xA0].*")) {
             throw new ConfigException.BadValue(
                     config.getValue("name").origin(), "name", "remove its typographic quotes or invisible characters");
@@ -204,7 +204,7 @@ record ProjectFile(Path file, Config config) {
     }
 
     /**
-     * Sets the options of a command that were not typed.
+     * Sets the options that were not given on the command line, and adds to the {@link #CUMULATIVE} options.
      *
      * @return the environment: the given one, or else the only one in the file; null if there is none
      */
@@ -236,7 +236,7 @@ record ProjectFile(Path file, Config config) {
         return environment;
     }
 
-    /** Converts the values as the command line would, by option. */
+    /** Converts the values as the command-line parser would, and returns them by option name. */
     private static Map<String, Object> parse(Config options) {
         Map<String, Object> values = new TreeMap<>();
         options.root().forEach((key, value) -> {

@@ -71,7 +71,7 @@ final class PromoteCommand implements Runnable {
         if (parent.namesOtherEnvironmentThan(to)) {
             throw new UsageException("--environment differs from --to; omit it");
         }
-        String deployed = named.name();
+        String deploymentName = named.name();
         named.project().ifPresent(project -> project.applyTo(spec, to));
         DeployOptions options = arguments.options(
                 spec,
@@ -86,7 +86,7 @@ final class PromoteCommand implements Runnable {
                 parent.monitor(),
                 parent.admin(),
                 client,
-                deployed,
-                client.promotion(deployed, from, Optional.ofNullable(version), options));
+                deploymentName,
+                client.promotion(deploymentName, from, Optional.ofNullable(version), options));
     }
 }

@@ -39,12 +39,12 @@ public final class RollbackArguments {
     @Mixin
     private final ProjectFile.Locator projects = new ProjectFile.Locator();
 
-    /** The typed name, or else that in the project file. */
+    /** The name from the command line, or else the name in the project file. */
     public String name(@Nullable String typed) {
         return projects.name(typed);
     }
 
-    /** Whether the rollback concerns a deployment rather than a sent directory. Other members can have received the same name with {@code send}. */
+    /** Whether the rollback concerns a deployment rather than a sent directory. A name can be both, on different members. */
     public boolean appliesTo(AdminClient client, String name, TargetOptions targets) {
         if (!targets.to().isEmpty()) {
             if (environment != null || now) {
@@ -56,21 +56,21 @@ public final class RollbackArguments {
         return environment != null
                 || (client.deployments().isDeployed(name)
                         && targets.where()
-                                .map(selector -> concerns(client, name, selector))
+                                .map(selector -> selectsDeployedMembers(client, name, selector))
                                 .orElse(true));
     }
 
-    private static boolean concerns(AdminClient client, String name, Selector selector) {
-        List<String> deployed = client.deployments().environments(name).stream()
+    private static boolean selectsDeployedMembers(AdminClient client, String name, Selector selector) {
+        List<String> deployedSelectors = client.deployments().environments(name).stream()
                 .flatMap(one -> client.deployments().in(one).history(name).generations().stream()
                         .takeWhile(generation -> !generation.action().equals("remove")))
                 .map(GenerationLine::selector)
                 .distinct()
                 .toList();
-        return deployed.contains(selector.toString())
+        return deployedSelectors.contains(selector.toString())
                 || client.members().stream()
                         .anyMatch(member -> selector.matches(member.labels())
-                                && deployed.stream()
+                                && deployedSelectors.stream()
                                         .anyMatch(text -> text.isEmpty()
                                                 || Selector.parse(text).matches(member.labels())));
     }

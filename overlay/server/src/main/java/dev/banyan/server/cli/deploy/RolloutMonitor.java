@@ -40,10 +40,10 @@ public final class RolloutMonitor {
     private final Signals signals;
     private final NodeOptions node;
     private final boolean json;
-    private final Set<String> failed = new HashSet<>();
+    private final Set<String> reportedFailures = new HashSet<>();
     private String confirmedNote = "";
     private String driver = "";
-    private String stage = "";
+    private String shownStage = "";
     private String tally = "";
     private long tallyNanos;
     private int wave;
@@ -70,7 +70,7 @@ public final class RolloutMonitor {
     }
 
     /**
-     * Waits for the generation of a report, and throws {@link CommandFailedException} unless it succeeds.
+     * Waits for the rollout that {@code started} describes, and throws {@link CommandFailedException} unless the rollout succeeds.
      *
      * @param limit how long to wait; zero for not at all, empty for no limit
      */
@@ -111,7 +111,7 @@ public final class RolloutMonitor {
 
     /** Returns the last report, which is unfinished if the limit has passed. */
     DeploymentReport await(DeploymentClient client, DeploymentReport started, Optional<Duration> limit) {
-        return Interruptible.await(signals, continuation(started), () -> {
+        return Interruptible.await(signals, continuationMessage(started), () -> {
             long startNanos = System.nanoTime();
             DeploymentReport report = started;
             show(report);
@@ -125,7 +125,7 @@ public final class RolloutMonitor {
         });
     }
 
-    private String continuation(DeploymentReport started) {
+    private String continuationMessage(DeploymentReport started) {
         String shows = command("deployment status", started) + " shows it";
         if (!showsProgress) {
             return "the repair continues; " + shows;
@@ -141,7 +141,7 @@ public final class RolloutMonitor {
             try {
                 return client.refresh(report);
             } catch (CommandFailedException e) {
-                // A remote request has already been repeated.
+                // A remote request has already been retried by the connection.
                 if (client.isRemote() || errors == ERRORS_MAX) {
                     throw new CommandFailedException(
                             e.getMessage()
@@ -167,7 +167,7 @@ public final class RolloutMonitor {
                     + Format.count(report.waveSizes().get(wave - first), "member", "members"));
         }
         for (DeploymentStatus.Failure failure : report.failures()) {
-            if (!failure.detail().isEmpty() && failed.add(failure.member())) {
+            if (!failure.detail().isEmpty() && reportedFailures.add(failure.member())) {
                 progress("  " + failure.member() + ": " + failure.detail());
                 failure.output().forEach(line -> progress("    " + line));
             }
@@ -175,8 +175,8 @@ public final class RolloutMonitor {
         String state = report.generation().state();
         boolean isDue = !tally.equals(DeploymentText.tally(report))
                 && System.nanoTime() - tallyNanos > TALLY_INTERVAL.toNanos();
-        if (!report.finished() && (isDue || !stage.equals(state + report.reason()))) {
-            stage = state + report.reason();
+        if (!report.finished() && (isDue || !shownStage.equals(state + report.reason()))) {
+            shownStage = state + report.reason();
             tally = DeploymentText.tally(report);
             tallyNanos = System.nanoTime();
             progress("  " + DeploymentText.word(state)
@@ -210,7 +210,7 @@ public final class RolloutMonitor {
         }
     }
 
-    /** Prints the warnings of the current members, each distinct one once. */
+    /** Prints each distinct warning of the members in the state {@code CURRENT} once. */
     private void noteWarnings(DeploymentReport report) {
         report.in(MemberState.CURRENT).stream()
                 .filter(member -> !member.detail().isEmpty())
@@ -238,7 +238,7 @@ public final class RolloutMonitor {
     private String failure(DeploymentReport report) {
         GenerationLine generation = report.generation();
         if (!report.finished()) {
-            return "timed out (" + DeploymentText.summary(report) + "), and " + continuation(report);
+            return "timed out (" + DeploymentText.summary(report) + "), and " + continuationMessage(report);
         }
         List<Member> troubled = DeploymentText.troubled(report);
         String unhealthy = troubled.isEmpty()

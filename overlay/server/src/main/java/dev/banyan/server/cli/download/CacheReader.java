@@ -19,7 +19,7 @@ import java.util.Iterator;
 
 /**
  * Reads content from the node's cache file instead of its socket. The node verifies each block and sends its checksum; a block is returned
- * only if it matches. Not thread-safe.
+ * only if it matches that checksum. Not thread-safe.
  */
 final class CacheReader extends InputStream {
     private final FileChannel file;
@@ -38,7 +38,7 @@ final class CacheReader extends InputStream {
      * Opens a cache entry, which may still be growing.
      *
      * @param bytes the length of the whole content
-     * @param checksums {@link BlockChecksums} from the position on; closed with the result, or on failure
+     * @param checksums {@link BlockChecksums} from the position on; closed together with the returned stream, or on failure
      */
     static InputStream open(Path directory, String entry, long position, long bytes, InputStream checksums)
             throws IOException {
@@ -94,7 +94,7 @@ final class CacheReader extends InputStream {
         ByteBuffer block = ByteBuffer.wrap(into, offset, length);
         while (block.hasRemaining()) {
             if (file.read(block, position + block.position() - offset) < 0) {
-                // The node does not write zeros, so a growing file can end before its verified part does.
+                // The node leaves holes instead of writing zeros, so a growing file can end before its verified part.
                 Arrays.fill(into, block.position(), block.limit(), (byte) 0);
                 break;
             }

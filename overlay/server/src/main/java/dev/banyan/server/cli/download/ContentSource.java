@@ -12,7 +12,7 @@ interface ContentSource {
      *
      * @param bytes the size of the whole content, or {@link dev.banyan.overlay.files.fetch.origin.OriginContent#UNKNOWN}
      * @param from the name of a {@link dev.banyan.overlay.FetchedContent.From}
-     * @param version equal only for parts of the same content
+     * @param version identifies the content: two responses with the same version are parts of the same content
      * @param isSegmented whether the content is too large for the node's cache
      */
     record Opened(InputStream body, long bytes, String from, String version, boolean isSegmented) {}
@@ -32,7 +32,7 @@ interface ContentSource {
         }
     }
 
-    /** The origin cannot prove that it still serves the content that was begun. */
+    /** The origin cannot prove that it still serves the content of which a part has been downloaded. */
     final class Changed extends IOException {
         private static final long serialVersionUID = 1;
     }

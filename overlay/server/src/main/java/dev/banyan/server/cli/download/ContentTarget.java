@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ContentTarget implements AutoCloseable {
     private final @Nullable Path file;
-    private final @Nullable Path part;
+    private final @Nullable Path tempFile;
     private volatile OutputStream out;
     private final Optional<String> digest;
     private final MessageDigest hasher = Sha256.create();
@@ -39,14 +39,14 @@ final class ContentTarget implements AutoCloseable {
     private @Nullable PartialFile partial;
     private Consumer<String> notes = note -> {};
 
-    /** The version under which an incomplete file is kept; null if it is deleted. */
+    /** The content version to record when {@link #close} keeps an incomplete file; null if that file is to be deleted. */
     private @Nullable String keptVersion;
 
     private boolean hasExitHook;
 
-    private ContentTarget(@Nullable Path file, @Nullable Path part, OutputStream out, Optional<String> digest) {
+    private ContentTarget(@Nullable Path file, @Nullable Path tempFile, OutputStream out, Optional<String> digest) {
         this.file = file;
-        this.part = part;
+        this.tempFile = tempFile;
         this.out = out;
         this.digest = digest;
     }
@@ -57,7 +57,7 @@ final class ContentTarget implements AutoCloseable {
     }
 
     /**
-     * As {@link #stdout}, to a file. If it replaces a file of this user, it inherits the permissions of that file.
+     * Like {@link #stdout}, but writes to a file. The new file inherits the permissions of a replaced file that this user owns.
      *
      * @param isPrivate whether a new file is for this user alone
      */
@@ -72,9 +72,9 @@ final class ContentTarget implements AutoCloseable {
         if (Files.exists(absolute) && !Files.isRegularFile(absolute)) {
             return device(absolute, digest);
         }
-        // The name is random, because the target's may have the maximum length, and containers share volumes and
-        // process IDs.
-        Path part = absolute.resolveSibling(
+        // Use a random name. The target's name may be too long to extend, and containers that share a volume can have
+        // equal process IDs.
+        Path tempFile = absolute.resolveSibling(
                 ".banyan-" + Long.toHexString(ThreadLocalRandom.current().nextLong()) + ".part");
         try {
             boolean isRestricted = isPrivate
@@ -82,10 +82,10 @@ final class ContentTarget implements AutoCloseable {
                             && Permissions.arePosix(absolute)
                             && !Permissions.isReadableByAll(absolute));
             FileOutputStream out =
-                    new FileOutputStream((isRestricted ? Permissions.createPrivateFile(part) : part).toFile());
+                    new FileOutputStream((isRestricted ? Permissions.createPrivateFile(tempFile) : tempFile).toFile());
             // For a signal, which ends the process without close().
-            part.toFile().deleteOnExit();
-            return new ContentTarget(absolute, part, out, digest);
+            tempFile.toFile().deleteOnExit();
+            return new ContentTarget(absolute, tempFile, out, digest);
         } catch (IOException e) {
             throw new CommandFailedException(
                     "cannot create a temporary file next to " + file + " (-o): " + e.getMessage(), e);
@@ -112,7 +112,7 @@ final class ContentTarget implements AutoCloseable {
 
     /** Returns the temporary file; empty for a pipe or a device. */
     Optional<Path> temporaryFile() {
-        return Optional.ofNullable(part);
+        return Optional.ofNullable(tempFile);
     }
 
     /** Returns the number of bytes written. */
@@ -133,20 +133,20 @@ final class ContentTarget implements AutoCloseable {
 
     private synchronized Optional<String> takePartial(String url, Consumer<String> notices) {
         requireOpen();
-        if (part == null || file == null) {
+        if (tempFile == null || file == null) {
             return Optional.empty();
         }
         notes = notices;
         partial = new PartialFile(file, url);
         try {
             out.close();
-            String permissions = Permissions.of(part);
-            Optional<String> version = partial.takeInto(part);
-            if (version.isPresent() && !Permissions.of(part).equals(permissions)) {
-                Permissions.set(part, permissions);
+            String permissions = Permissions.of(tempFile);
+            Optional<String> version = partial.takeInto(tempFile);
+            if (version.isPresent() && !Permissions.of(tempFile).equals(permissions)) {
+                Permissions.set(tempFile, permissions);
             }
-            out = new FileOutputStream(part.toFile(), true);
-            bytes = Files.size(part);
+            out = new FileOutputStream(tempFile.toFile(), true);
+            bytes = Files.size(tempFile);
             version.ifPresent(this::keepIfInterrupted);
             return version;
         } catch (IOException e) {
@@ -156,11 +156,11 @@ final class ContentTarget implements AutoCloseable {
 
     /** Hashes the resumed part. That can take minutes, so it runs without the lock, which {@link #close} needs. */
     private void hashResumed() {
-        if (part != null && bytes > 0 && digest.isPresent()) {
-            try (InputStream in = new DigestInputStream(Files.newInputStream(part), hasher)) {
+        if (tempFile != null && bytes > 0 && digest.isPresent()) {
+            try (InputStream in = new DigestInputStream(Files.newInputStream(tempFile), hasher)) {
                 in.transferTo(OutputStream.nullOutputStream());
             } catch (IOException e) {
-                throw new CommandFailedException("cannot read " + part + ": " + e, e);
+                throw new CommandFailedException("cannot read " + tempFile + ": " + e, e);
             }
         }
     }
@@ -184,7 +184,7 @@ final class ContentTarget implements AutoCloseable {
         } catch (IOException e) {
             keptVersion = null;
             throw new CommandFailedException(
-                    "cannot write " + (part == null ? "to stdout" : part) + ": " + e.getMessage(), e);
+                    "cannot write " + (tempFile == null ? "to stdout" : tempFile) + ": " + e.getMessage(), e);
         }
         if (digest.isPresent()) {
             hasher.update(content, 0, length);
@@ -200,25 +200,25 @@ final class ContentTarget implements AutoCloseable {
 
     /** Returns whether {@link #restart} is possible, which it is not after writing to a pipe. */
     boolean canRestart() {
-        return part != null || bytes == 0;
+        return tempFile != null || bytes == 0;
     }
 
     /** Discards what has been written. */
     synchronized void restart() {
         keptVersion = null;
         try {
-            if (part != null && out instanceof FileOutputStream file) {
+            if (tempFile != null && out instanceof FileOutputStream file) {
                 file.getChannel().truncate(0);
             }
         } catch (IOException e) {
-            throw new CommandFailedException("cannot write " + part + ": " + e.getMessage(), e);
+            throw new CommandFailedException("cannot write " + tempFile + ": " + e.getMessage(), e);
         }
         hasher.reset();
         foundDigest = null;
         bytes = 0;
     }
 
-    /** Whether the content has the required digest, if there is one. Only after the last write. */
+    /** Whether the content has the required digest, or no digest is required. Call this only after the last write. */
     boolean hasDigest() {
         return digest.isEmpty() || digest.get().equals(foundDigest());
     }
@@ -240,10 +240,10 @@ final class ContentTarget implements AutoCloseable {
         }
         try {
             out.flush();
-            if (part != null && file != null) {
+            if (tempFile != null && file != null) {
                 out.close();
-                inheritAccess(file, part);
-                Replacement.system().move(part, file);
+                inheritAccess(file, tempFile);
+                Replacement.system().move(tempFile, file);
             }
         } catch (IOException e) {
             throw new CommandFailedException("cannot write " + (file == null ? "to stdout" : file) + ": " + e, e);
@@ -257,7 +257,8 @@ final class ContentTarget implements AutoCloseable {
                 Permissions.copyAccess(replaced, successor);
             }
         } catch (FileSystemException e) {
-            // There is no such file, or this user cannot assign its group. The successor is no more readable than it.
+            // No file is replaced, or this user cannot assign the replaced file's group. Either way, the new file is
+            // not more widely readable than the replaced file.
         }
     }
 
@@ -269,14 +270,14 @@ final class ContentTarget implements AutoCloseable {
             return;
         }
         try {
-            if (part == null) {
+            if (tempFile == null) {
                 // Without the lock, which a write to a pipe can hold indefinitely.
                 out.close();
             } else {
-                keepOrDelete(part);
+                keepOrDelete(tempFile);
             }
         } catch (IOException e) {
-            throw new CommandFailedException("cannot close " + (part == null ? file : part) + ": " + e, e);
+            throw new CommandFailedException("cannot close " + (tempFile == null ? file : tempFile) + ": " + e, e);
         }
     }
 

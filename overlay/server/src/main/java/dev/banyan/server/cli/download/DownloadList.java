@@ -16,13 +16,13 @@ import java.util.function.Function;
  * ten times the memory. Any thread may read it.
  */
 final class DownloadList extends AbstractList<DownloadList.Entry> {
-    /** Bounds the time of the validation. */
+    /** Bounds the time that validating a list takes. */
     static final int ENTRIES_MAX = 500_000;
 
     /**
      * One download.
      *
-     * @param line starts at 1; 0 for a file of a {@link HubSnapshot}
+     * @param line the line number, starting at 1; 0 for a file of a {@link HubSnapshot}
      * @param name the path below the output directory; empty if no file is written
      */
     record Entry(int line, HttpUrl url, FetchOptions options, String name) {
@@ -77,7 +77,7 @@ final class DownloadList extends AbstractList<DownloadList.Entry> {
             while (end < text.length() && text.charAt(end) != '\n' && text.charAt(end) != '\r') {
                 end++;
             }
-            while (start < end && ListLine.isMargin(text.charAt(start))) {
+            while (start < end && ListLine.isBlank(text.charAt(start))) {
                 start++;
             }
             if (start < end && text.charAt(start) != '#') {
@@ -142,7 +142,7 @@ final class DownloadList extends AbstractList<DownloadList.Entry> {
                 : url.userInfo() + "@" + url.server() + url.target();
     }
 
-    /** Returns whether a repeated entry has a digest. Throws if the entry conflicts with the first one of its key. */
+    /** Returns whether a repeated entry has a digest. Throws if the entry conflicts with the first entry that has the same key. */
     private static boolean addsDigest(Entry first, Entry second) {
         if (!first.url().equals(second.url()) || !first.name().equals(second.name())) {
             throw invalid(second.line(), "line " + first.line() + " has the same output name; change it with out=NAME");

@@ -37,7 +37,7 @@ final class Downloader implements AutoCloseable {
     private @Nullable AdminClient client;
     private Optional<Path> cache = Optional.empty();
     /** Why there is no client; null until the first download has looked for the node. */
-    private @Nullable String noNode;
+    private @Nullable String noNodeReason;
     /** Created only if the command downloads from the origin itself. */
     private final Lazy<Origin> origin;
 
@@ -63,7 +63,7 @@ final class Downloader implements AutoCloseable {
     /**
      * Downloads, verifies and commits the content. Returns where it came from.
      *
-     * @param display given the size, opens the progress display
+     * @param display opens the progress display for the content's size
      */
     String download(URI uri, FetchOptions options, ContentTarget target, LongFunction<Progress> display) {
         Function<String, ContentSource> direct = reason -> {
@@ -85,18 +85,18 @@ final class Downloader implements AutoCloseable {
     }
 
     private synchronized ContentSource firstSource(URI uri, FetchOptions options, ContentTarget target) {
-        if (noNode == null) {
+        if (noNodeReason == null) {
             try {
                 AdminClient found = node.client();
                 cache = Optional.of(node.cacheDirectory());
                 client = found.isReachable() ? found : null;
-                noNode = "no node responds at " + found.address();
+                noNodeReason = "no node responds at " + found.address();
             } catch (ConfigException | CommandFailedException e) {
-                noNode = "no node was found: " + e.getMessage();
+                noNodeReason = "no node was found: " + e.getMessage();
             }
         }
         return client == null
-                ? direct(uri, options, noNode)
+                ? direct(uri, options, noNodeReason)
                 : new NodeSource(
                         console, client, uri, options, netrc, new NodeSource.LocalFiles(cache, target.temporaryFile()));
     }

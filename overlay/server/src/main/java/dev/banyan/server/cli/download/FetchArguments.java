@@ -33,7 +33,7 @@ final class FetchArguments {
                     + " 64kbit or 40mbit.")
     private @Nullable BitRate limit;
 
-    /** @throws IllegalArgumentException if a value is malformed; the message omits a header, because it may contain a secret */
+    /** @throws IllegalArgumentException if a value is malformed; the message does not quote a header, which may contain a secret */
     FetchOptions options(boolean onlyFromGroup) {
         Map<String, String> byName = new LinkedHashMap<>();
         for (String header : headers) {

@@ -6,14 +6,17 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** The patterns of the hub's client: those of Python's {@code fnmatch}, where {@code *} also matches a slash, and {@code DIRECTORY/}. */
+/**
+ * Matches paths as the Hugging Face client does. Patterns are those of Python's {@code fnmatch}, where {@code *} also matches a slash.
+ * A pattern that ends with a slash matches everything in that directory.
+ */
 final class FilePatterns {
     private static final Pattern TOKEN = Pattern.compile("(?s)\\[(!?+)(.[^]]*)]|\\*+|.");
 
     private FilePatterns() {}
 
     /**
-     * Returns the test for a path. Without patterns to include, it accepts all that is not excluded.
+     * Returns the test for a path. Without patterns to include, it accepts every path that is not excluded.
      *
      * @throws IllegalArgumentException if a range of characters is reversed
      */
@@ -28,14 +31,14 @@ final class FilePatterns {
                 .map(pattern -> TOKEN.matcher(pattern)
                         .replaceAll(token -> Matcher.quoteReplacement(
                                 token.group(2) == null
-                                        ? outsideSet(token.group())
+                                        ? tokenToRegex(token.group())
                                         : "[" + token.group(1).replace('!', '^')
                                                 + token.group(2).replaceAll("[\\[\\]^&]", "\\\\$0") + "]")))
                 .collect(Collectors.joining("|"));
         return Pattern.compile(regex, Pattern.DOTALL).asMatchPredicate();
     }
 
-    private static String outsideSet(String token) {
+    private static String tokenToRegex(String token) {
         return token.startsWith("*") ? ".*" : token.equals("?") ? "." : Pattern.quote(token);
     }
 }

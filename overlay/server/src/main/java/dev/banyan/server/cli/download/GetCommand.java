@@ -150,7 +150,7 @@ public final class GetCommand implements Runnable {
 
     @Override
     public void run() {
-        if (HubReference.isOne(url) && (output != null || noOrigin || targets.isGiven())) {
+        if (HubReference.hasHubScheme(url) && (output != null || noOrigin || targets.isGiven())) {
             throw new UsageException(
                     noOrigin
                             ? "--no-origin cannot be combined with hf://, because the hub lists and authorizes the files"
@@ -165,7 +165,7 @@ public final class GetCommand implements Runnable {
                     downloader -> (entry, progress) -> getEntry(downloader, directory, entry, progress));
             return;
         }
-        if (HubReference.isOne(url)) {
+        if (HubReference.hasHubScheme(url)) {
             getSnapshot(UsageException.validating(() -> list.resolve(url, options, console, node, environment)));
             return;
         }
@@ -178,7 +178,7 @@ public final class GetCommand implements Runnable {
             throw new UsageException(
                     "--to and --where cannot be combined with -o -, because they print their result to stdout");
         }
-        Path file = piped ? Path.of(STDOUT) : output == null ? namedAfter(uri) : given(output);
+        Path file = piped ? Path.of(STDOUT) : output == null ? namedAfter(uri) : parseOutputPath(output);
         Netrc netrc = Netrc.read(console, environment);
         boolean isPrivate = hasCredentials(uri, options, netrc);
         if (piped && isPrivate) {
@@ -320,11 +320,11 @@ public final class GetCommand implements Runnable {
         }
     }
 
-    private Path given(String path) {
+    private Path parseOutputPath(String path) {
         try {
             return Path.of(path);
         } catch (InvalidPathException e) {
-            // Without a drive, whose colon is allowed.
+            // Strip a drive letter, because its colon is valid.
             String names = path.replace('\\', '/').replaceFirst("^\\p{Alpha}:", "");
             throw new UsageException("cannot write '" + path + "' (-o): "
                     + FileNames.violation(names).orElse(e.getReason()));

@@ -39,10 +39,10 @@ record HubClient(Console console, Origin origin, String endpoint, FetchOptions o
     private static final int PAGE_BYTES_MAX = 16 << 20;
     private static final int PAGES_MAX = 10_000;
 
-    /** The hub's request limits apply to windows of five minutes. */
+    /** The longest {@code Retry-After} to honour. The hub's rate limits apply to windows of five minutes. */
     private static final Duration RETRY_AFTER_MAX = Duration.ofMinutes(10);
 
-    private static final String ACCESS = "set HF_TOKEN to a token that has access to it, or run 'hf auth login'";
+    private static final String ACCESS_ADVICE = "set HF_TOKEN to a token that has access to it, or run 'hf auth login'";
 
     private record Page(JsonNode body, Optional<String> next) {}
 
@@ -102,7 +102,7 @@ record HubClient(Console console, Origin origin, String endpoint, FetchOptions o
             throw failure("the path " + Json.line(path) + " is not a plain relative path; omit it with --exclude");
         }
         if (!DIGEST.matcher(digest).matches()) {
-            throw failure("the hub withholds the digest of " + path + "; if the repository is gated, " + ACCESS);
+            throw failure("the hub withholds the digest of " + path + "; if the repository is gated, " + ACCESS_ADVICE);
         }
         String url = endpoint + "/" + reference.repository() + "/resolve/" + commit + "/"
                 + quote(path).replace("%2F", "/");
@@ -145,10 +145,10 @@ record HubClient(Console console, Origin origin, String endpoint, FetchOptions o
         }
     }
 
-    /** Replaces the advice in a download's failure, which assumes a URL and its options. */
+    /** Adapts the advice in a download's error message, which is written for a plain URL, to a hub repository. */
     static CommandFailedException explained(CommandFailedException failure) {
         String message = String.valueOf(failure.getMessage())
-                .replace("pass credentials in a header", "for a gated repository, " + ACCESS)
+                .replace("pass credentials in a header", "for a gated repository, " + ACCESS_ADVICE)
                 .replace("(--digest)", "as listed");
         return new CommandFailedException(message, failure);
     }
@@ -160,7 +160,7 @@ record HubClient(Console console, Origin origin, String endpoint, FetchOptions o
         return failure("status " + answer.status()
                 + (ResponseHead.isTransient(answer.status())
                         ? "; repeat the command later"
-                        : "; check the name, and if the repository is private or gated, " + ACCESS));
+                        : "; check the name, and if the repository is private or gated, " + ACCESS_ADVICE));
     }
 
     private CommandFailedException failure(String problem) {

@@ -27,7 +27,7 @@ import java.util.function.Consumer;
  * deleted, and only then do the new ones appear.
  */
 final class HubDirectory {
-    private static final String STATE = ".banyan-hub";
+    private static final String STATE_DIRECTORY = ".banyan-hub";
     private static final int FORMAT = 1;
 
     /**
@@ -60,13 +60,13 @@ final class HubDirectory {
     void update(Runnable stageAll) {
         for (DownloadList.Entry entry : snapshot.selected()) {
             if (!ListLine.isRelativePath(entry.name())
-                    || entry.name().split("/", 2)[0].equalsIgnoreCase(STATE)) {
+                    || entry.name().split("/", 2)[0].equalsIgnoreCase(STATE_DIRECTORY)) {
                 throw new CommandFailedException("cannot write '" + entry.name() + "' here; omit it with --exclude");
             }
         }
-        Path record = output.prepare(STATE + "/files.json");
+        Path record = output.prepare(STATE_DIRECTORY + "/files.json");
         try (FileChannel lock = FileChannel.open(
-                output.prepare(STATE + "/lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+                output.prepare(STATE_DIRECTORY + "/lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
             if (lock.tryLock() == null) {
                 console.note("banyan: waiting for another download into " + root);
                 lock.lock();
@@ -77,7 +77,7 @@ final class HubDirectory {
             snapshot.selected()
                     .forEach(entry ->
                             files.put(entry.name(), snapshot.file(entry).digest()));
-            // A digest gives access to cached content.
+            // With credentials, keep the record private: whoever knows a digest can get the content from the cache.
             boolean isPrivate = !snapshot.selected().get(0).options().headers().isEmpty();
             (isPrivate ? AtomicFile.at(record).withPermissions("rw-------") : AtomicFile.at(record))
                     .write(Json.line(new Contents(FORMAT, snapshot.reference().toString(), snapshot.commit(), files)));
@@ -85,7 +85,7 @@ final class HubDirectory {
                 Replacement.system().move(file.getValue(), output.prepare(file.getKey()));
             }
             try (DirectoryStream<Path> abandoned =
-                    Files.newDirectoryStream(root.resolve(STATE), "{staged,.banyan}-*")) {
+                    Files.newDirectoryStream(root.resolve(STATE_DIRECTORY), "{staged,.banyan}-*")) {
                 for (Path file : abandoned) {
                     Files.delete(file);
                 }
@@ -108,31 +108,31 @@ final class HubDirectory {
     }
 
     /**
-     * Provides a selected file, unless the directory or an interrupted command has it already. Thread-safe.
+     * Downloads a selected file for staging, unless the file is already in place or was staged by an interrupted command. Thread-safe.
      *
      * @param download writes the entry to a path, and checks the digest in its options
      */
     void stage(DownloadList.Entry entry, Consumer<Path> download) {
         String digest = snapshot.file(entry).digest();
-        if (has(root.resolve(entry.name()), digest)) {
+        if (hasDigest(root.resolve(entry.name()), digest)) {
             return;
         }
-        Path file = root.resolve(STATE).resolve("staged-" + Sha256.hex(digest + entry.name()));
-        if (!has(file, digest)) {
+        Path file = root.resolve(STATE_DIRECTORY).resolve("staged-" + Sha256.hex(digest + entry.name()));
+        if (!hasDigest(file, digest)) {
             download.accept(file);
-            if (entry.options().digest().isEmpty() && !has(file, digest)) {
+            if (entry.options().digest().isEmpty() && !hasDigest(file, digest)) {
                 throw new CommandFailedException("the content does not have the listed digest " + digest);
             }
         }
         staged.put(entry.name(), file);
     }
 
-    private static boolean has(Path file, String digest) {
+    private static boolean hasDigest(Path file, String digest) {
         return Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)
                 && OutputDirectory.verifiedBytes(file, digest).isPresent();
     }
 
-    /** Deletes the files that are about to be replaced, and the recorded ones that the commit does not have in that version. */
+    /** Deletes the files that are about to be replaced, and unmodified recorded files that the new commit lacks or has changed. */
     private void deleteOutdated(Map<String, String> recorded) throws IOException {
         List<Path> outdated = new ArrayList<>();
         for (Map.Entry<String, Path> file : staged.entrySet()) {
@@ -145,7 +145,9 @@ final class HubDirectory {
             HubSnapshot.File now = snapshot.files().get(name);
             if (now == null || !now.digest().equals(recorded.get(name))) {
                 String digest = Objects.requireNonNull(recorded.remove(name));
-                if (!staged.containsKey(name) && ListLine.isRelativePath(name) && has(root.resolve(name), digest)) {
+                if (!staged.containsKey(name)
+                        && ListLine.isRelativePath(name)
+                        && hasDigest(root.resolve(name), digest)) {
                     outdated.add(output.prepare(name));
                     console.note("banyan: deleting " + name + ", which belongs to another commit");
                 }
@@ -162,7 +164,7 @@ final class HubDirectory {
                 Files.delete(path);
             }
         } catch (DirectoryNotEmptyException e) {
-            // It has other files.
+            // The parent has other files.
         }
     }
 }

@@ -20,7 +20,7 @@ import java.util.TreeMap;
 record HubEnvironment(Map<String, String> variables) {
     private static final int TOKEN_BYTES_MAX = 16_384;
 
-    /** Returns the hub's URL. If {@code HF_ENDPOINT} is the node's own mirror, that is the mirror's origin. */
+    /** Returns the hub's URL. If {@code HF_ENDPOINT} is the node's own mirror, returns the URL of the mirror's origin instead. */
     String endpoint(NodeOptions node) {
         String base = MirroredOrigin.parse(variable("HF_ENDPOINT").orElse("https://huggingface.co"))
                 .base();

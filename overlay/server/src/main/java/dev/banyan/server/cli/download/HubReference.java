@@ -20,7 +20,7 @@ record HubReference(String type, String owner, String name, String revision, Str
             + "(?:(?<type>models|datasets|spaces|kernels)/)?+(?!buckets/)(?<owner>\\w[\\w.-]*)/(?<name>\\w[\\w.-]*)"
             + "(?:@(?<revision>refs/(?:pr/\\d+|convert/[\\w.-]+)|[^/]+))?(?:/(?<path>.*?))?/*");
 
-    static boolean isOne(String text) {
+    static boolean hasHubScheme(String text) {
         return text.startsWith(SCHEME);
     }
 
@@ -40,7 +40,7 @@ record HubReference(String type, String owner, String name, String revision, Str
                 Objects.requireNonNullElse(parts.group("path"), ""));
     }
 
-    /** Returns the repository as the URLs of its files name it. */
+    /** Returns the repository's path in download URLs, such as {@code datasets/OWNER/NAME}. */
     String repository() {
         return (type.equals("models") ? "" : type + "/") + owner + "/" + name;
     }

@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Recognizes the digests in a line of a download list. Each is either returned as {@code sha256:HEX} or rejected. */
+/** Recognizes the digests in a line of a download list. Each digest is either returned as {@code sha256:HEX} or rejected. */
 final class ListDigests {
     private static final String LABEL = "(?:sha-?\\d{0,3}(?:[-_/]\\d{3})?|md\\d|blake\\w{1,6}|b[23]|crc\\w{0,6}|adler32"
             + "|xxh\\w{0,6}|checksum|digest|hash|integrity)(?:sum)?";
@@ -43,7 +43,7 @@ final class ListDigests {
         return "sha256:" + digest.group(1).toLowerCase(Locale.ROOT);
     }
 
-    /** Returns the digests in a URL's fragment and {@code checksum} parameter. The rest of it is for the origin to interpret. */
+    /** Returns the digests in a URL's fragment and {@code checksum} parameter. The rest of the URL is left to the origin. */
     static List<String> ofUrl(String url) {
         String[] halves = url.split("#", 2);
         if (APPENDED.matcher(halves[0]).find()) {

@@ -24,7 +24,7 @@ record ListLine(HttpUrl url, Optional<String> digest, String name) {
     private static final Pattern EXTENSION = Pattern.compile("\\.\\d?[A-Za-z]\\w{0,11}$");
     private static final Pattern SCHEME = Pattern.compile("(?i)([a-z0-9,;|])?https?://");
 
-    /** The options of aria2's lists. Other words with an equals sign, such as {@code lr=0.1}, occur in names. */
+    /** The options of aria2's lists. Other words with an equals sign, such as {@code lr=0.1}, are valid in file names. */
     private static final Pattern OPTION = Pattern.compile(
             "(?i)\\h(?:out|dir|header|referer|split|continue|pause|timeout|gid|[a-z]*+-[a-z-]++)=|\\hhttps?://");
 
@@ -32,20 +32,20 @@ record ListLine(HttpUrl url, Optional<String> digest, String name) {
     private static String trim(String text) {
         int start = 0;
         int end = text.length();
-        while (start < end && isMargin(text.charAt(start))) {
+        while (start < end && isBlank(text.charAt(start))) {
             start++;
         }
-        while (start < end && isMargin(text.charAt(end - 1))) {
+        while (start < end && isBlank(text.charAt(end - 1))) {
             end--;
         }
         return text.substring(start, end);
     }
 
-    static boolean isMargin(char c) {
+    static boolean isBlank(char c) {
         return c == '\t' || Character.isSpaceChar(c);
     }
 
-    /** @throws IllegalArgumentException without the line's text, which may contain secrets */
+    /** @throws IllegalArgumentException if the line is invalid; the message omits the line, which may contain secrets */
     static ListLine parse(String line, boolean writesFile, Function<String, HttpUrl> urlParser) {
         if (line.length() > LENGTH_MAX) {
             throw new IllegalArgumentException("longer than " + LENGTH_MAX + " characters; write one URL per line");
@@ -128,7 +128,7 @@ record ListLine(HttpUrl url, Optional<String> digest, String name) {
                 throw new IllegalArgumentException("quote a name that contains ' #', or start the comment with '# '");
             }
         }
-        // A backslash has its own message.
+        // Backslashes are reported below, with a more specific message.
         Optional<String> violation = FileNames.violation(name.replace('\\', '/'));
         if (violation.isPresent()) {
             throw new IllegalArgumentException("cannot write the output file: " + violation.get() + " (out=NAME)");
@@ -154,7 +154,7 @@ record ListLine(HttpUrl url, Optional<String> digest, String name) {
     /** Whether a comment looks like the rest of the file name before it, as in {@code Track #1.bin}. */
     private static boolean continuesName(String name, String comment) {
         return comment.length() > 1
-                && !isMargin(comment.charAt(1))
+                && !isBlank(comment.charAt(1))
                 && !EXTENSION.matcher(name).find()
                 && (Character.isDigit(comment.charAt(1))
                         || EXTENSION.matcher(comment).find());

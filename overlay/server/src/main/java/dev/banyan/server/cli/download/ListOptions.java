@@ -61,7 +61,10 @@ final class ListOptions {
         return parallel;
     }
 
-    /** Requires either a list or the command's argument, and rejects the options of the other form. */
+    /**
+     * Requires either {@code -i} or an argument. Rejects the {@code singleOnly} options for a list or an hf:// reference, and the
+     * {@code listOnly} options for any other argument.
+     */
     void validate(CommandSpec spec, List<String> singleOnly, List<String> listOnly) {
         ParseResult given = spec.commandLine().getParseResult();
         if (isGiven() == given.hasMatchedPositional(0)) {
@@ -69,11 +72,11 @@ final class ListOptions {
                     "give either " + spec.positionalParameters().get(0).paramLabel() + " or -i LIST");
         }
         String argument = given.matchedPositionalValue(0, "");
-        // Only names that look like a list are rejected, because other file names are also valid image names.
+        // Reject only files whose name suggests a list: any other argument may be an image that is named like a file.
         if (LIST_NAME.matcher(argument).matches() && new File(argument).isFile()) {
             throw new UsageException("'" + argument + "' is a file; to read URLs from it, use -i " + argument);
         }
-        boolean isHub = HubReference.isOne(argument);
+        boolean isHub = HubReference.hasHubScheme(argument);
         if (!isHub && !(include.isEmpty() && exclude.isEmpty())) {
             throw new UsageException("--include and --exclude require hf://OWNER/NAME");
         }

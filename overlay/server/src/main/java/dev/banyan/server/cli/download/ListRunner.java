@@ -64,7 +64,7 @@ final class ListRunner {
         }
     }
 
-    /** Runs entries until none is left. The first unexpected failure is thrown only then. */
+    /** Runs entries until none is left, and then throws the first unexpected failure, if there was one. */
     private void drain(BiConsumer<DownloadList.Entry, Progress> work) {
         RuntimeException unexpected = null;
         for (int index = next.getAndIncrement(); index < entries.size(); index = next.getAndIncrement()) {
@@ -93,7 +93,7 @@ final class ListRunner {
         bar.reached(doneBytes);
     }
 
-    /** One entry's part of the bar, which does not move backwards when the download restarts. */
+    /** One entry's contribution to the bar. It does not decrease when the entry's download restarts. */
     private final class EntryProgress implements Progress {
         private boolean known;
         private long totalBytes;

@@ -68,13 +68,13 @@ public final class MirrorCommand {
                             description =
                                     "For containerd: remove what --write has added to this directory. Needs no node configuration.")
                     @Nullable
-                    Path undone) {
-        if (undone != null) {
+                    Path undoDirectory) {
+        if (undoDirectory != null) {
             if (directory != null || client != ClientSetup.Client.CONTAINERD) {
                 throw CommandFailedException.usage(
                         "--undo is supported only for containerd, and not together with --write");
             }
-            change(undone, ContainerdSetup::undo);
+            change(undoDirectory, ContainerdSetup::undo);
             return;
         }
         Section banyan = Section.at(NodeConfig.load(config, List.of()).config(), "banyan");

@@ -3,7 +3,7 @@ package dev.banyan.server.cli.download;
 import java.util.Arrays;
 import java.util.function.IntFunction;
 
-/** A hash table with linear probing from names to list entries. It stores no names, because a long list would not fit a small heap. */
+/** Maps names to list indexes, with linear probing. Stores only hashes, because a long list's names would not fit a small heap. */
 final class NameIndex {
     static final int NONE = -1;
 

@@ -22,7 +22,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The logins in the netrc file of the user who runs a command. Nodes never read one. The {@code default} entry is ignored, because it would
+ * The logins in the netrc file of the user who runs a command. Nodes never read a netrc file. The {@code default} entry is ignored, because it would
  * send a password to every server.
  */
 final class Netrc {

@@ -32,7 +32,7 @@ final class NodeSource implements ContentSource {
      */
     record LocalFiles(Optional<Path> cache, Optional<Path> output) {}
 
-    /** Longer headers may exceed the node's limit. */
+    /** The longest encoded output path that is sent in a header. A longer path may exceed the node's limit on headers. */
     private static final int OUTPUT_CHARS_MAX = 2048;
 
     private final Console console;
@@ -47,7 +47,7 @@ final class NodeSource implements ContentSource {
     /** The cache file is read directly at most once, so that a retry after a failed read uses the socket. */
     private boolean hasReadCache;
 
-    /** False while this command continues the partial file of an earlier one. */
+    /** False while this command continues the partial file of an earlier command. */
     private boolean hasRequestedStart;
 
     NodeSource(Console console, AdminClient client, URI uri, FetchOptions options, Netrc netrc, LocalFiles files) {
@@ -63,7 +63,7 @@ final class NodeSource implements ContentSource {
         return client.isReachable();
     }
 
-    /** @throws NotSharedException if the command must download it from the origin itself */
+    /** @throws NotSharedException if the command must download the content from the origin itself */
     @Override
     public Opened open(long position) throws IOException {
         hasRequestedStart |= position == 0;

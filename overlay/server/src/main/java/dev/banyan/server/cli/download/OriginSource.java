@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 final class OriginSource implements ContentSource {
     private final Origin origin;
     private final OriginRequest request;
-    /** The content that the origin last described; null before the first. */
+    /** The content that the origin last described; null before its first response. */
     private @Nullable OriginContent content;
 
     OriginSource(Origin origin, OriginRequest request) {

@@ -30,7 +30,10 @@ final class OutputDirectory {
     private final Path root;
     private final UnaryOperator<Path> requireOwn;
 
-    /** The exact names of existing files, by directory. Without this cache, repeating a list would read a directory once for each of its files. */
+    /**
+     * The names of existing files in their exact case, by directory. Without this cache, downloading a list again would read a
+     * directory once for each of its files.
+     */
     private final Map<Path, Set<String>> listed = new HashMap<>();
 
     private int nameCount;
@@ -39,13 +42,13 @@ final class OutputDirectory {
         this(root, FileNames::requireOwn);
     }
 
-    /** @param requireOwn as {@link FileNames#requireOwn}, which reads the directory */
+    /** @param requireOwn {@link FileNames#requireOwn} or a substitute for tests; each call reads the directory */
     OutputDirectory(Path root, UnaryOperator<Path> requireOwn) {
         this.root = root;
         this.requireOwn = requireOwn;
     }
 
-    /** Returns the path for a validated name, and creates its parents. Rejects links, which may lead outside. */
+    /** Returns the path for a validated name, and creates its parents. Rejects links, which may lead outside the directory. */
     Path prepare(String name) {
         Path file = root;
         try {

@@ -26,7 +26,7 @@ final class PartialFile {
     private final Path path;
     private final String trailerStart;
 
-    /** @param url without secrets, which may differ between commands */
+    /** @param url the URL without its secrets, because those may differ between commands */
     PartialFile(Path target, String url) {
         String name = Sha256.hex(String.valueOf(target.getFileName())).substring(0, NAME_HASH_CHARS);
         this.path = target.resolveSibling(".banyan-" + name + ".partial");
@@ -49,7 +49,7 @@ final class PartialFile {
     /** Replaces an empty temporary file with the kept content, and returns its version. Content of another URL or format is discarded. */
     Optional<String> takeInto(Path temporary) throws IOException {
         try {
-            // In a shared directory, another user could have chosen the bytes.
+            // In a shared directory, another user could have planted the file.
             if (!Files.isRegularFile(path, LinkOption.NOFOLLOW_LINKS)
                     || !Files.getOwner(path, LinkOption.NOFOLLOW_LINKS).equals(Files.getOwner(temporary))) {
                 return Optional.empty();

@@ -81,7 +81,7 @@ public final class PinCommand {
                 Format.names(members, MEMBERS_SHOWN))));
         console.printResult(
                 json, report, () -> (holders.isEmpty() ? List.of("no pins") : table.lines(console.resultColumns())));
-        requireAll(report.unsupported(), report.unreported());
+        requireAllResponded(report.unsupported(), report.unreported());
     }
 
     @Command(
@@ -102,14 +102,14 @@ public final class PinCommand {
         } else if (!report.removed().isEmpty()) {
             console.print("unpinned " + name + " on " + Format.names(report.removed()));
         }
-        requireAll(report.unsupported(), report.unreported());
+        requireAllResponded(report.unsupported(), report.unreported());
         if (report.removed().isEmpty()) {
             throw new CommandFailedException("no selected member has a pin named '" + name + "'; 'banyan pin list"
                     + node.typed() + "' lists the names");
         }
     }
 
-    private void requireAll(List<String> unsupported, List<String> unreported) {
+    private void requireAllResponded(List<String> unsupported, List<String> unreported) {
         if (!unsupported.isEmpty()) {
             console.note("banyan: skipped " + Format.names(unsupported) + ": an earlier release, which has no pins");
         }

@@ -85,7 +85,7 @@ public final class PreloadCommand implements Runnable {
     private static final int LIST_HASH_CHARS = 12;
 
     /** The command warns when pins take at least this share of a cache. */
-    private static final int PERCENT_NOTED = 50;
+    private static final int WARNING_PERCENT = 50;
 
     private final Console console;
     private final Signals signals = new JvmSignals();
@@ -146,7 +146,7 @@ public final class PreloadCommand implements Runnable {
     private List<String> names = List.of();
 
     private long startNanos;
-    /** Whether a transfer has been requested. The first one starts however short the timeout is. */
+    /** Whether a transfer has been requested. The first transfer starts even if the timeout has passed. */
     private volatile boolean hasStarted;
 
     public PreloadCommand(Console console) {
@@ -156,7 +156,7 @@ public final class PreloadCommand implements Runnable {
     @Override
     public void run() {
         list.validate(spec, List.of("--digest", "--platform"), List.of("--parallel"));
-        if (waiting.detaches() && (list.isGiven() || HubReference.isOne(content) || !content.contains("://"))) {
+        if (waiting.detaches() && (list.isGiven() || HubReference.hasHubScheme(content) || !content.contains("://"))) {
             throw new UsageException(
                     "--detach needs a single URL, because this command starts each transfer of an image, a model or a list");
         }
@@ -174,7 +174,7 @@ public final class PreloadCommand implements Runnable {
                 ? targets.others(isNumber || to.equals(List.of(ALL)) ? List.of() : to, console, node.client())
                 : List.of();
         if (isNumber && names.isEmpty() && !noPin) {
-            // All files of a pin go to the same members.
+            // Choose the members here rather than on the node, so that all files of a pin go to the same members.
             String self = node.client().status().name();
             names = node.client().members().stream()
                     .map(MemberLine::name)
@@ -191,7 +191,7 @@ public final class PreloadCommand implements Runnable {
             if (list.isGiven()) {
                 DownloadList entries = list.read(System.in, options, false);
                 preloadAll(nameOf(entries), "", entries, entry -> Optional.empty());
-            } else if (HubReference.isOne(content)) {
+            } else if (HubReference.hasHubScheme(content)) {
                 HubSnapshot model = list.resolve(content, options, console, node, System.getenv());
                 preloadAll(
                         content,
@@ -257,7 +257,7 @@ public final class PreloadCommand implements Runnable {
         });
     }
 
-    /** The URL without secrets, but distinct for each query that selects other content. */
+    /** The URL without secrets. URLs whose queries select different content still have different results. */
     private String address(HttpUrl url) {
         return sharing.get().address(url);
     }
@@ -265,8 +265,8 @@ public final class PreloadCommand implements Runnable {
     /**
      * Runs the transfers of the files, after pinning them unless {@code --no-pin} was given.
      *
-     * @param defaultName the name of the pin without {@code --pin}
-     * @param version a commit or digest, so that further parts of the same content extend the pin; empty if unknown
+     * @param defaultName the name of the pin unless {@code --pin} is given
+     * @param version a commit or digest, so that a later preload of the same version extends the pin; empty if unknown
      */
     private void runPinned(String defaultName, String version, List<PinRequest.File> files, Runnable transfers) {
         if (noPin || files.isEmpty()) {
@@ -290,7 +290,7 @@ public final class PreloadCommand implements Runnable {
 
     /**
      * Pins new content under a temporary name, so that a failed preload leaves the existing pin intact. Returns false if
-     * no pin has that name, or if there is no room for both.
+     * no pin is called {@code name}, or if there is no room for both the old and the new content.
      */
     private boolean pinTemporarily(String name, PinRequest incoming) {
         StorageClient storage = node.client().storage();
@@ -320,7 +320,7 @@ public final class PreloadCommand implements Runnable {
         if (!waiting.detaches()
                 && request.files().stream()
                         .anyMatch(file -> file.download().digest().isEmpty())) {
-            // A file that has changed at its origin since it was pinned has arrived under another key.
+            // If a file changed at its origin after pinning, it arrived under another cache key, which is not pinned.
             storage.pins(name).members().forEach((member, listing) -> {
                 if (pin.get().members().containsKey(member)
                         && listing.pins().stream().anyMatch(one -> one.name().equals(name) && one.missingBytes() > 0)) {
@@ -340,7 +340,7 @@ public final class PreloadCommand implements Runnable {
             console.note("banyan: pinned on " + Format.count(pin.members().size(), "member", "members")
                     + " until 'banyan pin remove "
                     + ShellWord.of(name) + node.typed() + "'"
-                    + (percent < PERCENT_NOTED
+                    + (percent < WARNING_PERCENT
                             ? ""
                             : "; pins take up to " + percent + "% of a cache, and other downloads share the rest"));
         }
@@ -378,7 +378,7 @@ public final class PreloadCommand implements Runnable {
     /**
      * Starts a preload on the node.
      *
-     * @param names names and labels; empty for all
+     * @param names the names and labels of the recipients; empty for all members
      * @param members the number of arbitrary recipients, or 0 if they are named
      */
     static SendReport begin(

@@ -17,11 +17,11 @@ import java.util.function.Function;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
-/** Copies content into the target of {@code get}: resumes after interruptions, and starts again if the content has changed. One thread. */
+/** Copies content into the target of {@code get}: resumes after interruptions, and starts again if the content has changed. Not thread-safe. */
 final class ResumableDownload {
     private static final int PART_BYTES = BlockChecksums.BLOCK_BYTES;
     private static final int RESTARTS_MAX = 3;
-    /** A node closes connections that are idle for longer than this, also while it waits for the origin. */
+    /** A request that fails after at least this time may have hit the node's idle timeout, which also runs while the origin is slow. */
     private static final Duration NODE_IDLE_MIN = Duration.ofSeconds(2);
 
     private final Console console;
@@ -40,10 +40,10 @@ final class ResumableDownload {
     /**
      * Prepares a download.
      *
-     * @param url without secrets, for messages
-     * @param direct given the reason, supplies the source that replaces the node
-     * @param display given the size, opens the progress display
-     * @param timeout bounds waits that the origin requests
+     * @param url the URL without secrets, for messages
+     * @param direct returns a source that reads from the origin; its argument is the reason for bypassing the node
+     * @param display opens the progress display for the content's size
+     * @param timeout the longest {@code Retry-After} delay to honour
      */
     ResumableDownload(
             Console console,
@@ -124,7 +124,8 @@ final class ResumableDownload {
                 return direct.apply("the node no longer responds");
             }
             if (lasted.compareTo(NODE_IDLE_MIN) >= 0) {
-                // The node has time limits of its own, and reports the failure in the next response.
+                // Retry at once. The node times out requests to the origin itself, and reports that in a later
+                // response.
                 return source;
             }
         }

@@ -16,7 +16,7 @@ final class StorageText {
 
     private StorageText() {}
 
-    /** One node: its entries, its total and its disks. */
+    /** Formats the usage of one node: its entries, its total and its disks. */
     static List<String> of(StorageUsage usage, int width) {
         List<String> lines =
                 new ArrayList<>(entries(usage.abbreviated(ENTRIES_MAX).entries(), width));
@@ -30,7 +30,7 @@ final class StorageText {
         return lines;
     }
 
-    /** Several members: a row for each, the fullest first, and their entries summed. */
+    /** Formats one row per member, least free space first, followed by the entries summed over all members. */
     static List<String> of(SortedMap<String, StorageUsage> members, int width) {
         Table table = new Table()
                 .name("member")

@@ -171,7 +171,8 @@ public final class StoreCommand {
         List<Item> items = items(store());
         if (json) {
             console.printJson(items.stream()
-                    .map(item -> new Entry(item.name(), item.key(), item.bytes(), item.whole(), age(item, now)))
+                    .map(item ->
+                            new Entry(item.name(), item.key(), item.bytes(), item.whole(), secondsSinceUse(item, now)))
                     .toList());
             return;
         }
@@ -195,7 +196,7 @@ public final class StoreCommand {
         }
     }
 
-    private static long age(Item item, Instant now) {
+    private static long secondsSinceUse(Item item, Instant now) {
         return Math.max(0, Duration.between(item.used(), now).toSeconds());
     }
 

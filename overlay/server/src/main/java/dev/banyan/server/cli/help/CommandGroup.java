@@ -13,7 +13,7 @@ import java.util.Map;
  * @param prominence how the overview presents each command
  */
 public record CommandGroup(String heading, Map<String, Class<?>> commands, Map<String, Prominence> prominence) {
-    /** How the overview, which must fit a screen, presents a command. {@code banyan help --all} has every summary. */
+    /** How the one-screen overview presents a command: with its summary, by name only, or not at all. */
     public enum Prominence {
         SUMMARY,
         NAME,

@@ -20,7 +20,7 @@ import picocli.CommandLine.Model.PositionalParamSpec;
  * <ul>
  *   <li>The first element of {@code description} is the summary: one imperative sentence of at most 60 characters.
  *   <li>Each further element is a paragraph. Consecutive elements that start with a space form one preformatted block.
- *   <li>Each element of {@code footer} is an example shell command, or a {@code # comment} on the next one.
+ *   <li>Each element of {@code footer} is an example shell command, or a {@code # comment} on the next example.
  * </ul>
  */
 public final class CommandHelp {
@@ -129,7 +129,7 @@ public final class CommandHelp {
         return new Entry(term, lines(argument.description()).collect(Collectors.joining(" ")));
     }
 
-    /** Returns the visible subcommands. Those of a noun start with {@code list}, {@code status} and {@code limit}. */
+    /** Returns the visible subcommands. Below the top level, {@code list}, {@code status} and {@code limit} are sorted first. */
     public List<CommandHelp> subcommands() {
         return spec.subcommands().values().stream()
                 .filter(command -> !command.getCommandSpec().usageMessage().hidden())
@@ -171,7 +171,7 @@ public final class CommandHelp {
                 .toList();
     }
 
-    /** Picocli's texts are format strings, in which it escapes the percent signs of default values. */
+    /** Picocli's texts are format strings, so they contain {@code %%} for each percent sign, also in default values. */
     private static Stream<String> lines(String[] texts) {
         return Arrays.stream(texts).filter(text -> !text.isBlank()).map(text -> text.replace("%%", "%"));
     }

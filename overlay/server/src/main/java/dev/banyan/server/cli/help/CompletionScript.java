@@ -11,7 +11,7 @@ public final class CompletionScript {
     /** The declaration or the use of an array of candidates. */
     private static final Pattern CANDIDATES = Pattern.compile("(?:local |\\$\\{)\\w*_(?:option|pos_param)_args\\b");
 
-    /** Picocli passes file names to {@code compgen -W}, which in bash expands them and so runs commands in them. */
+    /** Picocli passes file names to {@code compgen -W}, which in bash expands the names and so runs any command embedded in one. */
     private static final String EXPANDING_REPLY =
             "COMPREPLY=( $(compgen -W \"${commands// /$'\\n'}${IFS}${positionals}\" -- \"${curr_word}\") )";
 
@@ -24,7 +24,7 @@ public final class CompletionScript {
                   %s
                 fi""".formatted(EXPANDING_REPLY);
 
-    /** Picocli takes any word for an option if, as a regular expression, it matches a part of one. */
+    /** Picocli's script uses the previous word as a regular expression, so any word that matches part of an option counts as that option. */
     private static final Pattern OPTION_TEST = Pattern.compile("\"(\\$\\{\\w+})\" =~ (\\$\\{previousWord})");
 
     private CompletionScript() {}
@@ -32,7 +32,7 @@ public final class CompletionScript {
     /** Returns the script for a command and all its subcommands. */
     public static String of(CommandLine command) {
         // Picocli names each array after the parameter label, so options that share a label overwrite each other.
-        // It uses each array once, in the order of the declarations, so numbering both keeps them paired.
+        // It uses each array once, in declaration order, so numbering declarations and uses keeps them paired.
         Map<String, Integer> occurrences = new HashMap<>();
         String script = CANDIDATES
                 .matcher(AutoComplete.bash(command.getCommandName(), command))

@@ -10,7 +10,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code banyan help}: shows the overview, all commands, or the help of one. */
+/** {@code banyan help}: shows the overview, all commands, or the help of one command. */
 @Command(
         name = "help",
         description = {

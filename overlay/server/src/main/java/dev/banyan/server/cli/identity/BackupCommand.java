@@ -72,7 +72,7 @@ public final class BackupCommand implements Runnable {
         }
     }
 
-    /** After a mistaken {@code init} on a new machine, the file may be the only copy of the real CA. */
+    /** Whether the file backs up the same issuer. If not, it may be the only copy of the real CA, as after a mistaken {@code init}. */
     private boolean isEarlierVersionOf(IssuerBackup backup) {
         try (InputStream in = Files.newInputStream(file)) {
             return IssuerBackup.read(in).hasSameIssuer(backup);

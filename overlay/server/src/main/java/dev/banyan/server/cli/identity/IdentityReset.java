@@ -147,7 +147,7 @@ public final class IdentityReset {
                         .toList());
     }
 
-    /** The key goes first, because a join would reuse it. The empty directory marks a node that has yet to join. */
+    /** Deletes the key first, because a join after a crash would reuse it. The empty directory marks a node that has yet to join. */
     private void deleteIdentity() throws IOException {
         SecretFiles.createDirectory(identity.path());
         AtomicFile.at(identity.files().key()).delete();
@@ -159,7 +159,7 @@ public final class IdentityReset {
         AtomicFile.at(identity.files().certificate()).syncName();
     }
 
-    /** Follows no symbolic link, and spares a receive directory inside the state directory. */
+    /** Deletes a path recursively without following symbolic links, unless the path is or contains the receive directory. */
     private void delete(Path path) throws IOException {
         Optional<Path> received =
                 banyan.section("bulk").optionalPath("receive-directory").filter(Files::exists);

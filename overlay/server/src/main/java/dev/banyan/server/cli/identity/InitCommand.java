@@ -80,14 +80,14 @@ public final class InitCommand implements Runnable {
             if (isNew) {
                 create(setup, issuer, link);
             } else {
-                requireSame(setup, issuer);
+                requireSameCluster(setup, issuer);
             }
             setup.writeConfig(
                     link,
                     isNew,
                     lifetime == null ? List.of() : List.of("issuer.certificate-lifetime = " + setting(lifetime)));
             setup.report(console, isNew ? "initialised" : "already initialised", Optional.empty());
-            requireApplied(NodeSetup.of(options).configured());
+            requireOptionsApplied(NodeSetup.of(options).configured());
         } catch (IOException e) {
             throw new CommandFailedException(e);
         }
@@ -97,7 +97,7 @@ public final class InitCommand implements Runnable {
         console.note("  " + NodeSetup.command() + " ca backup FILE" + setup.nodeOption());
     }
 
-    private void requireApplied(Config banyan) {
+    private void requireOptionsApplied(Config banyan) {
         Section settings = Section.at(banyan, "");
         List<String> ignored = new ArrayList<>();
         if (!deployers.isEmpty()
@@ -157,7 +157,7 @@ public final class InitCommand implements Runnable {
                         declaration);
     }
 
-    private void requireSame(NodeSetup setup, IssuerDirectory issuer) throws IOException {
+    private void requireSameCluster(NodeSetup setup, IssuerDirectory issuer) throws IOException {
         Config enrolment = setup.identity().enrolment();
         String existing = enrolment.getString("cluster");
         if (!issuer.exists() || (cluster != null && !cluster.equals(existing))) {

@@ -78,7 +78,7 @@ public final class JoinCommand implements Runnable {
     private record Outcome(boolean obtained, String route) {}
 
     /**
-     * Creates a missing configuration file with the token in the environment, as this command would.
+     * Joins with the token from the environment and creates the missing configuration file, as {@code banyan join} would.
      *
      * @param overrides the node's {@code KEY=VALUE} settings, which may name its proxy
      */
@@ -120,7 +120,7 @@ public final class JoinCommand implements Runnable {
         try (Closeable ignored = setup.lock()) {
             boolean isNew = !identity.exists();
             if (!isNew) {
-                requireSame(setup, token);
+                requireSameIssuer(setup, token);
             }
             long startNanos = System.nanoTime();
             ProxySettings route = routes.choose(identity, token.issuer(), timeout);
@@ -130,7 +130,7 @@ public final class JoinCommand implements Runnable {
             boolean needsCertificate =
                     isNew || identity.certificate().getNotAfter().toInstant().isBefore(Instant.now());
             if (isNew) {
-                // Once the certificate exists, a repeated command only uses the recorded route.
+                // Record the route first: once the certificate exists, a repeated command uses only the recorded route.
                 routes.record(identity, route);
                 try {
                     enrol(setup, token, link, route, left);
@@ -165,7 +165,7 @@ public final class JoinCommand implements Runnable {
         }
     }
 
-    private static void requireSame(NodeSetup setup, JoinToken token) throws IOException {
+    private static void requireSameIssuer(NodeSetup setup, JoinToken token) throws IOException {
         if (setup.identity()
                 .issuer()
                 .filter(known -> known.keyId().equals(token.issuer().keyId()))

@@ -55,7 +55,7 @@ final class JoinRoute {
     }
 
     /**
-     * Returns the route. It contacts the issuer only if there is a choice, or if the route of a node that has joined is to change.
+     * Returns the route. Contacts the issuer only if several routes are possible, or if {@code --proxy} changes a joined node's route.
      *
      * @throws IOException if no route reaches the issuer within the timeout
      */
@@ -78,7 +78,7 @@ final class JoinRoute {
         return routes.size() == 1 ? ProxySettings.DIRECT : search(issuer, routes, timeout);
     }
 
-    /** A new password or proxy keeps the recorded no-proxy list. */
+    /** Returns the requested proxy. If it replaces a recorded proxy, the recorded no-proxy list is kept. */
     private static ProxySettings replacing(ProxySettings recorded, ProxySettings asked) {
         return recorded.proxy().isEmpty() ? asked : new ProxySettings(asked.proxy(), recorded.noProxy());
     }
@@ -89,7 +89,7 @@ final class JoinRoute {
                 .run(timeout, why -> notes.accept(why + "; retrying for " + Durations.text(timeout)));
     }
 
-    /** Stores the route for the node, unless the configuration names one. */
+    /** Stores the route for the node, unless the configuration sets the proxy. */
     void record(IdentityDirectory identity, ProxySettings route) throws IOException {
         if (!ProxySettings.isConfigured(link) && !route.equals(identity.proxy(noProxy()))) {
             identity.storeProxy(route, noProxy());

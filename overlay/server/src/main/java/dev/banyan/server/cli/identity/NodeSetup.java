@@ -76,7 +76,7 @@ final class NodeSetup {
         }
     }
 
-    /** For the directory that the options name, or else for the installation's. */
+    /** Creates the setup for the directory of {@code --directory}, or else for the installation's default directories. */
     static NodeSetup of(SetupOptions options) {
         if (options.directory != null) {
             return new NodeSetup(options, options.directory.resolve("node.conf"), options.directory);
@@ -106,7 +106,7 @@ final class NodeSetup {
                 .equals(identity().files().certificate().toString());
     }
 
-    /** Creates the directories, and excludes other commands until the result is closed. */
+    /** Creates the directories, and locks the identity against other commands until the result is closed. */
     Closeable lock() throws IOException {
         Path lock = identity().path().resolve("lock");
         try {
@@ -150,7 +150,7 @@ final class NodeSetup {
 
     /** Returns the link address, at which other nodes reach this one.
      *
-     * @param peers addresses that this machine must reach on that route
+     * @param peers the addresses that this machine must be able to reach through {@code route}
      */
     ListenSettings link(List<String> peers, ProxySettings route) {
         int port = existing.getInt("link.port") == 0 ? LINK_PORT : existing.getInt("link.port");
@@ -195,8 +195,8 @@ final class NodeSetup {
     }
 
     /**
-     * Whether the address is detected rather than chosen by the operator. Earlier releases did not record this, so their
-     * address counts as detected only once the machine has lost it.
+     * Whether the address is detected rather than chosen by the operator. Earlier releases did not record this, so an
+     * address that they wrote counts as detected only once the machine has lost it.
      */
     private boolean isDetected() {
         return options.address == null
@@ -272,23 +272,23 @@ final class NodeSetup {
     }
 
     /**
-     * Appends the node's settings to the file, unless it has them.
+     * Appends the node's settings to the file, unless the file already has them.
      *
-     * @param isNew whether the identity has just been created; the file may then describe an earlier one
+     * @param isNew whether the identity has just been created; the file may then describe an earlier identity
      * @param more further lines for the section {@code banyan}
      */
     void writeConfig(ListenSettings link, boolean isNew, List<String> more) throws IOException {
         Config enrolment = identity().enrolment();
         boolean isWritten = isConfigured()
                 && !isNew
-                && has(enrolment.withOnlyPath("name"))
-                && has(enrolment.withOnlyPath("cluster"));
+                && hasValues(enrolment.withOnlyPath("name"))
+                && hasValues(enrolment.withOnlyPath("cluster"));
         IdentityDirectory.Address address = new IdentityDirectory.Address(link.advertisedHost(), isDetected());
-        boolean moves = isWritten && hasLostAddress();
-        if (moves) {
-            move(link, address.detected());
+        boolean changesAddress = isWritten && hasLostAddress();
+        if (changesAddress) {
+            writeNewAddress(link, address.detected());
         }
-        if (!isWritten || moves || hasGivenAddress()) {
+        if (!isWritten || changesAddress || hasGivenAddress()) {
             identity().storeAddress(address);
         }
         if (isWritten) {
@@ -350,8 +350,8 @@ final class NodeSetup {
         return lines;
     }
 
-    /** Changes only the addresses, because the operator may have edited the other settings. */
-    private void move(ListenSettings link, boolean isDetected) throws IOException {
+    /** Writes the node's new address. Changes only the address settings, because the operator may have edited the other settings. */
+    private void writeNewAddress(ListenSettings link, boolean isDetected) throws IOException {
         boolean isEdge = existing.getString("role").equals("edge");
         List<String> lines = addressLines(link, isEdge, isDetected);
         if (!isEdge) {
@@ -366,7 +366,7 @@ final class NodeSetup {
     }
 
     private void append(List<String> lines) throws IOException {
-        if (!has(ConfigFactory.parseString(String.join("\n", lines)))) {
+        if (!hasValues(ConfigFactory.parseString(String.join("\n", lines)))) {
             append(
                     file,
                     "Written by 'banyan init' or 'banyan join'. The manual's settings reference lists all settings.",
@@ -374,7 +374,7 @@ final class NodeSetup {
         }
     }
 
-    /** Appends lines for the section {@code banyan}. In place, because the operator's file keeps its owner, mode and links. */
+    /** Appends lines for the section {@code banyan}. The file is modified in place, so that it keeps its owner, mode and links. */
     static void append(Path file, String comment, List<String> lines) throws IOException {
         boolean isNew = Files.notExists(file);
         String text = (isNew ? "# " : "\n# ")
@@ -388,7 +388,7 @@ final class NodeSetup {
     }
 
     /** Whether the file already has all these values. */
-    private boolean has(Config values) {
+    private boolean hasValues(Config values) {
         return values.entrySet().stream()
                 .allMatch(entry -> existing.hasPath(entry.getKey())
                         && existing.getAnyRef(entry.getKey())

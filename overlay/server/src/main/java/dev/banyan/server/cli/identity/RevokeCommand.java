@@ -174,7 +174,7 @@ public final class RevokeCommand implements Runnable {
             issuer.keepTokenOf(holder.get());
         }
         boolean hadToken = holder.filter(issuer::hasTokenOf).isPresent();
-        // The node verifies the signature first.
+        // Submit the revocation before deleting the token, so that the node has verified the signature.
         node.client().revoke(RecordCodec.toText(record));
         // The running issuer may have deleted the token already.
         if (!keepToken && hadToken && (issuer.deleteTokenOf(holder.get()) || !issuer.hasTokenOf(holder.get()))) {
@@ -188,7 +188,10 @@ public final class RevokeCommand implements Runnable {
                 : record;
     }
 
-    /** A damaged entry must not block a revocation. {@link #sign} and {@link #requireCovered} report it. */
+    /**
+     * Returns the node's enrolment, or empty if it is damaged, which must not block a revocation. {@link #sign} and
+     * {@link #requireCovered} report the damage.
+     */
     private static Optional<EnrolledNode> intactNode(IssuerDirectory issuer, String target) {
         try {
             return issuer.node(target);
@@ -197,7 +200,7 @@ public final class RevokeCommand implements Runnable {
         }
     }
 
-    /** The node may have renewed its certificate since the revocation was signed. */
+    /** Fails if the node may have a certificate that the revocation does not cover, because it was renewed after the signing. */
     private void requireCovered(DurableRecord record) throws IOException {
         Revocation revocation = RecordSignatures.revocationIn(record).orElseThrow();
         IssuerDirectory issuer = IssuerDirectory.in(node.stateDirectory());

@@ -53,8 +53,8 @@ public final class TokenCommand {
     /**
      * A token in JSON.
      *
-     * @param expires in ISO 8601; null for never
-     * @param uses the maximum; null for no limit
+     * @param expires the expiry time in ISO 8601; null for never
+     * @param uses the maximum number of uses; null for no limit
      * @param token the secret text; null except when it is created
      */
     record Line(

@@ -30,7 +30,7 @@ final class ImageSource {
 
     private ImageSource() {}
 
-    /** Throws {@link CommandFailedException} if the path is none of these. */
+    /** Opens the source. Throws {@link CommandFailedException} if the path is unreadable, or a directory but no OCI layout. */
     static ImageClient.Archive of(Path path) {
         if (path.toString().equals("-")) {
             return new ImageClient.Archive(new Stdin(System.in), Optional.empty());
@@ -57,14 +57,14 @@ final class ImageSource {
 
     private static InputStream pack(Path layout) throws IOException {
         List<Supplier<InputStream>> parts = new ArrayList<>();
-        // Bazel links the blobs into its layouts.
+        // Follow links, because the blobs in Bazel's layouts are symbolic links.
         try (Stream<Path> blobs = Files.walk(layout.resolve("blobs"), 2, FileVisitOption.FOLLOW_LINKS)) {
             for (Path file : Stream.concat(Stream.of(layout.resolve("index.json")), blobs.filter(Files::isRegularFile))
                     .toList()) {
                 TarArchiveEntry entry =
                         new TarArchiveEntry(layout.relativize(file).toString());
                 if (entry.getName().getBytes(StandardCharsets.UTF_8).length > TarConstants.NAMELEN) {
-                    // The header has no room for it. It is not a SHA-256 blob, and a node uses no others.
+                    // Skip names too long for a tar header. Nodes use only SHA-256 blobs, whose names fit.
                     continue;
                 }
                 entry.setSize(Files.size(file));

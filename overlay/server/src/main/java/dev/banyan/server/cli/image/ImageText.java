@@ -66,8 +66,9 @@ final class ImageText {
                 member -> names.computeIfAbsent(List.of(member.state(), member.detail()), key -> new ArrayList<>())
                         .add(member.name()));
         List<String> lines = new ArrayList<>();
-        names.forEach((state, own) -> lines.add(own.size() + " " + state.get(0).toLowerCase(Locale.ROOT) + ": "
-                + Format.names(own, NAMES_MAX) + (state.get(1).isEmpty() ? "" : " (" + state.get(1) + ")")));
+        names.forEach((state, memberNames) -> lines.add(memberNames.size() + " "
+                + state.get(0).toLowerCase(Locale.ROOT) + ": " + Format.names(memberNames, NAMES_MAX)
+                + (state.get(1).isEmpty() ? "" : " (" + state.get(1) + ")")));
         return lines;
     }
 }

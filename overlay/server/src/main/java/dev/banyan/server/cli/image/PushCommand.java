@@ -179,7 +179,7 @@ final class PushCommand implements Runnable {
         return Integer.parseInt(text);
     }
 
-    /** Returns the last report. */
+    /** Polls the push until it ends or the timeout passes, and returns the last report. */
     private PushReport follow(ImageClient client, String push, PushProgress progress, Optional<Duration> timeout) {
         long startNanos = System.nanoTime();
         for (long pauseMillis = POLL_MILLIS_MIN; ; pauseMillis = Math.min(POLL_MILLIS_MAX, pauseMillis * 3 / 2)) {

@@ -43,7 +43,7 @@ import picocli.CommandLine.Option;
         },
         footer = {"banyan doctor", "sudo -u banyan banyan doctor --node /etc/banyan/node.conf"})
 public final class DoctorCommand implements Callable<Integer>, OwnLogging {
-    /** Healthy nodes get these notes, and scripts look for the line "no problems found". */
+    /** Checks that produce notes even on healthy nodes. They must not suppress the line "no problems found", which scripts look for. */
     private static final Set<String> ROUTINE_CHECKS =
             Set.of(CongestionCheck.NAME, PlatformCheck.NAME, ReachabilityCheck.NAME, SignatureCheck.ADVICE);
 
@@ -99,7 +99,8 @@ public final class DoctorCommand implements Callable<Integer>, OwnLogging {
         try {
             running = client().filter(AdminClient::isReachable).map(AdminClient::status);
         } catch (CommandFailedException e) {
-            // Any other finding would be a consequence of the process at that address.
+            // Something at the admin address responds, but not with a status. Further findings would only follow from
+            // that.
             return new Report(false, List.of(new Finding("node", true, String.valueOf(e.getMessage()))));
         }
         return new Report(

@@ -28,14 +28,14 @@ final class EventText {
     private final ZoneId zone;
     private final LocalDate today;
 
-    /** @param today entries of other days include their date */
+    /** @param today the current date; entries of other days are shown with their date */
     EventText(ZoneId zone, LocalDate today) {
         this.zone = zone;
         this.today = today;
     }
 
     /**
-     * As in {@code 12:00:01.123 parent node-2 -> node-4 (node-2 was lost), 312 ms without a parent, round trip 0.4 ms, 0.9 ms from the
+     * Formats an entry, as in {@code 12:00:01.123 parent node-2 -> node-4 (node-2 was lost), 312 ms without a parent, round trip 0.4 ms, 0.9 ms from the
      * root}.
      */
     String line(JournalEntry entry) {
@@ -105,12 +105,12 @@ final class EventText {
     /** Returns the cause and the details, as in {@code node-2 was lost: link reset}; may be empty. */
     static String reason(JournalEntry entry) {
         String cause = cause(entry);
-        String detail = plain(entry.detail());
+        String detail = withoutCodes(entry.detail());
         String between = cause.isEmpty() || detail.isEmpty() ? "" : ": ";
         return cause + between + detail;
     }
 
-    private static String plain(String detail) {
+    private static String withoutCodes(String detail) {
         return CODES.matcher(detail).replaceAll("");
     }
 

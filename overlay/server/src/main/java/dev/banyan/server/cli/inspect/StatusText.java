@@ -23,7 +23,7 @@ public final class StatusText {
     private static final String MEMBER = "MEMBER";
     private static final int SLOW_SHOWN = 5;
     /** The length of the date in an instant such as 2027-01-01T12:00:00Z. */
-    private static final int DAY_LENGTH = 10;
+    private static final int DATE_LENGTH = 10;
 
     private static final int NAME_WIDTH = "links ended".length() + 2;
 
@@ -54,7 +54,7 @@ public final class StatusText {
         text.certificate(status.certificate());
         text.pauses(status.pauses());
         if (isEdge) {
-            text.admission(status.membership());
+            text.edgeMembership(status.membership());
         } else {
             text.membership(status.membership());
         }
@@ -131,7 +131,7 @@ public final class StatusText {
     /** Describes when a certificate expires, and whether it needs renewal. */
     public static String validity(NodeStatus.Certificate certificate) {
         long days = certificate.daysLeft();
-        String day = certificate.validUntil().substring(0, DAY_LENGTH);
+        String day = certificate.validUntil().substring(0, DATE_LENGTH);
         return days < 0
                 ? "EXPIRED on " + day + " (" + certificate.subject()
                         + "): other nodes reject new connections from this one; renew it"
@@ -148,7 +148,7 @@ public final class StatusText {
         }
     }
 
-    /** Adds nothing for a group without edge nodes, because the membership line then lists all members. */
+    /** Adds the role line. A group without edge nodes needs none, because the membership line then lists all members. */
     private void roles(NodeStatus status) {
         Map<String, Integer> members = status.groupMembers();
         int edges = members.getOrDefault(NodeRole.EDGE.text(), 0);
@@ -161,7 +161,7 @@ public final class StatusText {
         }
     }
 
-    private void admission(NodeStatus.Membership membership) {
+    private void edgeMembership(NodeStatus.Membership membership) {
         line("membership", membership.state() + (membership.detail().isEmpty() ? "" : ": " + membership.detail()));
         line("", "edge seeds: " + String.join(", ", membership.seeds()));
     }

@@ -42,7 +42,7 @@ final class TreeText {
         this.shown = shape.below(tops, depth);
     }
 
-    /** At least 1, so that a tree is never only its root. */
+    /** Returns the greatest depth that fits the listing, but at least 1, so that more than the root is drawn. */
     private static int fittingDepth(List<List<String>> levels, Listing listing) {
         int rows = 0;
         for (int level = 0; level < levels.size(); level++) {
@@ -90,7 +90,7 @@ final class TreeText {
                     2));
         }
         if (view.top().isEmpty()) {
-            outside(connected).forEach(line -> lines.addAll(Wrapping.lines(line, width, 2)));
+            linesOutsideTree(connected).forEach(line -> lines.addAll(Wrapping.lines(line, width, 2)));
         }
         if (lines.isEmpty()) {
             lines.add("no tree yet in group " + report.group());
@@ -98,7 +98,7 @@ final class TreeText {
         return lines;
     }
 
-    private List<String> outside(Set<String> connected) {
+    private List<String> linesOutsideTree(Set<String> connected) {
         Listing listing = view.listing();
         List<String> lines = new ArrayList<>();
         List<String> apart = report.nodes().stream()

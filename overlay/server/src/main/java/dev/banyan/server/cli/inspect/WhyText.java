@@ -74,7 +74,7 @@ final class WhyText {
         return table;
     }
 
-    /** Zero means unknown. */
+    /** Formats milliseconds. Null and zero both mean unknown. */
     private static String millis(@Nullable Double millis) {
         return millis == null || millis == 0 ? "-" : Format.millis(millis);
     }
