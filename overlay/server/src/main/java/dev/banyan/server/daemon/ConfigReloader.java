@@ -50,7 +50,7 @@ final class ConfigReloader {
     /** The values in effect, by key below {@code banyan}. */
     private final SortedMap<String, ConfigValue> current;
 
-    /** @param settings those that the node was started with */
+    /** @param settings the settings with which the node was started */
     ConfigReloader(
             OverlayNode node,
             GroupMember group,
@@ -66,7 +66,7 @@ final class ConfigReloader {
 
     private static SortedMap<String, ConfigValue> values(OverlaySettings settings) {
         SortedMap<String, ConfigValue> values = new TreeMap<>();
-        // A token is a secret, and is irrelevant once the node runs.
+        // Skip the join settings: the join token is a secret, and is irrelevant once the node runs.
         settings.config()
                 .getConfig("banyan")
                 .withoutPath("join")
@@ -99,27 +99,27 @@ final class ConfigReloader {
             throw new OverlayException("invalid configuration, nothing was changed: " + e.getMessage(), e);
         }
         SortedMap<String, ConfigValue> next = values(reloaded);
-        Set<String> live = new TreeSet<>();
+        Set<String> reloadable = new TreeSet<>();
         Set<String> needRestart = new TreeSet<>();
         Stream.concat(current.keySet().stream(), next.keySet().stream())
                 .filter(key -> !Objects.equals(current.get(key), next.get(key)))
-                .forEach(key -> (isLive(key, certificates.isPresent()) ? live : needRestart).add(key));
+                .forEach(key -> (isReloadable(key, certificates.isPresent()) ? reloadable : needRestart).add(key));
         ReloadReport report = new ReloadReport(
-                Stream.concat(changes(live, next).stream(), topicTokens.replace(tokens).stream())
+                Stream.concat(changes(reloadable, next).stream(), topicTokens.replace(tokens).stream())
                         .toList(),
                 changes(needRestart, next),
                 certificates.flatMap(reloadedWatch -> node.certificateStatus()).orElse(null));
-        current.keySet().removeAll(live);
+        current.keySet().removeAll(reloadable);
         next.forEach((key, value) -> {
-            if (live.contains(key)) {
+            if (reloadable.contains(key)) {
                 current.put(key, value);
             }
         });
-        apply(live, parsed);
+        apply(reloadable, parsed);
         LOG.info(
                 "node {} reloaded its configuration; changes applied: {}, waiting for a restart: {}",
                 node.name(),
-                live.size(),
+                reloadable.size(),
                 needRestart.size());
         return report;
     }
@@ -130,7 +130,7 @@ final class ConfigReloader {
                 .toList();
     }
 
-    private static boolean isLive(String key, boolean encrypted) {
+    private static boolean isReloadable(String key, boolean encrypted) {
         return key.equals(UP)
                 || key.equals(DOWN)
                 || key.equals(SOURCE)
@@ -141,7 +141,7 @@ final class ConfigReloader {
                 || (encrypted && CERTIFICATES.contains(key));
     }
 
-    /** Limits that the file does not change stay as 'banyan limits' has set them. */
+    /** Applies only the changed settings, so that other limits keep the values that 'banyan limits' has set. */
     private void apply(Set<String> changed, NodeSettings settings) {
         if (changed.contains(UP) || changed.contains(DOWN) || changed.contains(SOURCE)) {
             node.changeLimits(before -> new NodeLimits(
@@ -162,7 +162,7 @@ final class ConfigReloader {
         }
     }
 
-    /** The URL of a proxy may contain a password. */
+    /** Formats a value for the report, and masks any credentials in the URL of a proxy. */
     static @Nullable String text(String key, @Nullable ConfigValue value) {
         String text = text(value);
         return text != null && PROXIES.contains(key) ? text.replaceFirst("(?s)^(\\w+://)?.*@", "$1***@") : text;

@@ -17,7 +17,7 @@ final class HealthProbe {
     private final OverlayNode node;
     private final GroupMember group;
     private final Readiness readiness;
-    /** Converted once, because each conversion is retained until the node stops. */
+    /** Cached, because each call of toCompletableFuture() adds a callback that is retained until the node stops. */
     private final CompletableFuture<?> ended;
 
     HealthProbe(OverlayNode node, GroupMember group) {
@@ -27,7 +27,7 @@ final class HealthProbe {
         this.ended = node.ended().toCompletableFuture();
     }
 
-    /** Follows a core node's admissions to its cluster until the node stops. Call once. */
+    /** Polls a core node's membership until the node stops, so that {@link Readiness} notices each admission. Call once. */
     void watch() {
         if (ended.isDone() || node.settings().edge().isEdge()) {
             return;
@@ -35,7 +35,8 @@ final class HealthProbe {
         node.cluster().whenComplete((cluster, failure) -> {
             if (cluster != null) {
                 if (!readiness.hasArrived() || cluster.state() != ClusterView.State.MEMBER) {
-                    // The result of a health check must not depend on when the previous one was requested.
+                    // Update Readiness now, so that its state does not depend on how often clients request health
+                    // checks.
                     var unused = check();
                 }
             }
@@ -44,7 +45,7 @@ final class HealthProbe {
     }
 
     CompletionStage<Health> check() {
-        // In this order, so that the other facts are no older than the admission.
+        // Read the membership first, so that the other facts cannot predate the node's admission.
         return node.cluster()
                 .thenCompose(cluster -> group.tree().thenCombine(node.hasResponses(), (tree, responses) -> {
                     List<String> listed = group.lifecycle().session().known().stream()

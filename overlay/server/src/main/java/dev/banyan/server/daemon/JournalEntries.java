@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 final class JournalEntries {
     private JournalEntries() {}
 
-    /** Merges the takeovers into the events by time. The events keep their order, even if the clock has been set back. */
+    /** Merges the takeovers of rollouts into the events by time. The events keep their order, even if the clock has been set back. */
     static List<JournalEntry> of(List<OverlayEvent> events, List<RolloutTakeover> takeovers) {
         List<JournalEntry> entries = new ArrayList<>();
         Deque<RolloutTakeover> later = new ArrayDeque<>(takeovers);
@@ -29,18 +29,18 @@ final class JournalEntries {
             }
             of(event).ifPresent(entries::add);
         }
-        later.forEach(one -> takeover(one).ifPresent(entries::add));
+        later.forEach(takeover -> takeover(takeover).ifPresent(entries::add));
         return entries;
     }
 
-    private static Optional<JournalEntry> takeover(RolloutTakeover one) {
+    private static Optional<JournalEntry> takeover(RolloutTakeover takeover) {
         return entry(
-                one.at(),
+                takeover.at(),
                 "ROLLOUT_TAKEN_OVER",
-                one.from(),
-                one.to(),
+                takeover.from(),
+                takeover.to(),
                 null,
-                "generation " + one.generation() + " of " + one.deployment());
+                "generation " + takeover.generation() + " of " + takeover.deployment());
     }
 
     /** Returns empty for events that the log omits, such as changes deeper in the subtree. */

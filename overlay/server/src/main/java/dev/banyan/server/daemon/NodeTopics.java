@@ -77,11 +77,11 @@ record NodeTopics(NodeSettings settings, GroupMember group) implements TopicBack
     public Flow<byte[], Receipt, NotUsed> publish(String topic, PublisherOptions options, AckRequirement requirement) {
         Topic<byte[]> open = group.topic(topic, TopicCodec.bytes());
         return Flow.<byte[], Receipt, NotUsed>fromMaterializer(
-                        (materializer, attributes) -> published(open, options, requirement))
+                        (materializer, attributes) -> publishingFlow(open, options, requirement))
                 .mapMaterializedValue(opened -> NotUsed.getInstance());
     }
 
-    private Flow<byte[], Receipt, NotUsed> published(
+    private Flow<byte[], Receipt, NotUsed> publishingFlow(
             Topic<byte[]> topic, PublisherOptions options, AckRequirement requirement) {
         try {
             Publisher<byte[]> publisher = topic.publisher(options, requirement);

@@ -94,7 +94,7 @@ final class NodeTransfers implements TransferBackend {
                         .orElse(null),
                 t.isDirectory(),
                 t.growing(),
-                // The manifest of a sent directory is never empty.
+                // Whether it is a rollback: the manifest of a directory that is really sent is never empty.
                 t.isDirectory() && t.fileBytes() == 0,
                 t.hook().map(HookLine::of).orElse(null),
                 group.savings(t.id()).orElse(Savings.NONE));
@@ -153,7 +153,8 @@ final class NodeTransfers implements TransferBackend {
                 .prefixAndTail(0)
                 .mapAsync(
                         1,
-                        // The call can wait for the node to attach, which needs the stream's dispatcher too.
+                        // Leave the stream's dispatcher: send() can block until the node attaches, and attaching needs
+                        // that dispatcher.
                         all -> CompletableFuture.completedFuture(all.second())
                                 .thenComposeAsync(
                                         content -> group.send(
@@ -180,11 +181,12 @@ final class NodeTransfers implements TransferBackend {
     @Override
     public CompletionStage<FetchedContent> fetch(URI uri, FetchOptions options, Optional<Path> output) {
         return group.downloads().fetch(uri, options, output).exceptionallyCompose(failure -> {
-            boolean isCutOff = OriginException.in(failure)
+            boolean isOriginUnreachable = OriginException.in(failure)
                     .filter(origin -> origin.isOutage() && origin.status() == 0)
                     .isPresent();
-            // The client could ask for this itself, with onlyFromGroup, and the digest rules out outdated content.
-            return isCutOff && options.digest().isPresent()
+            // Fall back to the group's caches. This is safe: onlyFromGroup offers the same, and the digest rules out
+            // stale content.
+            return isOriginUnreachable && options.digest().isPresent()
                     ? group.downloads()
                             .fetch(uri, options.withoutOrigin(), output)
                             .exceptionallyCompose(missing -> CompletableFuture.failedStage(failure))
@@ -194,7 +196,7 @@ final class NodeTransfers implements TransferBackend {
 
     @Override
     public CompletionStage<SendReport> preload(URI uri, FetchOptions options, SendOptions to, int members) {
-        return (members == 0 ? CompletableFuture.completedFuture(to) : toAny(to, members))
+        return (members == 0 ? CompletableFuture.completedFuture(to) : toRandomMembers(to, members))
                 .thenCompose(chosen -> group.preload(uri, options, chosen))
                 .thenApply(transfer -> {
                     String name = group.history()
@@ -205,7 +207,7 @@ final class NodeTransfers implements TransferBackend {
                 });
     }
 
-    private CompletionStage<SendOptions> toAny(SendOptions to, int members) {
+    private CompletionStage<SendOptions> toRandomMembers(SendOptions to, int members) {
         return group.survey().thenApply(survey -> {
             // A member that is too busy to respond can still receive content.
             List<String> others = new ArrayList<>(survey.silent());

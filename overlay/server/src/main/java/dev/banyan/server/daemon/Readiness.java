@@ -9,8 +9,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides the result of the health check. A core node that has entered its cluster must also have arrived: the members reach it, and its tree
- * is theirs. That is required once for each admission, so that the failure of one node does not make the others unready. Thread-safe.
+ * Decides the result of the health check. A core node that has entered its cluster must also have <i>arrived</i>: all core nodes reach it, and
+ * it is in their tree. Arrival is checked only once per admission, so that one node's failure does not make the others unready. Thread-safe.
  */
 final class Readiness {
     /** Members of other groups do not respond, so a node concludes only after this time that it is alone in its group. */
@@ -66,7 +66,7 @@ final class Readiness {
         return new Health(problems.isEmpty(), problems);
     }
 
-    /** Whether the tree of this root lacks the group's oldest core node, or may lack it. */
+    /** Whether the tree of this node, which is a root, lacks or may lack the group's oldest core node. */
     private static boolean isSeparate(Facts facts, long memberForNanos) {
         List<String> live = facts.cluster().members().stream()
                 .filter(member ->

@@ -32,7 +32,7 @@ import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Serves the remote port of a node, on each of its ActorSystems in turn. Not loaded if the port is disabled. Thread-safe. */
+/** Serves the remote port of a node, and again whenever its ActorSystem is replaced. This class is not loaded if the port is disabled. Thread-safe. */
 final class RemotePort {
     private static final Logger LOG = LoggerFactory.getLogger(RemotePort.class);
     private static final Duration BIND_RETRY = Duration.ofSeconds(1);
@@ -76,7 +76,7 @@ final class RemotePort {
                 registry);
     }
 
-    /** Checks what can be checked before the node joins its cluster. */
+    /** Checks, before the node joins its cluster, that certificates are configured and that the port is free. */
     static void check(RemoteSettings settings, OverlaySettings all) {
         settings.requireCertificates(Section.at(all.config(), "banyan"));
         AdminServer.requireFreeRemotePort(settings);
@@ -97,7 +97,7 @@ final class RemotePort {
         }
     }
 
-    /** A failure aborts the first start. After a rebuild of the control plane, it is retried. */
+    /** Binds the port. A failure aborts the node's start-up; after a rebuild of the control plane, binding is retried instead. */
     private synchronized void serve(ActorSystem<?> system) {
         if (system.getWhenTerminated().toCompletableFuture().isDone()) {
             return;

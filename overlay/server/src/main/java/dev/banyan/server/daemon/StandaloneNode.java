@@ -194,7 +194,7 @@ public final class StandaloneNode implements AutoCloseable {
         });
     }
 
-    /** A failure aborts the first start. After a rebuild of the control plane, it is retried. */
+    /** Binds the port. A failure aborts the node's start-up; after a rebuild of the control plane, binding is retried instead. */
     private synchronized void serveAdmin(ActorSystem<?> system) {
         if (system.getWhenTerminated().toCompletableFuture().isDone()) {
             return;
@@ -205,7 +205,7 @@ public final class StandaloneNode implements AutoCloseable {
             AdminServer server = AdminServer.start(system, at, token, consoles, topics, backend)
                     .toCompletableFuture()
                     .get(ControlSystem.START_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
-            // Later servers have the same address, and a full disk must not abort the rebuild.
+            // Write the address file only once: the address never changes, and a full disk must not abort a rebuild.
             if (first) {
                 files.address(server.address());
             }
@@ -331,7 +331,7 @@ public final class StandaloneNode implements AutoCloseable {
         return ended;
     }
 
-    /** Tells the group that this node may return soon, so that sends keep counting it. Call before {@link #close}. */
+    /** Tells the group that this node may return soon, so that transfers still count it as a recipient. Call before {@link #close}. */
     public void announceStop() {
         group.unreachable().announceStop();
     }

@@ -55,7 +55,7 @@ final class SubmittedTransfers {
     /** Send rate of the last transfer in bytes per second; 0 before the first. */
     private volatile double lastRate;
 
-    /** @param completion kept, because each conversion of the transfer's stage would add a callback to it */
+    /** @param completion cached, because each call of toCompletableFuture() would add a callback to the transfer's stage */
     private record Submission(
             Transfer transfer, CompletableFuture<TransferResult> completion, String fileName, SendOptions options) {}
 
@@ -124,7 +124,7 @@ final class SubmittedTransfers {
         return applyAndReport(id, transfer -> {});
     }
 
-    /** Completes when the transfer has ended or the time has passed; at once if it is not registered. */
+    /** Completes when the transfer has ended or {@code wait} has passed; at once if the transfer is not registered. */
     CompletionStage<?> ended(String id, Duration wait) {
         Optional<Submission> entry = find(id);
         if (entry.isEmpty() || wait.isZero()) {
@@ -222,7 +222,7 @@ final class SubmittedTransfers {
         List<SendReport.HookFailure> failures = List.of();
         SendReport.DryRun dryRun = null;
         boolean done = completion.isDone();
-        // Read second, so that a finished transfer has its final figures.
+        // Read the progress after isDone(), so that a finished transfer has its final figures.
         TransferProgress p = transfer.progressNow();
         if (done) {
             try {
@@ -292,11 +292,11 @@ final class SubmittedTransfers {
         }
         long largest =
                 lacking.stream().mapToLong(SendReport.Shortfall::bytes).max().orElse(0);
-        return new SendReport.DryRun(seconds(largest, options.limitBitsPerSecond()), lacking, older);
+        return new SendReport.DryRun(estimateSeconds(largest, options.limitBitsPerSecond()), lacking, older);
     }
 
     /** Estimates the duration. Recipients receive concurrently, so their number does not matter. */
-    private @Nullable Double seconds(long bytes, long limitBitsPerSecond) {
+    private @Nullable Double estimateSeconds(long bytes, long limitBitsPerSecond) {
         double limit = limitBitsPerSecond == 0 ? Double.MAX_VALUE : (double) limitBitsPerSecond / BYTE_BITS;
         double rate = Math.min(limit, lastRate == 0 ? Double.MAX_VALUE : lastRate);
         return bytes == 0 ? Double.valueOf(0) : rate == Double.MAX_VALUE ? null : Double.valueOf(bytes / rate);

@@ -16,7 +16,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/** Builds the admin API's report of a group's tree. Any thread. */
+/** Builds the admin API's report of a group's tree. Thread-safe. */
 final class TreeReports {
     private TreeReports() {}
 
@@ -26,7 +26,7 @@ final class TreeReports {
         return group.survey().thenApply(survey -> report(group, survey));
     }
 
-    /** Returns the reachability of the members by name, without their relays. Queries nobody. */
+    /** Returns the reachability of the members by name, without their relays. Uses only local knowledge. */
     static Map<String, Reachability> reachability(GroupMember group) {
         Map<String, Reachability> byName = new TreeMap<>();
         group.memberIds().forEach(id -> byName.put(id.name(), reachability(id, group.connectivityOf(id))));
@@ -77,7 +77,7 @@ final class TreeReports {
         return own;
     }
 
-    /** Counts the links up to an attached root; -1 if the ancestors lead to none. */
+    /** Counts the links up to an attached root; -1 if the chain of parents does not end at such a root. */
     private static int depth(TreeSurvey.Member member, Map<String, TreeSurvey.Member> members) {
         TreeSurvey.Member at = member;
         for (int depth = 0; depth <= members.size(); depth++) {

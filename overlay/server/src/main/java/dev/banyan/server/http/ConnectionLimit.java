@@ -32,7 +32,7 @@ final class ConnectionLimit {
         this.loop = loop;
     }
 
-    /** Any thread. */
+    /** May be called from any thread. */
     boolean isFull() {
         return isFull;
     }

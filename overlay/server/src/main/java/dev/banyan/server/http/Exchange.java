@@ -19,7 +19,7 @@ public interface Exchange {
     /** The response header, which can be changed until {@link #respond}. The server adds the framing fields. */
     HttpHeaders responseHeaders();
 
-    /** Whether the status has been sent. From then on a failure can be reported only by aborting. */
+    /** Whether the status has been sent. From then on a failure can be reported only by closing the connection. */
     boolean isCommitted();
 
     /** Sends the status and the header, for a body of this length. */
@@ -28,6 +28,6 @@ public interface Exchange {
     /** Sends a response whose body is in memory. */
     void respond(int status, byte[] body) throws IOException;
 
-    /** Appends the first {@code length} bytes to the body, unless the response has none. The array can be reused afterwards. */
+    /** Appends the first {@code length} bytes to the body, unless the response has no body. The array can be reused afterwards. */
     void write(byte[] bytes, int length) throws IOException;
 }

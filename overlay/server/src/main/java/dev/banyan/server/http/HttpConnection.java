@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One client connection: passes its requests to the workers one at a time, and enforces the timeouts between them. On the event loop. */
+/** One client connection: passes its requests to the workers one at a time, and enforces the timeouts between requests. Runs on the event loop. */
 @SuppressWarnings("FutureReturnValueIgnored") // nothing is left to do if closing fails
 final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     private static final Logger LOG = LoggerFactory.getLogger(HttpConnection.class);
@@ -80,8 +80,8 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
         @Override
         public void channelRead(ChannelHandlerContext context, Object message) {
             ByteBuf bytes = (ByteBuf) message;
-            // Clients that allow an insecure server try TLS first, and containerd falls back only after an HTTP
-            // response.
+            // Clients that allow an insecure server try TLS first, and containerd falls back to plain HTTP only
+            // after an HTTP response.
             if (isFirst && bytes.isReadable() && bytes.getByte(bytes.readerIndex()) == TLS_HANDSHAKE) {
                 bytes.release();
                 context.writeAndFlush(ByteBufUtil.writeAscii(context.alloc(), "HTTP/1.1 400 Bad Request\r\n\r\n"))

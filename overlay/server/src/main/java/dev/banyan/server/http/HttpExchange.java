@@ -44,10 +44,10 @@ public final class HttpExchange implements Exchange {
     /** The size limit of a request body. */
     public static final int BODY_BYTES_MAX = 4 << 20;
 
-    /** Clients send these characters as they are, but {@link URI} rejects or misreads them. It accepts brackets in a query. */
+    /** Characters that clients send unescaped, but {@link URI} rejects or misreads. Brackets need escaping only in the path. */
     private static final Pattern UNESCAPED = Pattern.compile("[\"<>\\\\^`{|}\\x80-\\xff]");
 
-    /** How often a write that has timed out checks whether its thread or connection is needed. */
+    /** After its timeout, a write is aborted only once the server is at a limit. This is the interval between those checks. */
     private static final Duration FULL_CHECK = Duration.ofSeconds(1);
 
     private static final AttributeKey<OptionalInt> CLIENT_UID = AttributeKey.valueOf(HttpExchange.class, "uid");
@@ -124,7 +124,7 @@ public final class HttpExchange implements Exchange {
         return request.headers().getAll(name);
     }
 
-    /** The body of the request; empty if it exceeded {@link #BODY_BYTES_MAX}, or the room that other requests left. */
+    /** The body of the request; empty if it exceeded {@link #BODY_BYTES_MAX}, or the server's remaining budget for bodies. */
     public Optional<byte[]> requestBody() {
         return requestBody;
     }
@@ -161,7 +161,7 @@ public final class HttpExchange implements Exchange {
     }
 
     /** As {@link #respond(int, long)} and then {@link #write}, with one write to the socket. */
-    @SuppressWarnings("FutureReturnValueIgnored") // the write of the body fails too
+    @SuppressWarnings("FutureReturnValueIgnored") // if writing the header fails, writing the body fails too
     public void respond(int status, long bodyBytes, byte[] first, int length) throws IOException {
         commit(status, bodyBytes);
         if (hasBody && length > 0) {
@@ -322,7 +322,7 @@ public final class HttpExchange implements Exchange {
     void end(boolean isComplete) {
         channel.closeFuture().removeListener(onClose);
         if (isComplete && remainingBytes == 0) {
-            // This adds no bytes to a body of known length, so the handler's thread has not waited for it.
+            // For a body of known length, the end marker adds no bytes, so finish() has left it to the event loop.
             channel.writeAndFlush(LastHttpContent.EMPTY_LAST_CONTENT);
         }
         if (!isComplete && endsWithConnection && channel.isActive()) {

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Buffers the request bodies of one connection, within the budget of its server. On the event loop. */
 final class RequestBodies {
-    /** For all connections of a server. */
+    /** The budget for buffered bodies, which all connections of a server share. */
     static final int TOTAL_BYTES_MAX = 16 << 20;
 
     private final Semaphore budget;
@@ -35,7 +35,7 @@ final class RequestBodies {
         }
     }
 
-    /** Ends the current body, which counts until it is released. Returns empty if it did not fit. */
+    /** Returns the current body, which counts against the budget until it is released; empty if the body did not fit. */
     Optional<byte[]> take() {
         Optional<byte[]> body = Optional.ofNullable(incoming).map(ByteArrayOutputStream::toByteArray);
         incoming = new ByteArrayOutputStream();

@@ -49,7 +49,7 @@ final class SocketOwners {
         try (Stream<String> lines = Files.lines(table)) {
             return lines.filter(line -> line.contains(port))
                     .map(line -> line.strip().split(" +", -1))
-                    // A socket that its process has closed has no inode, and is listed as root's.
+                    // A socket that its process has closed has no inode, and is listed as owned by root.
                     .filter(fields -> !fields[INODE].equals("0")
                             && address(fields[LOCAL]).equals(local)
                             && address(fields[REMOTE]).equals(remote))

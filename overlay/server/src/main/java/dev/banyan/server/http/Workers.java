@@ -17,14 +17,15 @@ final class Workers {
     private final int runningMax;
     private final ThreadPoolExecutor threads;
 
-    /** Bounded by the connections: each has at most one entry, and withdraws it when it closes. */
+    /** Bounded by the number of connections: each has at most one entry, which is removed when the connection closes. */
     private final Queue<Runnable> waiting = new ArrayDeque<>();
 
     private int runningCount;
 
     Workers(String name, int runningMax) {
         this.runningMax = runningMax;
-        // The running tasks bound the threads. After the shutdown, a task has no connection left and is discarded.
+        // runningMax limits the number of threads. Tasks that arrive after the shutdown are discarded, as their
+        // connections are closed.
         this.threads = new ThreadPoolExecutor(
                 0,
                 Integer.MAX_VALUE,

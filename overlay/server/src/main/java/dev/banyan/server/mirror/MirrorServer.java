@@ -34,7 +34,7 @@ public final class MirrorServer implements AutoCloseable {
     /** Bearer tokens that carry a certificate chain or many scopes have tens of kilobytes. */
     private static final int HEADER_BYTES_MAX = 32 * 1024;
 
-    /** The idle timeout is above the 90 s of Go clients, so that they close first and never send on a connection that is closing. */
+    /** The idle timeout is above the 90 s of Go clients, so that the client closes first and never sends on a connection that is closing. */
     private static final HttpLimits LIMITS = new HttpLimits(
             512, 256, HEADER_BYTES_MAX, Duration.ofSeconds(10), Duration.ofMinutes(2), Duration.ofMinutes(10));
 

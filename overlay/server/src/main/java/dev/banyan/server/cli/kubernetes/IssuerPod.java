@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine;
 
-/** Creates the cluster in the first core pod, and publishes its join tokens. Repeatable after a crash. Blocking. */
+/** Creates the cluster in the first core pod, and publishes the join tokens. Safe to repeat after a crash. Blocking. */
 final class IssuerPod {
     private final Pod pod;
     private final KubernetesApi api;
@@ -60,7 +60,7 @@ final class IssuerPod {
     }
 
     private void initialise() {
-        // The command's advice is for a host, not for a pod.
+        // Discard the output of 'banyan init', whose advice does not apply to a pod.
         CommandLine init = new CommandLine(InitCommand.class, new ConsoleFactory(Console.silent()));
         init.parseArgs(
                 "--directory=" + pod.state().getParent(),
@@ -76,7 +76,7 @@ final class IssuerPod {
         // A constant ID lets each token replace that of an earlier installation.
         String id = JoinToken.idOf(workload.secret());
         Optional<JoinToken> token = secret.token();
-        // If the operator supplies the tokens, as earlier charts required, no further token is created.
+        // If the operator supplies the tokens, as earlier charts required, the issuer creates none.
         if (workload.hasOperatorToken()
                 || (pod.hasOperatorToken() && !pod.core().hasOperatorToken() && token.isEmpty())) {
             issuer.deleteToken(id);

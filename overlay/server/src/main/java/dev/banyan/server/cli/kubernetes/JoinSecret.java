@@ -31,7 +31,7 @@ record JoinSecret(String path, ObjectNode object) {
         return value("ca");
     }
 
-    /** Empty also if the operator manages the tokens, or if the value is damaged, so that the issuer replaces it. */
+    /** Empty if unpublished, or if the operator manages the tokens. A damaged token counts as missing, so the issuer replaces it. */
     Optional<JoinToken> token() {
         try {
             return value("token").map(JoinToken::parse);
@@ -45,7 +45,7 @@ record JoinSecret(String path, ObjectNode object) {
         return value("bound").isPresent();
     }
 
-    /** Replaces the content, unless it is the same. */
+    /** Writes the CA's key ID and the token to the Secret, unless the Secret already has this content. */
     void publish(KubernetesApi api, String ca, Optional<JoinToken> token) throws IOException {
         ObjectNode changed = object.deepCopy();
         ObjectNode data =

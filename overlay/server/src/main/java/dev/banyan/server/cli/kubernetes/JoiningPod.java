@@ -48,7 +48,8 @@ final class JoiningPod {
         JoinSecret secret = JoinSecret.read(api, pod.namespace(), name);
         boolean hasJoined = pod.identity().exists();
         if (secret.ca().isEmpty()) {
-            // An upgrade restarts the issuer last, so a member must not wait for an issuer that is running already.
+            // An upgrade restarts the issuer last, so the Secret may stay empty until then. A pod that has joined must
+            // not wait for that.
             if (!hasJoined || !isIssuerRunning()) {
                 return Optional.of("waiting for the pod " + pod.issuer() + " to write the Secret " + name
                         + "; if that pod is ready, restart it");
@@ -79,7 +80,7 @@ final class JoiningPod {
         return Optional.empty();
     }
 
-    /** Whether the identity is from another cluster, so that both the CA and the issuer's key differ. A rotation or a move changes one. */
+    /** Whether the identity is from another cluster: both the CA and the issuer's key differ. Within a cluster, only one changes at a time. */
     private boolean isForeign(JoinToken token, Optional<String> ca) throws IOException {
         IdentityDirectory identity = pod.identity();
         return ca.isPresent()

@@ -34,7 +34,7 @@ record Pod(
     /**
      * The StatefulSet or the DaemonSet.
      *
-     * @param hasOperatorToken whether the values name a token Secret of the operator's
+     * @param hasOperatorToken whether the Helm values name a token Secret that the operator supplies
      */
     record Workload(String name, String serviceAccount, boolean hasOperatorToken) {
         static Workload from(Section section) {
@@ -66,6 +66,7 @@ record Pod(
                 pod.flag("await-restore"));
     }
 
+    /** The name of the issuer's pod. */
     String issuer() {
         return core.name() + "-0";
     }

@@ -36,10 +36,10 @@ public final class PodCommand {
     /** After this time, the container fails, and the kubelet starts it again. */
     private static final Duration WAIT_MAX = Duration.ofDays(1);
 
-    /** After errors for this long, the container fails, so that the pod's status shows them. */
+    /** If errors persist for this long, the container fails, so that the pod's status shows the problem. */
     private static final Duration FAILING_MAX = Duration.ofMinutes(1);
 
-    /** A machine that is down must not block the uninstallation. */
+    /** Limits the wait for the clean-up pods, so that a machine that is down does not block the uninstallation. */
     private static final Duration CLEANUP_MAX = Duration.ofMinutes(1);
 
     private final Console console;
@@ -63,7 +63,7 @@ public final class PodCommand {
                 });
     }
 
-    /** Does nothing if the pod has a valid certificate. A short attempt lets the next one use the current Secret and service account token. */
+    /** Obtains a certificate, unless the pod has a valid one. The timeout is short, so that a retry soon rereads the Secret and the pod's token. */
     private static Optional<String> join(Pod pod, JoinToken token) throws IOException {
         OverlaySettings settings = NodeConfig.load(pod.config(), List.of("banyan.join.timeout=20s"))
                 .with(
@@ -116,11 +116,11 @@ public final class PodCommand {
             throws InterruptedException {
         KubernetesApi api = ApiServerClient.own();
         String path = "/apis/apps/v1/namespaces/" + namespace + "/daemonsets/" + name;
-        repeat(() -> unready(api.get(path).path("status")), CLEANUP_MAX)
+        repeat(() -> reasonIfUnready(api.get(path).path("status")), CLEANUP_MAX)
                 .ifPresent(reason -> console.error("warning: gave up " + reason));
     }
 
-    private static Optional<String> unready(JsonNode status) {
+    private static Optional<String> reasonIfUnready(JsonNode status) {
         if (!status.has("observedGeneration")) {
             return Optional.of("waiting for the DaemonSet controller");
         }

@@ -37,7 +37,7 @@ public final class LoginCommand implements Runnable {
                     "Store nothing, and print a password for the remote port: the token in BANYAN_TOKEN or the stored one, or a session if the grant uses OIDC.")
     private boolean print;
 
-    /** Accepted so that the error does not repeat a token. */
+    /** Catches a token that is passed as an argument, which picocli would otherwise echo in its error message. */
     @Parameters(hidden = true)
     private List<String> arguments = List.of();
 
@@ -64,7 +64,7 @@ public final class LoginCommand implements Runnable {
             console.print(password);
             return;
         }
-        RemoteNode node = new RemoteNode(RemoteNode.parse(read(), "the token"), "the token", console);
+        RemoteNode node = new RemoteNode(RemoteNode.parse(readToken(), "the token"), "the token", console);
         node.authenticate();
         StoredLogin login = StoredLogin.in(console.environment());
         login.write(node.token());
@@ -80,7 +80,7 @@ public final class LoginCommand implements Runnable {
     }
 
     @SuppressWarnings("SystemConsoleNull") // outIsTerminal covers the JDKs that always return a console
-    private String read() {
+    private String readToken() {
         java.io.Console terminal = System.console();
         if (console.outIsTerminal() && terminal != null) {
             char[] typed = terminal.readPassword("Access token: ");

@@ -64,7 +64,7 @@ public final class AnswerCommand implements Runnable {
             description = "Kill the program if it runs longer than this (default: ${DEFAULT-VALUE}).")
     private Duration within = Duration.ZERO;
 
-    // The node splits the list, because picocli would turn "," into an empty one, which means the default.
+    // The node splits the value at commas. Picocli would turn "," into an empty list, which would select the default.
     @Option(
             names = "--from",
             paramLabel = "NODES",
@@ -103,7 +103,7 @@ public final class AnswerCommand implements Runnable {
 
     private void respond(QueryClient client, QuestionLine question) {
         try {
-            client.respond(question.id(), output(question.question()));
+            client.respond(question.id(), runProgram(question.question()));
         } catch (CommandFailedException failure) {
             console.note("banyan: cannot respond: " + failure.getMessage());
             try {
@@ -115,7 +115,7 @@ public final class AnswerCommand implements Runnable {
     }
 
     /** @throws CommandFailedException if the program produces no usable response */
-    private String output(String question) {
+    private String runProgram(String question) {
         long endNanos = System.nanoTime() + within.toNanos();
         String name = command.get(0);
         Process program;
@@ -152,7 +152,7 @@ public final class AnswerCommand implements Runnable {
             Thread.currentThread().interrupt();
             throw new CommandFailedException("the responder was interrupted", e);
         } finally {
-            // Its child processes may hold its stdout open.
+            // Child processes of the program may hold its stdout open.
             program.descendants().forEach(ProcessHandle::destroyForcibly);
             program.destroyForcibly();
         }

@@ -88,7 +88,7 @@ public final class AskCommand implements Runnable {
         List<String> selection = targets.selection(console, client, true);
         AnswersReport report = client.queries().ask(topic, text, timeout, selection);
         Listing listing = new Listing(console.outIsTerminal() && !all);
-        List<String> without = report.without().stream()
+        List<String> withoutResponder = report.without().stream()
                 .filter(member -> !report.failures().containsKey(member))
                 .toList();
         int asked = report.answers().size()
@@ -103,19 +103,19 @@ public final class AskCommand implements Runnable {
             lines(report.answers(), "", listing).forEach(console::print);
         }
         lines(report.failures(), "banyan: failed on ", listing).forEach(console::note);
-        if (!without.isEmpty()) {
-            console.note("banyan: no response from " + listing.names(without));
+        if (!withoutResponder.isEmpty()) {
+            console.note("banyan: no response from " + listing.names(withoutResponder));
         }
         if (!report.silent().isEmpty()) {
             console.note(
                     "banyan: no response within " + Durations.text(timeout) + ": " + listing.names(report.silent()));
         }
         if (report.answers().isEmpty()) {
-            throw new CommandFailedException(withoutResponses(report));
+            throw new CommandFailedException(explainNoResponses(report));
         }
         int responded = report.answers().size();
         // Without a selection, the query is meant only for the members that have a responder.
-        int expected = targets.isGiven() ? asked : asked - without.size();
+        int expected = targets.isGiven() ? asked : asked - withoutResponder.size();
         if (minMembers == null && responded < expected) {
             throw new CommandFailedException("only " + responded + " of " + expected
                     + " members responded; to accept that, pass --min-members " + responded);
@@ -126,7 +126,7 @@ public final class AskCommand implements Runnable {
         }
     }
 
-    /** Returns a line for each member or, if that is too long, for each distinct text, the most frequent first. */
+    /** Returns a line for each member or, if there are too many members, for each distinct text, the most frequent first. */
     private static List<String> lines(SortedMap<String, String> byMember, String prefix, Listing listing) {
         List<String> lines = new ArrayList<>();
         if (!listing.shortens(byMember.size())) {
@@ -145,7 +145,7 @@ public final class AskCommand implements Runnable {
         return lines;
     }
 
-    private String withoutResponses(AnswersReport report) {
+    private String explainNoResponses(AnswersReport report) {
         if (!report.failures().isEmpty()) {
             return "no successful responses";
         }

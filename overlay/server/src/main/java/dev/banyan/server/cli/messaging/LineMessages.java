@@ -18,7 +18,7 @@ final class LineMessages {
             long number = 1;
             for (int next = in.read(); next >= 0; next = in.read()) {
                 if (next == '\n') {
-                    to.accept(withoutReturn(line.toByteArray()));
+                    to.accept(withoutCarriageReturn(line.toByteArray()));
                     line.reset();
                     number++;
                 } else if (line.size() == MessageSocket.MESSAGE_BYTES_MAX) {
@@ -34,8 +34,8 @@ final class LineMessages {
         };
     }
 
-    private static byte[] withoutReturn(byte[] line) {
-        boolean ends = line.length > 0 && line[line.length - 1] == '\r';
-        return ends ? Arrays.copyOf(line, line.length - 1) : line;
+    private static byte[] withoutCarriageReturn(byte[] line) {
+        boolean endsWithCr = line.length > 0 && line[line.length - 1] == '\r';
+        return endsWithCr ? Arrays.copyOf(line, line.length - 1) : line;
     }
 }

@@ -20,7 +20,7 @@ final class MessageProgram {
     private static final long PAUSE_MILLIS_MIN = 100;
     private static final long PAUSE_MILLIS_MAX = 30_000;
 
-    private static final Set<Integer> SIGNALLED =
+    private static final Set<Integer> SIGNAL_EXIT_CODES =
             Set.of(ExitCode.ofSignal("SIGHUP"), ExitCode.ofSignal("SIGINT"), ExitCode.ofSignal("SIGTERM"));
 
     /** The command could not be started. This does not count as a delivery of the message. */
@@ -45,7 +45,7 @@ final class MessageProgram {
 
         /** Whether a termination signal has ended the command. */
         boolean wasSignalled() {
-            return SIGNALLED.contains(status);
+            return SIGNAL_EXIT_CODES.contains(status);
         }
     }
 
@@ -63,7 +63,7 @@ final class MessageProgram {
         this.command = command;
     }
 
-    /** Delays a repeated message, for twice as long each time. */
+    /** Sleeps, with exponential back-off, if this message is a redelivery of the previous message. */
     void pauseBefore(TopicLine message) {
         String name = nameOf(message);
         pauseMillis =
@@ -79,8 +79,8 @@ final class MessageProgram {
     /**
      * Runs the command with the message on its stdin.
      *
-     * @throws Failure if it rejects the message
-     * @throws NotStarted if it cannot be run
+     * @throws Failure if the command rejects the message
+     * @throws NotStarted if the command cannot be started
      */
     void run(TopicLine message, String topic) {
         Map<String, String> variables = Map.of(

@@ -40,7 +40,7 @@ final class PositionSaver implements AutoCloseable {
                 this::save, INTERVAL.toMillis(), INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
     }
 
-    /** A failure is reported once, and the next call tries again. If the subscription has ended, its stream says why. */
+    /** Acknowledges the events that have been read. Only the first of consecutive failures is reported; the next call tries again. */
     synchronized void save() {
         if (isClosed) {
             return;
@@ -62,13 +62,13 @@ final class PositionSaver implements AutoCloseable {
         printed.lastRead().ifPresent(ack -> node.acknowledge(ack, true));
     }
 
-    /** Like {@link #end}, also if nothing was processed, so that the last message does not count against a delivery limit. */
+    /** Like {@link #end}, but tells the node even if no event was read, so that the last message does not count against a delivery limit. */
     synchronized void decline() {
         isClosed = true;
         node.acknowledge(printed.lastRead().orElse(null), true);
     }
 
-    /** Ends the subscription on a signal, unless it has ended. */
+    /** Ends the subscription when this process receives a termination signal. Does nothing if already closed. */
     synchronized void stop(boolean hasDeliveryLimit) {
         if (isClosed) {
             return;
@@ -80,7 +80,7 @@ final class PositionSaver implements AutoCloseable {
         }
     }
 
-    /** The node accepts an acknowledgement after the end of its connection, unless it has restarted. */
+    /** Saves once more, ignoring failure. Unless the node has restarted, it accepts acknowledgements even after the connection has ended. */
     @Override
     public synchronized void close() {
         timer.shutdown();

@@ -20,10 +20,10 @@ final class PrintedEvents {
 
     private final LongSupplier unreadBytes;
 
-    /** The node bounds the number of unacknowledged events. */
+    /** Bounded, because the node limits the number of unacknowledged events. */
     private final Queue<Event> unread = new ArrayDeque<>();
 
-    /** A lower bound, which errs towards repeating an event. */
+    /** Counts one byte per character, so it may be too low. That can only delay an acknowledgement, and thus repeat an event. */
     private long printedBytes;
 
     private @Nullable String lastRead;
@@ -37,29 +37,29 @@ final class PrintedEvents {
         printedBytes += line.codePointCount(0, line.length()) + 1L;
     }
 
-    /** Ends an event, whose lines have been printed. */
+    /** Records that all lines of an event have been printed. */
     synchronized void add(String ack) {
         unread.add(new Event(printedBytes, ack));
     }
 
-    /** Waits until all events have been read, or none has been for {@code pause}. Returns whether all have been read. */
+    /** Waits until all events have been read, or the reader makes no progress for {@code pause}. Returns whether all have been read. */
     boolean awaitReader(Duration pause) {
         long progressNanos = System.nanoTime();
-        while (!isRead() && System.nanoTime() - progressNanos < pause.toNanos()) {
-            if (advance()) {
+        while (!areAllRead() && System.nanoTime() - progressNanos < pause.toNanos()) {
+            if (removeReadEvents()) {
                 progressNanos = System.nanoTime();
             } else {
                 LockSupport.parkNanos(POLL_NANOS);
             }
         }
-        return isRead();
+        return areAllRead();
     }
 
-    private synchronized boolean isRead() {
+    private synchronized boolean areAllRead() {
         return unread.isEmpty();
     }
 
-    private synchronized boolean advance() {
+    private synchronized boolean removeReadEvents() {
         long readBytes = printedBytes - unreadBytes.getAsLong();
         int before = unread.size();
         while (!unread.isEmpty() && unread.element().endBytes() <= readBytes) {
@@ -70,11 +70,11 @@ final class PrintedEvents {
 
     /** Returns the {@code ack} value of the last event that has been read. */
     synchronized Optional<String> lastRead() {
-        advance();
+        removeReadEvents();
         return Optional.ofNullable(lastRead);
     }
 
-    /** Passes on {@link #lastRead}, unless an earlier call has succeeded with it. */
+    /** Sends {@link #lastRead} to the node, unless that value has already been acknowledged. */
     void acknowledge(Consumer<String> node) {
         lastRead().filter(ack -> !ack.equals(lastAcknowledged)).ifPresent(ack -> {
             node.accept(ack);

@@ -133,7 +133,8 @@ public final class PublishCommand implements Runnable {
         }
         Map<String, String> parameters = parameters();
         AdminClient client = node.client();
-        // Prints the current matches. The node gets the selector itself, so that it follows later label changes.
+        // Only prints the members that match now. The node receives the selector, not this list, so that later label
+        // changes apply.
         targets.members(console, client);
         PublishReport report = client.topics()
                 .publish(topic, path == null ? argumentOrStdin() : fileContent(path), parameters, this::show);

@@ -9,20 +9,20 @@ import org.jspecify.annotations.Nullable;
 
 /** The position that {@code subscribe} keeps across reconnections. Not thread-safe. */
 final class Resumption {
-    /** Messages of further publishers may be printed again. */
+    /** Beyond this limit, publishers are forgotten, and their messages may be printed again after a reconnection. */
     private static final int PUBLISHERS_MAX = 10_000;
 
     private static final String DATA = "data: ";
     private static final String ID = "id: ";
 
-    /** The last printed number of each publisher, the least recently used first. */
+    /** The number of the last printed message of each publisher, the least recently used first. */
     private final Map<String, Long> printed = new LinkedHashMap<>(16, 0.75f, true);
 
     private @Nullable String lastId;
     private @Nullable String nextId;
     private @Nullable String data;
 
-    /** Returns the headers that ask for Server-Sent Events, whose IDs are the position of a subscription without a name. */
+    /** Returns the headers for a new connection. An unnamed subscription resumes after the ID of the last Server-Sent Event. */
     Map<String, String> headers() {
         data = null;
         nextId = null;

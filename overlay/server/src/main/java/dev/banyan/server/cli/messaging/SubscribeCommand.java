@@ -62,12 +62,12 @@ public final class SubscribeCommand implements Runnable {
 
     private static final Duration EXPLAIN_AFTER = Duration.ofSeconds(3);
 
-    /** How long the reader of a pipe may pause while the subscription is idle, and at its end. */
+    /** How long to wait for a stalled reader of stdout before saving the position: when idle, and when the subscription ends. */
     private static final Duration IDLE_PAUSE = Duration.ofMillis(3);
 
     private static final Duration FINAL_PAUSE = Duration.ofSeconds(10);
 
-    /** The wait before a reconnection doubles between these. */
+    /** The wait before a reconnection doubles from RETRY_MIN to RETRY_MAX. */
     private static final Duration RETRY_MIN = Duration.ofMillis(250);
 
     private static final Duration RETRY_MAX = Duration.ofSeconds(4);
@@ -155,7 +155,7 @@ public final class SubscribeCommand implements Runnable {
     private @Nullable MessageProgram program;
 
     /** The number of messages still to print. */
-    private long left;
+    private long remaining;
 
     private final PrintedEvents printed;
     private final SubscriptionStop stop;
@@ -165,6 +165,7 @@ public final class SubscribeCommand implements Runnable {
     private boolean isFinished;
 
     private boolean wasConnected;
+    /** Whether any connection has received the "ready" event; {@link #ready} covers only the current connection. */
     private boolean wasReady;
 
     /** The cause of a gap that fails the command. */
@@ -201,12 +202,12 @@ public final class SubscribeCommand implements Runnable {
         if (count < 1) {
             throw new UsageException("--count must be 1 or more, was " + count);
         }
-        checkProcessing();
+        validateProcessingOptions();
         program = exec == null ? null : new MessageProgram(exec);
         if (durable != null || exec != null) {
             stop.listen();
         }
-        left = count;
+        remaining = count;
         isReplaying = durable != null || !start.equals("latest");
         lastEventNanos = System.nanoTime();
         Map<String, String> parameters = parameters(start);
@@ -229,7 +230,7 @@ public final class SubscribeCommand implements Runnable {
         }
     }
 
-    private void checkProcessing() {
+    private void validateProcessingOptions() {
         if (exec != null && (json || exec.isBlank())) {
             throw new UsageException("--exec needs a command, and cannot be combined with --json");
         }
@@ -246,7 +247,7 @@ public final class SubscribeCommand implements Runnable {
         }
     }
 
-    /** Without --reconnect, a first attempt that fails is more likely a mistake than a restart. */
+    /** Whether to reconnect. --durable alone does not retry the first attempt, whose failure is more likely a mistake than a restart. */
     private boolean resumes() {
         return reconnect || (durable != null && wasReady);
     }
@@ -259,7 +260,7 @@ public final class SubscribeCommand implements Runnable {
                 throw new CommandFailedException(why.get()
                         + (count == ENDLESS
                                 ? ""
-                                : "; received " + (count - left) + " of " + count + " messages (--count)")
+                                : "; received " + (count - remaining) + " of " + count + " messages (--count)")
                         + (wasReady ? "; --durable NAME or --reconnect resumes after a restart" : ""));
             }
             if (ready || !why.get().equals(reported)) {
@@ -272,7 +273,7 @@ public final class SubscribeCommand implements Runnable {
         }
     }
 
-    /** Reads one connection. Returns why another is needed; empty if the command is done. */
+    /** Connects once and reads the events. Returns why a reconnection is needed; empty if the command is done. */
     private Optional<String> attempt(Map<String, String> parameters) {
         LineStream stream = null;
         try {
@@ -322,7 +323,7 @@ public final class SubscribeCommand implements Runnable {
                     },
                     onIdle);
         } finally {
-            // After a signal, the end of the stream is no failure of the node.
+            // After a signal, the end of the stream must not be reported as a failure of the node.
             stop.check();
         }
     }
@@ -362,15 +363,15 @@ public final class SubscribeCommand implements Runnable {
             processed(event);
         } else if (program != null && TopicLine.MESSAGE.equals(event.type())) {
             execute(program, saver, event);
-            left--;
+            remaining--;
         } else {
-            left -= show(event, line);
+            remaining -= show(event, line);
             processed(event);
         }
         if (TopicLine.GAP.equals(event.type()) && !tolerates(event)) {
             lossCause = String.valueOf(event.cause());
         }
-        if (console.outFailed() || left == 0 || isLossComplete()) {
+        if (console.outFailed() || remaining == 0 || mustStopAtGap()) {
             finish(saver);
             return false;
         }
@@ -380,8 +381,8 @@ public final class SubscribeCommand implements Runnable {
         return true;
     }
 
-    /** Whether a gap ends the command now. A durable replay first reads all consecutive gaps, so that only one run fails. */
-    private boolean isLossComplete() {
+    /** Whether a gap ends the command now. A durable replay first reads all consecutive gaps, so that they do not also fail the next run. */
+    private boolean mustStopAtGap() {
         return lossCause != null && (durable == null || !isReplaying);
     }
 
@@ -435,7 +436,7 @@ public final class SubscribeCommand implements Runnable {
         }
     }
 
-    /** Says once why the subscription is not ready, or its replay has not ended. */
+    /** Prints, at most once, why the subscription is not ready or why its replay has not ended. */
     private void explainDelay() {
         if (delayExplained || (ready && !isReplaying) || System.nanoTime() - lastEventNanos < EXPLAIN_AFTER.toNanos()) {
             return;
@@ -456,7 +457,7 @@ public final class SubscribeCommand implements Runnable {
                 }
             }
         } catch (CommandFailedException unknown) {
-            // The subscription reports a failure of the node itself.
+            // If the node has failed, the subscription will report that.
         }
     }
 

@@ -11,11 +11,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * Ends {@code subscribe} on a signal: a running command finishes, and the position is saved. A connection that merely broke
+ * Ends {@code subscribe} on a signal: a running command finishes, and the position is saved. Merely dropping the connection
  * would repeat processed messages, and count against a delivery limit. Thread-safe.
  */
 final class SubscriptionStop {
-    /** A signal to the process group can end the command of {@code --exec} before this process handles it. */
+    /** A signal to the process group can end the command of {@code --exec} up to this long before this process handles the signal. */
     private static final Duration SIGNAL_DELAY_MAX = Duration.ofMillis(500);
 
     private final Console console;
@@ -34,7 +34,7 @@ final class SubscriptionStop {
         signals.redirect(new FirstSignal(signals, System::nanoTime, this::received));
     }
 
-    /** Sets how the current connection is ended. It must be idempotent. */
+    /** Sets the action that ends the current connection. The action must be idempotent. */
     void endWith(Runnable action) {
         endSubscription = action;
     }
@@ -73,7 +73,7 @@ final class SubscriptionStop {
         }
     }
 
-    /** Runs the command of a message unless a signal has arrived. A later signal waits for it. */
+    /** Runs the command of a message unless a signal has arrived. The handler of a later signal waits for the command to finish. */
     void process(Runnable command) {
         processing.lock();
         try {

@@ -69,7 +69,7 @@ public final class NodeCommand implements Runnable, OwnLogging {
     private final CompletableFuture<String> signal = new CompletableFuture<>();
     private final StartReport report = new StartReport(System.getenv(), Systemd::send, System::nanoTime);
     private volatile boolean starting;
-    private boolean levelIsConfigured;
+    private boolean usesConfiguredLogLevel;
 
     @Option(
             names = "--config",
@@ -121,7 +121,7 @@ public final class NodeCommand implements Runnable, OwnLogging {
     /** Logs at info until the configuration has been read. */
     @Override
     public void applyLogging() {
-        levelIsConfigured = true;
+        usesConfiguredLogLevel = true;
         LogLevel.info.applyToNode();
     }
 
@@ -193,13 +193,13 @@ public final class NodeCommand implements Runnable, OwnLogging {
             return;
         }
         NodeProcess process = new OwnProcess();
-        if (levelIsConfigured) {
+        if (usesConfiguredLogLevel) {
             process.logLevel(settings.config().getString("banyan.log-level"));
         }
         // Handle signals before starting, because other nodes may depend on this one before startup completes.
         starting = true;
         signals.redirect(new LeaveOnSignal(signals, console, System::nanoTime, this::leave));
-        NodeRunner.Running node = started(settings, process);
+        NodeRunner.Running node = startNode(settings, process);
         starting = false;
         watchdog.watch(node::eventLoops);
         console.print(node.summary());
@@ -215,11 +215,11 @@ public final class NodeCommand implements Runnable, OwnLogging {
         });
     }
 
-    private NodeRunner.Running started(OverlaySettings settings, NodeProcess process) {
+    private NodeRunner.Running startNode(OverlaySettings settings, NodeProcess process) {
         try {
             return runner.start(settings, process);
         } catch (OverlayException | UnavailableSettingException e) {
-            // Not exit code 2, after which systemd would not start the node again.
+            // Exit with code 1: after code 2, systemd would not restart the node.
             throw new CommandFailedException(e);
         }
     }

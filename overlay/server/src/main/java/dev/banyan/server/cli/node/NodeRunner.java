@@ -14,8 +14,8 @@ interface NodeRunner {
     /**
      * Reads a configuration.
      *
-     * @param overrides {@code KEY=VALUE} each
-     * @throws com.typesafe.config.ConfigException if it cannot be read
+     * @param overrides settings in the form {@code KEY=VALUE}
+     * @throws com.typesafe.config.ConfigException if the file cannot be read
      */
     OverlaySettings load(Path config, List<String> overrides);
 
@@ -31,7 +31,7 @@ interface NodeRunner {
      *
      * @param process the callbacks that the node uses to reload its settings
      * @throws com.typesafe.config.ConfigException if a setting is missing or invalid
-     * @throws dev.banyan.overlay.OverlayException if it cannot start
+     * @throws dev.banyan.overlay.OverlayException if the node cannot start
      */
     Running start(OverlaySettings settings, NodeProcess process);
 

@@ -40,11 +40,11 @@ public final class ReloadCommand implements Runnable {
             return;
         }
         report.changed()
-                .forEach(change -> console.print(
-                        "applied: " + change.setting() + " = " + shown(change.to()) + was(change.from(), "was ")));
+                .forEach(change -> console.print("applied: " + change.setting() + " = " + shown(change.to())
+                        + oldValueNote(change.from(), "was ")));
         report.needRestart()
                 .forEach(change -> console.print("restart required: " + change.setting() + " = " + shown(change.to())
-                        + was(change.from(), "currently ")));
+                        + oldValueNote(change.from(), "currently ")));
         if (report.changed().isEmpty() && report.needRestart().isEmpty()) {
             console.print("no settings changed");
         }
@@ -57,7 +57,7 @@ public final class ReloadCommand implements Runnable {
         return value == null ? "unset" : value.isEmpty() ? "\"\"" : value;
     }
 
-    private static String was(@Nullable String value, String label) {
+    private static String oldValueNote(@Nullable String value, String label) {
         return value == null ? "" : " (" + label + shown(value) + ")";
     }
 }

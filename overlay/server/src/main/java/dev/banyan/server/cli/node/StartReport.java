@@ -20,8 +20,8 @@ import picocli.CommandLine.TypeConversionException;
 /**
  * Notifies systemd when the node is ready, or why it is not. Does nothing unless the unit has {@code Type=notify}. Used by one thread; blocking.
  *
- * <p>The unit is never active without its cluster: a start fails if the node does not reach it in time. The restarts that follow wait longer, because
- * a node whose seeds are down still serves its cache. They also have a limit, because commands and other units may be waiting for them. A marker file in the
+ * <p>A start fails if the node does not reach its cluster in time, so an active unit implies a connected node. Later starts wait longer, because
+ * a node whose seeds are down still serves its cache. Their wait is still limited, because commands and other units may be waiting too. A marker file in the
  * unit's runtime directory records that an earlier start has failed.
  */
 final class StartReport {
@@ -33,10 +33,10 @@ final class StartReport {
     private static final Duration STATUS_INTERVAL = Duration.ofSeconds(10);
     private static final Duration RETRY_EXTENSION = Duration.ofMinutes(10);
 
-    /** Lets the node report the cause and stop before systemd's own timeout. */
+    /** Added to systemd's start timeout, so that the node has time to report why it is not ready, and to stop. */
     private static final Duration EXIT_TIME = Duration.ofMinutes(2);
 
-    /** Below the size of systemd's buffer. */
+    /** Keeps a notification within systemd's receive buffer. */
     private static final int STATUS_CHARS_MAX = 1000;
 
     private final Map<String, String> environment;
@@ -49,13 +49,13 @@ final class StartReport {
         this.nanoClock = nanoClock;
     }
 
-    private boolean isExpected() {
+    private boolean systemdListens() {
         return environment.containsKey("NOTIFY_SOCKET");
     }
 
-    /** Returns when the node is ready or has ended, or throws a {@link CommandFailedException} if it must stop. */
+    /** Returns when the node is ready or has ended, or throws a {@link CommandFailedException} if it is not ready in time. */
     void awaitReady(NodeRunner.Running node, CompletableFuture<?> ended) {
-        if (!isExpected()) {
+        if (!systemdListens()) {
             return;
         }
         Optional<Duration> timeout = timeout();
@@ -86,7 +86,7 @@ final class StartReport {
 
     /** Shows the cause in {@code systemctl status}. */
     void failed(RuntimeException failure) {
-        if (isExpected()) {
+        if (systemdListens()) {
             systemd.accept(List.of(status(String.valueOf(failure.getMessage()))));
         }
     }
@@ -121,7 +121,7 @@ final class StartReport {
         }
     }
 
-    /** The text may come from a peer, and a second line would be another assignment. */
+    /** Replaces control characters: the text may come from a peer, and systemd would read a second line as another assignment. */
     private static String status(String text) {
         return "STATUS="
                 + text.substring(0, Math.min(text.length(), STATUS_CHARS_MAX)).replaceAll("\\p{Cc}+", " ");

@@ -66,7 +66,7 @@ public final class DirectoryArguments {
         return !executable.isEmpty();
     }
 
-    /** Returns the options, or throws {@link UsageException}. */
+    /** Returns the options. Throws {@link UsageException} if a value is invalid. */
     public DirectoryOptions options() {
         try {
             DirectoryOptions options = DirectoryOptions.defaults()

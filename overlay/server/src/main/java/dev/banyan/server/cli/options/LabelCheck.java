@@ -12,13 +12,13 @@ import java.util.Map;
 
 /** Finds the conditions of {@code --where} that do not select what they appear to. */
 public final class LabelCheck {
-    /** The column of the member list, which looks like a label even if the site is inferred. */
+    /** The member list shows a site column even if the site is inferred, so users may take an inferred site for a label. */
     private static final String SITE = "site";
 
     private LabelCheck() {}
 
     /**
-     * Checks a selector that the node evaluates itself. Only an exclusion can select too many members unnoticed. A
+     * Checks a selector that the node stores and evaluates later. Only {@code !=} is checked for typos, which would select too many members. A
      * remote client is not warned of unknown labels, because it may not see all members.
      */
     public static void beforeRecording(Selector selector, Console console, AdminClient client) {
@@ -36,7 +36,7 @@ public final class LabelCheck {
     /** Throws {@link CommandFailedException} if treating inferred sites as labels would change the selection. */
     public static void refuseInferredSites(Selector selector, List<MemberLine> members) {
         List<String> misjudged = members.stream()
-                .filter(member -> isMisjudged(selector, member))
+                .filter(member -> inferredSiteChangesMatch(selector, member))
                 .map(MemberLine::name)
                 .toList();
         if (!misjudged.isEmpty()) {
@@ -46,7 +46,7 @@ public final class LabelCheck {
         }
     }
 
-    private static boolean isMisjudged(Selector selector, MemberLine member) {
+    private static boolean inferredSiteChangesMatch(Selector selector, MemberLine member) {
         String site = member.site();
         if (site == null
                 || !member.labelsKnown()

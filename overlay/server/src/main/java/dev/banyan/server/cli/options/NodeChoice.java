@@ -21,7 +21,7 @@ import java.util.Optional;
 public record NodeChoice(Path config, Map<String, String> environment) {
     private static final String TOKEN_SOURCE = "the token in " + AccessToken.VARIABLE;
 
-    /** Whether a node that this user can control has been set up here. Packages and checkouts come with configuration files, so these alone prove nothing. */
+    /** Whether a node that this user can control has been set up here. A configuration file is no proof, because packages and checkouts include one. */
     public boolean hasLocalNode() {
         if (!Files.isReadable(config)) {
             return false;
@@ -55,7 +55,7 @@ public record NodeChoice(Path config, Map<String, String> environment) {
         return Optional.empty();
     }
 
-    /** Returns the node of the variable or else of the stored login, whether or not there is a local node. */
+    /** Returns the node that {@code BANYAN_TOKEN} or else the stored login names, whether or not there is a local node. */
     public RemoteNode configured(Console console) {
         String text = environment.get(AccessToken.VARIABLE);
         if (text == null && StoredLogin.existsIn(environment)) {
@@ -73,7 +73,7 @@ public record NodeChoice(Path config, Map<String, String> environment) {
         return new RemoteNode(RemoteNode.parse(text, TOKEN_SOURCE), TOKEN_SOURCE, console);
     }
 
-    /** Explains why a command that needs a local node cannot run for a user who has only a token. */
+    /** Throws a usage error if the user has an access token but no local node, which {@code command} needs. */
     void requireNoRemoteUser(String command) {
         String text = environment.get(AccessToken.VARIABLE);
         boolean hasToken = (text != null && AccessToken.resembles(text)) || StoredLogin.existsIn(environment);

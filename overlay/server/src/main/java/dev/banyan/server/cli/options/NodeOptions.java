@@ -30,7 +30,7 @@ import picocli.CommandLine.Spec;
 
 /** The options that select a node. They are accepted both before and after the name of a subcommand. */
 public final class NodeOptions {
-    /** The configuration that the launcher of a package names, or else the first example node of a checkout. */
+    /** The default configuration file: the one that an installed package's launcher sets, or else the first example in a source checkout. */
     public static final String DEFAULT = "${sys:banyan.node:-conf/node-1.conf}";
 
     @Option(
@@ -53,7 +53,7 @@ public final class NodeOptions {
     /** Whether {@code --node} has overridden an access token, so that suggested commands need the option too. */
     private boolean overridesToken;
 
-    /** Kept so that a command has one connection and one session. */
+    /** Cached, so that a command uses only one connection and one session. */
     private @Nullable AdminClient chosen;
 
     @Spec(Spec.Target.MIXEE)
@@ -95,7 +95,7 @@ public final class NodeOptions {
         return config.equals(defaultFile());
     }
 
-    /** Whether the command line selects a local node, even if it is the default one. */
+    /** Whether the command line explicitly selects a local node, even if that is the default node. */
     private boolean isExplicit() {
         ParseResult parsed = spec == null ? null : spec.root().commandLine().getParseResult();
         for (; parsed != null; parsed = parsed.subcommand()) {
@@ -106,7 +106,7 @@ public final class NodeOptions {
         return !isDefault() || !overrides.isEmpty();
     }
 
-    /** Selects the installation's file in place of an example node, and returns the selected file, which need not exist. */
+    /** Returns the configuration file to set up, which need not exist. If the example file is selected, switches to {@link #installed}. */
     public Path fileToSetUp() {
         if (config.equals(Path.of("conf/node-1.conf"))) {
             config = installed();
@@ -128,7 +128,7 @@ public final class NodeOptions {
         return Path.of(directory);
     }
 
-    /** Without overrides, avoids the cost of loading the complete settings. */
+    /** Returns the configuration. Without overrides, this avoids the cost of loading the complete settings. */
     private Config unvalidated() {
         return overrides.isEmpty() ? NodeConfig.glance(config) : settings().config();
     }
@@ -193,7 +193,7 @@ public final class NodeOptions {
         return chosen;
     }
 
-    /** Whether {@link #localOrRemoteClient} has chosen a remote node, so that only some commands can be suggested. */
+    /** Whether {@link #localOrRemoteClient} has chosen a remote node, on which only some commands work. */
     public boolean isRemote() {
         return chosen != null && chosen.isRemote();
     }

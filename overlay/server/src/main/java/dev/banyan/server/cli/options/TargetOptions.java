@@ -74,23 +74,23 @@ public final class TargetOptions {
         }
     }
 
-    /** The receivers for a request that includes the node itself; empty for all. See {@link #others}. */
+    /** The recipients of a request, which may include the node itself; empty means all members. See {@link #others}. */
     public List<String> members(Console console, AdminClient client) {
         return choose(to(), console, client, true);
     }
 
     /**
-     * The receivers for a transfer, which never goes to the node that sends it; empty for all. With {@code --where}, or with labels of different
+     * The recipients of a transfer, which exclude the sending node; empty means all members. With {@code --where}, or with labels of different
      * names in {@code --to}, this prints the chosen members and returns exactly their names.
      *
-     * @throws CommandFailedException if that selects nobody
+     * @throws CommandFailedException if no member matches
      */
     public List<String> others(Console console, AdminClient client) {
         return others(to(), console, client);
     }
 
     /**
-     * As {@link #others(Console, AdminClient)}, but returns the selection instead of the names, so that the node also counts the
+     * As {@link #others(Console, AdminClient)}, but returns the criteria instead of the matching names, so that the node also counts the
      * matching members that are down.
      *
      * @param withSelf whether the request includes the node itself
@@ -109,20 +109,21 @@ public final class TargetOptions {
         Optional<Selector> selector = where();
         List<String> labels =
                 listed.stream().filter(entry -> entry.contains("=")).toList();
-        boolean looksLikeBoth =
+        boolean mixesLabelNames =
                 labels.stream().map(label -> label.split("=", 2)[0]).distinct().count() > 1;
-        if (selector.isEmpty() && !looksLikeBoth) {
+        if (selector.isEmpty() && !mixesLabelNames) {
             return listed;
         }
         List<MemberLine> members = client.members();
         selector.ifPresent(conditions -> LabelCheck.refuseInferredSites(conditions, members));
         SortedMap<String, Map<String, String>> known = new TreeMap<>();
         members.stream().filter(MemberLine::labelsKnown).forEach(member -> known.put(member.name(), member.labels()));
-        if (looksLikeBoth) {
+        if (mixesLabelNames) {
             console.note("banyan: --to selects members with any of these labels; to require all of them, use --where "
                     + ShellWord.of(String.join(",", labels)));
         }
-        selector.ifPresent(conditions -> warn(conditions, listed, members, known, console, client.isRemote()));
+        selector.ifPresent(
+                conditions -> checkSelection(conditions, listed, members, known, console, client.isRemote()));
         List<String> chosen;
         try {
             chosen = new ArrayList<>(
@@ -130,7 +131,7 @@ public final class TargetOptions {
         } catch (OverlayException e) {
             throw new CommandFailedException(e);
         }
-        // A remote node omits itself.
+        // The member list of a remote node already omits that node.
         if (!withSelf && !client.isRemote()) {
             String self = client.status().name();
             chosen.remove(self);
@@ -143,7 +144,7 @@ public final class TargetOptions {
         return chosen;
     }
 
-    private static void warn(
+    private static void checkSelection(
             Selector selector,
             List<String> listed,
             List<MemberLine> members,

@@ -11,7 +11,7 @@ public final class Ttl {
 
     private Ttl() {}
 
-    /** Returns zero for {@code none}. The error for an invalid value shows the examples. */
+    /** Returns zero for {@code none}. The error for an invalid value includes {@code examples}. */
     public static Duration parse(String text, String examples) {
         try {
             Duration lifetime = text.equals("none") ? Duration.ZERO : new DurationConverter().convert(text);

@@ -52,7 +52,7 @@ public final class Format {
         return decimal(seconds, 1) + " s";
     }
 
-    /** Formats an age or uptime like {@link Durations#rounded}, with days, as in {@code 3 d 4 h}. Clock skew shows as zero. */
+    /** Formats an age or uptime like {@link Durations#rounded}, with days, as in {@code 3 d 4 h}. A negative age (clock skew) shows as zero. */
     public static String duration(Duration duration) {
         if (duration.isNegative() || duration.isZero()) {
             return Durations.text(Duration.ZERO);
@@ -72,7 +72,7 @@ public final class Format {
         return decimal(fraction * 100, 0) + " %";
     }
 
-    /** Formats progress, rounded down so that only completion shows as {@code 100 %}. An empty total is complete. */
+    /** Formats progress, rounded down so that only completion shows as {@code 100 %}. A total of 0 counts as complete. */
     public static String share(long part, long whole) {
         return (part >= whole ? 100 : part * 100 / whole) + " %";
     }

@@ -36,7 +36,7 @@ public record Listing(boolean shorten) {
         return shortens(rows) ? List.of("and " + (rows - ROWS_MAX) + " more; " + hint) : List.of();
     }
 
-    /** Lays out left-aligned rows of equal length, followed by {@link #rest}. */
+    /** Lays out left-aligned rows, which must have the same number of cells, followed by {@link #rest}. */
     public List<String> lines(List<List<String>> rows, String hint) {
         if (rows.isEmpty()) {
             return List.of();

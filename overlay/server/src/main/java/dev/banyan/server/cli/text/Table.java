@@ -20,11 +20,11 @@ public final class Table {
      *
      * @param heading empty for none
      * @param rank 0 if the column is required; otherwise, higher ranks are omitted first
-     * @param name whether its cells may be shortened
+     * @param shortenable whether its cells may be shortened
      */
-    private record Column(String heading, Align align, int rank, boolean name) {}
+    private record Column(String heading, Align align, int rank, boolean shortenable) {}
 
-    /** Adds a column of text that is never shortened. */
+    /** Adds a column of text that is never shortened. Columns with a higher {@code rank} are omitted first; 0 means never. */
     public Table text(String heading, int rank) {
         columns.add(new Column(heading, Align.LEFT, rank, false));
         return this;
@@ -36,7 +36,7 @@ public final class Table {
         return this;
     }
 
-    /** Adds a right-aligned column of numbers. */
+    /** Adds a right-aligned column of numbers. See {@link #text(String, int)} for {@code rank}. */
     public Table figure(String heading, int rank) {
         columns.add(new Column(heading, Align.RIGHT, rank, false));
         return this;
@@ -61,14 +61,14 @@ public final class Table {
             }
         }
         while (widthOf(shown, Wrapping.NAME_MIN) > width) {
-            Integer last = shown.stream()
+            Integer leastImportant = shown.stream()
                     .max(Comparator.comparingInt(i -> columns.get(i).rank()))
                     .filter(i -> columns.get(i).rank() > 0)
                     .orElse(null);
-            if (last == null) {
+            if (leastImportant == null) {
                 break;
             }
-            shown.remove(last);
+            shown.remove(leastImportant);
         }
         int nameWidth = Integer.MAX_VALUE;
         if (widthOf(shown, nameWidth) > width) {
@@ -89,7 +89,7 @@ public final class Table {
         int longest = Math.max(
                 c.heading().length(),
                 rows.stream().mapToInt(row -> row.get(column).length()).max().orElse(0));
-        return c.name() ? Math.min(longest, nameWidth) : longest;
+        return c.shortenable() ? Math.min(longest, nameWidth) : longest;
     }
 
     private List<String> text(List<Integer> shown, int nameWidth) {
@@ -99,7 +99,7 @@ public final class Table {
         }
         for (List<String> row : rows) {
             texts.add(shown.stream()
-                    .map(i -> columns.get(i).name() ? Wrapping.name(row.get(i), nameWidth) : row.get(i))
+                    .map(i -> columns.get(i).shortenable() ? Wrapping.name(row.get(i), nameWidth) : row.get(i))
                     .toList());
         }
         return Columns.lines(shown.stream().map(i -> columns.get(i).align()).toList(), texts);

@@ -15,11 +15,11 @@ public final class TreeDrawing {
     private final List<Line> rows = new ArrayList<>();
     private final TreeSet<String> drawn = new TreeSet<>();
 
-    /** @param branches the prefix of the label */
+    /** @param branches the tree lines that are drawn before the label */
     private record Line(String branches, Row row) {}
 
-    /** @param passing the vertical line beside the descendants of a child that is not the last */
-    private record Glyphs(String branch, String lastBranch, String passing) {}
+    /** @param vertical the vertical line beside the descendants of a child that is not the last */
+    private record Glyphs(String branch, String lastBranch, String vertical) {}
 
     /**
      * The content of a node's line.
@@ -65,7 +65,7 @@ public final class TreeDrawing {
                     next.get(i),
                     indent + below,
                     last ? glyphs.lastBranch() : glyphs.branch(),
-                    last ? " ".repeat(glyphs.passing().length()) : glyphs.passing());
+                    last ? " ".repeat(glyphs.vertical().length()) : glyphs.vertical());
         }
     }
 

@@ -6,13 +6,13 @@ import java.util.List;
 /** Fits text into a width without truncating numbers. */
 public final class Wrapping {
     private static final String ELLIPSIS = "~";
-    /** A shorter abbreviation would not identify a name. */
+    /** The minimum length of a shortened name; fewer characters would not identify the name. */
     static final int NAME_MIN = 8;
 
     private Wrapping() {}
 
     /**
-     * Wraps text at spaces, preferably after a comma or semicolon in the second half of a line. A longer word gets its
+     * Wraps text at spaces, preferably after a comma or semicolon in the second half of a line. An overlong word gets its
      * own line.
      *
      * @param width the maximum line length

@@ -43,7 +43,7 @@ final class DryRunMonitor {
         } else if (report.rehearsal() != null) {
             print(report, report.rehearsal());
         }
-        require(report, client.isRemote());
+        requireSuccess(report, client.isRemote());
     }
 
     private void print(SendReport report, SendReport.DryRun dryRun) {
@@ -76,7 +76,7 @@ final class DryRunMonitor {
         listing.lines(rows, "see --json").forEach(line -> console.print("  " + line));
     }
 
-    private static void require(SendReport report, boolean isRemote) {
+    private static void requireSuccess(SendReport report, boolean isRemote) {
         if (report.error() != null) {
             throw new CommandFailedException("the dry run of " + report.fileName() + " failed: " + report.error());
         }

@@ -15,7 +15,7 @@ public final class FileNames {
 
     private FileNames() {}
 
-    /** Returns the rule of this system or its locale that a name or a path with '/' breaks, with the remedy. */
+    /** If this system or its locale cannot store a name or a '/'-separated path, returns the reason and the remedy. */
     public static Optional<String> violation(String text) {
         return Stream.of(text.split("/", -1))
                 .filter(name -> !name.equals(".") && !name.equals(".."))
@@ -23,7 +23,7 @@ public final class FileNames {
                 .findFirst();
     }
 
-    /** Returns a target that another party has named, unless it would replace a file whose name differs in case or normalization. */
+    /** Returns {@code target}, or throws if writing it would replace a file whose name differs only in case or Unicode normalization. */
     public static Path requireOwn(Path target) {
         try {
             Optional<Path> other = NameRules.namesake(target.toAbsolutePath().normalize());

@@ -27,14 +27,14 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 
 /**
- * Receives one file with a node that has just started: the newest available one, or else the next that is sent,
+ * Receives one file with a node that has just started: the newest available file, or else the next file that is sent,
  * optionally restricted to one name. Other files remain in the staging directory. Used once, by one thread.
  */
 final class FileReception {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
     /** Longer than a cluster needs to admit a node. */
     private static final Duration JOIN_TIMEOUT = Duration.ofSeconds(30);
-    /** The parent announces the available transfers right after this node attaches. */
+    /** The wait for the parent's announcements of available transfers, which arrive right after this node attaches. */
     private static final Duration ANNOUNCEMENT_DELAY = Duration.ofMillis(200);
 
     private final Console console;
@@ -84,7 +84,7 @@ final class FileReception {
      */
     Result receive() {
         Group group = join(request.group());
-        requireAdmission();
+        awaitAdmission();
         pause(ANNOUNCEMENT_DELAY);
         TransferStatus transfer = awaitTransfer(group);
         try (Progress progress = console.steadyProgress("receiving " + transfer.fileName(), transfer.fileBytes(), "")) {
@@ -92,7 +92,7 @@ final class FileReception {
             while (status.state() != TransferStatus.State.COMPLETE) {
                 requireNotFailed(status);
                 show(status, progress);
-                requireTime(() -> transfer.fileName() + " is still incomplete");
+                requireTimeLeft(() -> transfer.fileName() + " is still incomplete");
                 pause(POLL_INTERVAL);
                 status = find(group, transfer.id()).orElse(status);
             }
@@ -123,7 +123,7 @@ final class FileReception {
             throw new CommandFailedException("received the directory " + fileName + ", but " + target
                     + " already exists (--into); move it away and repeat the command");
         }
-        // Any sender can choose the name.
+        // Without --file, the sender chooses the name, so it must not be able to replace an existing file.
         if (request.fileName().isEmpty() && Files.exists(target, LinkOption.NOFOLLOW_LINKS)) {
             throw new CommandFailedException("received " + fileName + ", but " + target
                     + " already exists; to replace it, repeat the command with --file " + ShellWord.of(fileName));
@@ -137,8 +137,8 @@ final class FileReception {
         }
     }
 
-    /** A node that no cluster admits becomes the root of its own tree, where it would wait in vain. */
-    private void requireAdmission() {
+    /** Waits until the cluster admits this node. Otherwise, the node would become the root of its own tree and wait in vain. */
+    private void awaitAdmission() {
         long deadline = System.nanoTime() + Math.min(remainingNanos(), JOIN_TIMEOUT.toNanos());
         while (true) {
             ClusterView view = node.cluster().toCompletableFuture().join();
@@ -201,7 +201,7 @@ final class FileReception {
                 warned = true;
                 console.note("banyan: " + groupMismatch.get() + "; still waiting for a file");
             }
-            requireTime(
+            requireTimeLeft(
                     () -> request.fileName().map(name -> name + " was not").orElse("no file was") + " sent to group "
                             + group.name()
                             + groupMismatch.map(groups -> " (" + groups + ")").orElse(""));
@@ -251,7 +251,7 @@ final class FileReception {
         }
     }
 
-    private void requireTime(Supplier<String> problem) {
+    private void requireTimeLeft(Supplier<String> problem) {
         if (remainingNanos() <= 0) {
             throw timedOut(problem.get(), "increase it and try again");
         }

@@ -199,7 +199,7 @@ public final class ReceiveCommand implements Runnable {
 
     private OverlaySettings settings(Path directory) {
         OverlaySettings settings = NodeConfig.load(overrides)
-                .withName(name == null ? ownName() : name)
+                .withName(name == null ? generatedName() : name)
                 .withSeeds(seeds)
                 .with("banyan.bulk.receive-directory", directory.toString());
         if (!edgeSeeds.isEmpty()) {
@@ -214,7 +214,7 @@ public final class ReceiveCommand implements Runnable {
         return settings;
     }
 
-    private static String ownName() {
+    private static String generatedName() {
         int suffix = ThreadLocalRandom.current().nextInt(SUFFIX_BOUND);
         return "receive-" + ProcessHandle.current().pid() + "-" + Integer.toHexString(suffix);
     }

@@ -46,7 +46,7 @@ final class RecipientsText {
             members.sort(Comparator.comparing((Member m) -> !m.state().equals(VERIFIED))
                     .thenComparing(Member::member));
         }
-        listing.shown(members).forEach(m -> table.row(List.of(m.member(), state(m), done(m, transfer), detail(m))));
+        listing.shown(members).forEach(m -> table.row(List.of(m.member(), state(m), progress(m, transfer), detail(m))));
         table.lines(width).forEach(line -> lines.add("  " + line));
         listing.rest(members.size(), "use --all").forEach(line -> lines.add("  " + line));
         if (transfer.receivers() == null) {
@@ -78,7 +78,7 @@ final class RecipientsText {
         return receivers == null ? "" : ", " + receivers.verified() + " of " + receivers.members() + " verified";
     }
 
-    /** The reason for a cancellation is already in the heading. */
+    /** Omits the reason for a cancellation, which is already in the heading. */
     private static String detail(Member member) {
         if (member.hook() != null) {
             return "hook: " + HookText.of(member.hook());
@@ -100,7 +100,7 @@ final class RecipientsText {
     }
 
     /** Returns an empty string if the progress is unknown. */
-    private static String done(Member member, TransferReport transfer) {
+    private static String progress(Member member, TransferReport transfer) {
         boolean known = member.state().equals("RECEIVING") || member.verifiedBytes() > 0;
         if (!known && !member.state().equals(VERIFIED)) {
             return "";

@@ -51,14 +51,14 @@ public final class ReleasesCommand implements Runnable {
 
     /** One version, with an entry for each member that has it. */
     private static final class Row {
-        private final List<Version> everywhere = new ArrayList<>();
+        private final List<Version> copies = new ArrayList<>();
 
-        long present() {
-            return everywhere.stream().filter(Version::present).count();
+        long currentCount() {
+            return copies.stream().filter(Version::present).count();
         }
 
         String since() {
-            return everywhere.stream()
+            return copies.stream()
                     .map(Version::since)
                     .max(Comparator.naturalOrder())
                     .orElse("");
@@ -76,7 +76,7 @@ public final class ReleasesCommand implements Runnable {
         report.versions().stream()
                 .sorted(Comparator.comparing(Version::name))
                 .forEach(version -> rows.computeIfAbsent(version.name() + "/" + version.version(), key -> new Row())
-                        .everywhere
+                        .copies
                         .add(version));
         Table table = new Table()
                 .name("directory")
@@ -87,16 +87,16 @@ public final class ReleasesCommand implements Runnable {
                 .figure("entries", 2)
                 .name("source");
         rows.values().stream()
-                .sorted(Comparator.comparing((Row row) -> row.everywhere.get(0).name())
-                        .thenComparing(Row::present, Comparator.reverseOrder())
+                .sorted(Comparator.comparing((Row row) -> row.copies.get(0).name())
+                        .thenComparing(Row::currentCount, Comparator.reverseOrder())
                         .thenComparing(Row::since, Comparator.reverseOrder()))
                 .forEach(row -> {
-                    Version version = row.everywhere.get(0);
+                    Version version = row.copies.get(0);
                     table.row(List.of(
                             version.name(),
                             VersionId.abbreviate(version.version()),
-                            String.valueOf(row.present()),
-                            String.valueOf(row.everywhere.size() - row.present()),
+                            String.valueOf(row.currentCount()),
+                            String.valueOf(row.copies.size() - row.currentCount()),
                             Format.bytes(version.bytes()),
                             String.valueOf(version.names()),
                             version.source()));
@@ -120,12 +120,12 @@ public final class ReleasesCommand implements Runnable {
     /** Names the members that do not run the most common version. The nodes that sent the directory are not expected to have it. */
     private void noteDifferences(String directory, ReleasesReport report) {
         Map<String, List<String>> running = new TreeMap<>();
-        Set<String> without = new TreeSet<>(report.members());
+        Set<String> lacking = new TreeSet<>(report.members());
         for (Version version : report.versions()) {
             if (version.name().equals(directory)) {
-                without.remove(version.source());
+                lacking.remove(version.source());
                 if (version.present()) {
-                    without.remove(version.member());
+                    lacking.remove(version.member());
                     running.computeIfAbsent(version.version(), id -> new ArrayList<>())
                             .add(version.member());
                 }
@@ -142,8 +142,8 @@ public final class ReleasesCommand implements Runnable {
                         + listed(members));
             }
         });
-        if (!without.isEmpty()) {
-            console.note("banyan: " + directory + " is not on " + listed(List.copyOf(without)));
+        if (!lacking.isEmpty()) {
+            console.note("banyan: " + directory + " is not on " + listed(List.copyOf(lacking)));
         }
     }
 

@@ -29,7 +29,7 @@ final class StallDetector {
      * Records the current progress.
      *
      * @param nowNanos monotonic time; never decreases
-     * @return a warning after 5 s without progress, and again whenever that time has doubled
+     * @return a warning after 5 s without progress, and again whenever the duration of the stall has doubled
      */
     Optional<String> check(long nowNanos, SendReport report) {
         Snapshot snapshot = Snapshot.of(report);
@@ -46,10 +46,10 @@ final class StallDetector {
         warnAfterNanos = Backoff.doubled(warnAfterNanos, 1);
         return Optional.of("no progress for "
                 + Format.duration(Duration.ofNanos(stalledNanos).truncatedTo(ChronoUnit.SECONDS)) + "; "
-                + waitsFor(report));
+                + describeWait(report));
     }
 
-    private static String waitsFor(SendReport report) {
+    private static String describeWait(SendReport report) {
         if (report.unfinished().isEmpty()
                 && report.hooks() != null
                 && report.hooks().running() > 0) {

@@ -98,7 +98,7 @@ public final class TransferCommand {
                 () -> RecipientsText.of(report, console.resultColumns(), new Listing(console.outIsTerminal() && !all)));
     }
 
-    /** A download has an outcome as soon as this node has the file, while it may still supply others. */
+    /** The outcome alone does not tell: a download has its outcome once this node has the file, while others may still be receiving. */
     private static boolean isRunning(TransferMembers found) {
         return found.transfer().outcome() == null
                 || found.members().stream().anyMatch(member -> member.state().equals("RECEIVING"));

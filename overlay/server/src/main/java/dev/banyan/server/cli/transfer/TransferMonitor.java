@@ -22,9 +22,9 @@ import java.util.function.Supplier;
 
 /** Follows a transfer whose source is the node, and prints its progress and result. Not thread-safe. */
 public final class TransferMonitor {
-    private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
+    private static final Duration POLL_INTERVAL_MAX = Duration.ofMillis(200);
 
-    /** The first poll interval. It grows by the time waited divided by {@link #POLL_DIVISOR}, so short transfers end promptly. */
+    /** The first poll interval, short so that quick transfers are reported promptly. It grows by the time waited / {@link #POLL_DIVISOR}. */
     private static final long POLL_NANOS_MIN = 20_000_000;
 
     private static final int POLL_DIVISOR = 16;
@@ -61,7 +61,7 @@ public final class TransferMonitor {
         return this;
     }
 
-    /** Sets the advice for the case that recipients are down.  */
+    /** Sets the advice that the error message gives if recipients are down. */
     TransferMonitor advising(String text) {
         advice = "; " + text;
         return this;
@@ -119,7 +119,7 @@ public final class TransferMonitor {
                 .forEach(note -> console.note("banyan: " + note));
     }
 
-    /** The figure is only informative, so a failure to get it does not fail the transfer. */
+    /** Adds the traffic between sites to the report. The figure is only informative, so a failure to get it does not fail the command. */
     private SendReport withCrossSite(AdminClient client, SendReport report) {
         if (report.crossSite() == null || report.bytesSent() == 0) {
             return report;
@@ -136,8 +136,8 @@ public final class TransferMonitor {
         return VersionId.abbreviate(String.valueOf(rollback.rollbackVersion()));
     }
 
-    /** Returns the command that repeats a rollback. It names the version, because the node may refuse a second one without it. */
-    private static String retry(SendReport rollback) {
+    /** Returns the command that repeats a rollback. It names the version, because the node may otherwise refuse a second rollback. */
+    private static String retryCommand(SendReport rollback) {
         return "'banyan rollback " + ShellWord.of(rollback.fileName()) + " --version-id " + shortVersion(rollback)
                 + "'";
     }
@@ -170,7 +170,7 @@ public final class TransferMonitor {
         while (true) {
             progress.remark(report.verified() + " of " + report.members() + " verified" + hooks(report));
             shown = Math.max(shown, averageBytes(report));
-            // Piped input grows.
+            // The total changes while piped input is being read.
             progress.total(report.fileBytes());
             progress.reached(shown);
             Duration waited = Duration.ofNanos(System.nanoTime() - startNanos);
@@ -181,7 +181,7 @@ public final class TransferMonitor {
             stall.check(System.nanoTime(), report).ifPresent(line -> console.note("banyan: " + line));
             Waiting.pause(Duration.ofNanos(Math.max(0, nextPollNanos - System.nanoTime())));
             nextPollNanos = System.nanoTime()
-                    + Math.min(POLL_INTERVAL.toNanos(), POLL_NANOS_MIN + waited.toNanos() / POLL_DIVISOR);
+                    + Math.min(POLL_INTERVAL_MAX.toNanos(), POLL_NANOS_MIN + waited.toNanos() / POLL_DIVISOR);
             boolean onlyEndMatters = wait.members() >= report.members()
                     && limit.filter(time -> time.minus(waited).compareTo(TransferClient.END_WAIT) < 0)
                             .isEmpty();
@@ -208,7 +208,7 @@ public final class TransferMonitor {
                 (complete(report) && report.succeeded() == report.members()) || report.succeeded() >= wait.members();
         console.print(console.styled(enough ? "fg(green)" : "fg(red)", line));
         CrossSiteText.of(report.crossSite()).ifPresent(text -> console.note("banyan: " + text));
-        if (complete(report) && report.fileBytes() > INLINE_BYTES_MAX && hadContent(report)) {
+        if (complete(report) && report.fileBytes() > INLINE_BYTES_MAX && allHadContent(report)) {
             console.note("banyan: no data was sent: the recipients already had this content");
         } else {
             SavingsText.of(report.savings()).ifPresent(text -> console.note("banyan: " + text));
@@ -232,7 +232,7 @@ public final class TransferMonitor {
     }
 
     /** Whether all recipients reused their own copies. Even if the source sent nothing, peers or a patch may have supplied data. */
-    private static boolean hadContent(SendReport report) {
+    private static boolean allHadContent(SendReport report) {
         return report.bytesSent() == 0 && report.savings().reuseBytes() >= report.members() * report.fileBytes();
     }
 
@@ -259,7 +259,7 @@ public final class TransferMonitor {
                 + Format.names(where, FAILURES_MAX)
                 + (report.rollbackVersion() == null
                         ? rerunAdvice(report.hooks().failures())
-                        : "; to run it again, use " + retry(report)
+                        : "; to run it again, use " + retryCommand(report)
                                 + " with the same members, on a node that hook-from names"));
     }
 
@@ -284,7 +284,7 @@ public final class TransferMonitor {
         boolean mayReturn = report.missing().stream().anyMatch(member -> AWAY.contains(member.outcome()));
         if (missing > 0 && report.rollbackVersion() != null) {
             throw new CommandFailedException("the rollback of " + report.fileName() + " is not verified on " + missing
-                    + " of " + report.members() + " members; to repeat it, use " + retry(report)
+                    + " of " + report.members() + " members; to repeat it, use " + retryCommand(report)
                     + " with the same members"
                     + (mayReturn ? "; --allow-unreachable ignores those that are down" : ""));
         }

@@ -42,7 +42,7 @@ final class TransferTable {
                     t.id(),
                     t.directory() ? t.fileName() + "/" : t.fileName(),
                     state(t),
-                    done(t),
+                    progress(t),
                     verifiedCount(t),
                     size(t),
                     Format.bytes(t.bytesReceived()),
@@ -118,8 +118,8 @@ final class TransferTable {
         return transfer.rollback() ? "rollback" : Format.bytes(transfer.fileBytes()) + (transfer.growing() ? "+" : "");
     }
 
-    /** Returns the progress of all recipients on the source, and otherwise that of this node. */
-    private static String done(TransferReport transfer) {
+    /** On the source, returns the average progress of all recipients; on any other node, the progress of that node. */
+    private static String progress(TransferReport transfer) {
         if (transfer.growing()) {
             return "-";
         }

@@ -19,7 +19,7 @@ public record WaitTarget(int members) {
     public static final WaitTarget NONE = new WaitTarget(0);
     private static final Pattern NUMBER = Pattern.compile("[1-9][0-9]{0,8}");
 
-    /** Returns {@link #NONE} if the command detaches, which contradicts {@code --wait}. */
+    /** Returns {@link #NONE} with {@code --detach}, otherwise this target. Throws if {@code --wait} is given with {@code --detach}. */
     WaitTarget unlessDetached(WaitArguments waiting, CommandSpec spec) {
         if (!waiting.detaches()) {
             return this;

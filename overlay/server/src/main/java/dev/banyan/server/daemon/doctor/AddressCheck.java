@@ -11,8 +11,8 @@ final class AddressCheck {
     /**
      * @param advertised the link address of the running node
      * @param next where the node would listen if it started now
-     * @param isAbsent whether the machine lacks an address
-     * @param isFree whether nothing listens there; a node that advertises a forwarded port does
+     * @param isAbsent tests whether the given host is not an address of this machine
+     * @param isFree tests whether the given address is unbound; a node that advertises a forwarded port still binds {@code next}
      */
     static Optional<Finding> run(
             String advertised, ListenSettings next, Predicate<String> isAbsent, Predicate<ListenSettings> isFree) {

@@ -48,28 +48,28 @@ final class ClusterCheck {
         this.ownAddress = settings.control().advertised(settings.control().port());
     }
 
-    /** @param ownPort whether the node's control port is free, so that the probe can also test the return path */
-    List<Finding> run(boolean ownPort) {
+    /** @param isOwnPortFree whether the node's control port is free, so that the probe can also test the return path */
+    List<Finding> run(boolean isOwnPortFree) {
         List<String> seeds = new ArrayList<>(settings.seeds());
         boolean isSeed = seeds.remove(ownAddress);
         if (!isLoopback(settings.control().advertisedHost())) {
-            seeds.removeIf(this::isOutOfReach);
+            seeds.removeIf(this::reportIfLoopback);
         }
         seeds.removeAll(ofOtherClusters(seeds));
         if (seeds.isEmpty()) {
             return findings;
         }
         try {
-            List<Seen> seen = SeedProbe.run((ownPort ? configured : onAnyPort()).config(), seeds, machine::now);
+            List<Seen> seen = SeedProbe.run((isOwnPortFree ? configured : onAnyPort()).config(), seeds, machine::now);
             boolean answered = seen.stream().anyMatch(one -> one.outcome() == Outcome.ANSWERS);
             for (Seen one : seen) {
                 // A seed founds the cluster if no other seed is running yet.
-                boolean mayWait = isMember || answered || (isSeed && one.outcome() == Outcome.NOBODY);
+                boolean isHarmless = isMember || answered || (isSeed && one.outcome() == Outcome.NOBODY);
                 text(one)
                         .ifPresent(text -> findings.add(
-                                new Finding(SEEDS, !mayWait || one.outcome() == Outcome.DISTRUSTED, text)));
+                                new Finding(SEEDS, !isHarmless || one.outcome() == Outcome.DISTRUSTED, text)));
             }
-            clocks(seen);
+            checkClocks(seen);
         } catch (OverlayException e) {
             findings.add(Finding.problem("port", String.valueOf(e.getMessage())));
         }
@@ -80,7 +80,7 @@ final class ClusterCheck {
         return configured.with("banyan.control.port", 0).with("banyan.control.advertised-port", 0);
     }
 
-    private boolean isOutOfReach(String seed) {
+    private boolean reportIfLoopback(String seed) {
         boolean loopback = isLoopback(hostOf(seed));
         if (loopback) {
             findings.add(Finding.problem(
@@ -139,7 +139,7 @@ final class ClusterCheck {
                                 ? Optional.empty()
                                 : SeedCheck.connect(address);
                 if (failure.isEmpty()) {
-                    names.otherThan(link, seed).ifPresent(why -> {
+                    names.clusterMismatch(link, seed).ifPresent(why -> {
                         foreign.add(seed);
                         findings.add(Finding.problem(
                                 SEEDS,
@@ -188,8 +188,8 @@ final class ClusterCheck {
         };
     }
 
-    /** Reports clock skew. If most seeds differ, this machine's clock is the wrong one. */
-    private void clocks(List<Seen> seen) {
+    /** Reports clock skew. If most seeds differ, this machine's clock is assumed to be wrong. */
+    private void checkClocks(List<Seen> seen) {
         List<Seen> reported =
                 seen.stream().filter(one -> one.clockAhead().isPresent()).toList();
         List<Seen> skewed = reported.stream()

@@ -31,7 +31,7 @@ final class ClusterNameProbe implements AutoCloseable {
     private final NodeSettings settings;
     private final LinkService links;
 
-    /** @throws dev.banyan.overlay.net.link.LinkServiceException if this machine has no port for it */
+    /** @throws dev.banyan.overlay.net.link.LinkServiceException if this machine has no free port for the probe */
     ClusterNameProbe(OverlaySettings configured) {
         Section banyan = Section.at(configured.with("banyan.link.port", 0).config(), "banyan");
         this.settings = NodeSettings.from(banyan);
@@ -45,18 +45,18 @@ final class ClusterNameProbe implements AutoCloseable {
     }
 
     /**
-     * Returns the rejection of the node at that address if it belongs to another cluster.
+     * If the node at {@code link} belongs to another cluster, returns its reason for refusing the link.
      *
-     * @param node its control address
+     * @param node the control address of the probed node
      */
-    Optional<String> otherThan(InetSocketAddress link, String node) {
+    Optional<String> clusterMismatch(InetSocketAddress link, String node) {
         CompletableFuture<LinkEnd> end = new CompletableFuture<>();
         links.dial(
                 link,
                 new NodeId(settings.name() + "-seed", 0, node),
                 settings.mainGroup(),
                 new LinkKind.Repair(),
-                new Ended(end));
+                new ClosingListener(end));
         LinkEnd timedOut = LinkEnd.of(LinkReason.SILENT, "", false);
         LinkEnd cause = end.completeOnTimeout(timedOut, TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                 .join();
@@ -64,7 +64,7 @@ final class ClusterNameProbe implements AutoCloseable {
     }
 
     /** Closes the link as soon as it opens, and reports why it ended. */
-    private record Ended(CompletableFuture<LinkEnd> end) implements LinkListener {
+    private record ClosingListener(CompletableFuture<LinkEnd> end) implements LinkListener {
         @Override
         public void opened(Link link) {
             link.close("the probe is complete");

@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Notes when bulk links cannot use {@code banyan.link.congestion-control}. They work without it, so this is never a problem. */
+/** Reports if bulk links cannot use {@code banyan.link.congestion-control}. They still work, so the finding is only a warning. */
 public final class CongestionCheck {
     /** The {@link Finding#check} of the note. */
     public static final String NAME = "congestion";
@@ -16,7 +16,7 @@ public final class CongestionCheck {
 
     private CongestionCheck() {}
 
-    /** @param process the node, if it runs; otherwise it is assumed to be unprivileged */
+    /** @param process the PID of the node, if it is running; otherwise the node is assumed to be unprivileged */
     static Optional<Finding> run(LinkSettings settings, Optional<Long> process, Machine machine) {
         return settings.congestionControl()
                 .flatMap(

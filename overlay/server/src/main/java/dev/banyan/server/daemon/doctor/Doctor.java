@@ -63,7 +63,7 @@ public final class Doctor {
         return List.copyOf(doctor.findings);
     }
 
-    /** 'banyan node --role' and '--edge-seed' override the file. */
+    /** Applies the role of the running node, because 'banyan node --role' and '--edge-seed' override the configuration file. */
     private static OverlaySettings inRoleOf(NodeStatus running, OverlaySettings configured) {
         boolean isEdge = NodeRole.EDGE.text().equals(running.role());
         return isEdge ? configured.withEdgeSeeds(running.membership().seeds()) : configured;
@@ -85,21 +85,21 @@ public final class Doctor {
             problem("configuration", String.valueOf(e.getMessage()));
             return;
         }
-        boolean certified = checkCertificate(banyan, settings);
+        boolean certificateOk = checkCertificate(banyan, settings);
         boolean isEdge = settings.edge().isEdge();
-        boolean controlHost = isEdge || checkHost("banyan.control", settings.control());
-        boolean linkHost = !settings.edge().inbound()
+        boolean controlHostOk = isEdge || checkHost("banyan.control", settings.control());
+        boolean linkHostOk = !settings.edge().inbound()
                 || checkHost("banyan.link", settings.link().listen());
-        boolean hosts = controlHost && linkHost;
+        boolean hostsOk = controlHostOk && linkHostOk;
         checkDirectories(banyan, settings);
         checkOpenFiles(settings, running);
         findings.addAll(
                 PlatformCheck.run(settings.stateDirectory(), settings.group().receiveDirectory()));
         CongestionCheck.run(settings.link(), running.map(NodeStatus::pid), machine)
                 .ifPresent(findings::add);
-        boolean free = running.isEmpty() && hosts && checkPorts(settings, admin);
+        boolean free = running.isEmpty() && hostsOk && checkPorts(settings, admin);
         running.ifPresent(this::checkNode);
-        running.filter(status -> linkHost && settings.edge().inbound())
+        running.filter(status -> linkHostOk && settings.edge().inbound())
                 .flatMap(status -> AddressCheck.run(
                         status.dataAddress(), settings.link().listen(), Hosts::isAbsent, Doctor::isFree))
                 .ifPresent(findings::add);
@@ -115,12 +115,12 @@ public final class Doctor {
                 .flatMap(status ->
                         CoreDirectory.advice(status.membership().members().size()))
                 .ifPresent(advice -> findings.add(Finding.note("node", advice)));
-        if (certified && hosts && isEdge) {
+        if (certificateOk && hostsOk && isEdge) {
             boolean hasParent = running.filter(status ->
                             status.place().attached() && status.place().parent() != null)
                     .isPresent();
             findings.addAll(EdgeCheck.run(configured, settings, hasParent, machine));
-        } else if (certified && hosts) {
+        } else if (certificateOk && hostsOk) {
             findings.addAll(new ClusterCheck(configured, settings, running, machine).run(free));
         }
     }

@@ -30,11 +30,11 @@ final class EdgeCheck {
             return findings;
         }
         List<Seen> seen = SeedProbe.run(configured.config(), seeds, machine::now);
-        boolean mayWait = hasParent || seen.stream().anyMatch(one -> one.outcome() == Outcome.ANSWERS);
+        boolean isHarmless = hasParent || seen.stream().anyMatch(one -> one.outcome() == Outcome.ANSWERS);
         for (Seen one : seen) {
             text(one)
-                    .ifPresent(text ->
-                            findings.add(new Finding("seeds", !mayWait || one.outcome() == Outcome.DISTRUSTED, text)));
+                    .ifPresent(text -> findings.add(
+                            new Finding("seeds", !isHarmless || one.outcome() == Outcome.DISTRUSTED, text)));
         }
         return findings;
     }

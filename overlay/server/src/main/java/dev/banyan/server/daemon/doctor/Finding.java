@@ -3,7 +3,7 @@ package dev.banyan.server.daemon.doctor;
 /**
  * A result of {@link Doctor}.
  *
- * @param check configuration, host, port, directory, disk, files, congestion, platform, ownership, service, deployment, store, identity, certificate, signatures, security, issuer, clock, seeds, sites, reachability, relay, versions or node
+ * @param check the name of the check: configuration, host, port, directory, disk, files, congestion, platform, ownership, service, deployment, store, identity, certificate, signatures, security, issuer, clock, seeds, sites, reachability, relay, versions or node
  * @param problem true if it prevents the node from working; false for a warning
  * @param text one line: the fault, the value and the next step
  */

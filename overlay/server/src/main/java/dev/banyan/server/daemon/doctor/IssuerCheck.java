@@ -27,12 +27,12 @@ import java.util.Optional;
 final class IssuerCheck {
     private static final String CHECK = "issuer";
 
-    /** A few failed attempts are normal while the issuer restarts. */
+    /** A renewal that is overdue by less is only a warning, because a few failed attempts are normal while the issuer restarts. */
     private static final Duration OVERDUE_PROBLEM = Duration.ofHours(1);
 
     private IssuerCheck() {}
 
-    /** For a node that has a token and no certificate yet. */
+    /** Checks a node that has a join token but no certificate yet. */
     static List<Finding> beforeJoining(OverlaySettings settings) {
         try {
             ServerSettings.validate(settings);
@@ -76,7 +76,7 @@ final class IssuerCheck {
                         "the certificate has been due for renewal since " + renewal.due() + ": " + renewal.problem())));
         try {
             Optional<IssuerLocation> issuer = issuer(settings);
-            if (issuer.isPresent() && hasTokenOfAnother(banyan, issuer.get())) {
+            if (issuer.isPresent() && hasTokenOfAnotherIssuer(banyan, issuer.get())) {
                 findings.add(foreignIdentity("its join token is from another issuer", running));
             }
             if (issuer.isPresent() && findings.isEmpty()) {
@@ -127,7 +127,7 @@ final class IssuerCheck {
                                 + failure.getMessage());
     }
 
-    private static boolean hasTokenOfAnother(Section banyan, IssuerLocation issuer) {
+    private static boolean hasTokenOfAnotherIssuer(Section banyan, IssuerLocation issuer) {
         try {
             JoinSettings join = new JoinSettings(banyan.section("join"), System.getenv());
             return join.hasToken() && !join.token().issuer().keyId().equals(issuer.keyId());
@@ -137,7 +137,7 @@ final class IssuerCheck {
         }
     }
 
-    /** Only a note while other nodes accept this one, because the cluster may merely have a new issuer. */
+    /** The finding is only a warning while other nodes accept this node, because the cluster may merely have a new issuer. */
     private static Finding foreignIdentity(String evidence, Optional<NodeStatus> running) {
         boolean isAccepted = running.filter(
                         status -> (status.place().attached() && status.place().parent() != null)

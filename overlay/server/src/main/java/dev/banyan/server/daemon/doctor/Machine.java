@@ -72,7 +72,7 @@ interface Machine {
 
     boolean usesEpoll(LinkSettings settings);
 
-    /** Whether this command can load native libraries. A node may still be able to, from its state directory. */
+    /** Whether this command can load native libraries. If not, a node may still load them from its state directory. */
     boolean loadsNativeLibraries();
 
     /** The text of a file below {@code /proc}; empty if it cannot be read. */

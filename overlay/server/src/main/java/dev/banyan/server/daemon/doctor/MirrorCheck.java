@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Finds container runtimes that do not pull through the mirror. They fall back silently, so their pulls still succeed. */
+/** Finds container runtimes that do not pull through the mirror. Such runtimes silently use the registry, so users would not notice. */
 final class MirrorCheck {
     private static final String CHECK = "mirror";
     private static final int RESPONSE_TIMEOUT_MILLIS = 5000;
@@ -41,7 +41,7 @@ final class MirrorCheck {
         return findings;
     }
 
-    /** Runtimes fall back from a port that refuses connections, but not from one that never responds. */
+    /** Reports a port that is open but never responds. Runtimes hang on such a port, whereas a closed port makes them use the registry. */
     static Optional<Finding> unresponsive(int port, int timeoutMillis) {
         try (Socket socket = new Socket(Proxy.NO_PROXY)) {
             socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), RESPONSE_TIMEOUT_MILLIS);
@@ -59,10 +59,10 @@ final class MirrorCheck {
         }
     }
 
-    /** @param root of the machine's file system */
+    /** @param root the root directory of the machine's file system */
     static List<Finding> run(MirrorSettings settings, Path root, List<MirrorProbe> probes) {
         List<Observation> seen = RuntimeSurvey.of(settings, root);
-        // An installed runtime may be unused, so a bypass is a problem only if none uses the mirror.
+        // An installed runtime may be unused, so a bypass is a problem only if no runtime uses the mirror.
         boolean isConfigured = seen.stream().anyMatch(one -> one.kind() == Kind.USES);
         List<Finding> findings = new ArrayList<>();
         for (Observation one : seen) {

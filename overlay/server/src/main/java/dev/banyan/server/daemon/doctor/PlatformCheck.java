@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Notes the features that this machine's operating system or mounts rule out. Blocks. */
+/** Reports the features that this machine's operating system or mounts rule out. Blocks. */
 public final class PlatformCheck {
     /** The name of the check in a {@link Finding}. */
     public static final String NAME = "platform";

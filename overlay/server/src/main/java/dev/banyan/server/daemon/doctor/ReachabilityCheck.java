@@ -9,7 +9,7 @@ import java.util.Optional;
 
 /** Reports whether a node is behind NAT, which of its traffic is relayed, and whether a member is left to relay it. */
 public final class ReachabilityCheck {
-    /** The check of the notes that describe a working node. */
+    /** The {@link Finding#check} of the purely informational findings. */
     public static final String NAME = "reachability";
 
     private static final int NAMES_MAX = 8;
@@ -17,10 +17,10 @@ public final class ReachabilityCheck {
     private ReachabilityCheck() {}
 
     /**
-     * Returns the notes about a node; none if it is direct and reaches its peers.
+     * Returns the notes about a node; none if it is directly reachable and reaches its peers.
      *
-     * @param members those of its group, with their relays
-     * @param unreachablePeers the members that it could not dial
+     * @param members the members of the node's group, with their relays
+     * @param unreachablePeers the members that the node could not dial
      */
     public static List<Finding> examine(String node, List<MemberLine> members, List<String> unreachablePeers) {
         List<Finding> findings = new ArrayList<>();

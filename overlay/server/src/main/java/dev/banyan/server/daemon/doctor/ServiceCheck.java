@@ -61,12 +61,12 @@ public final class ServiceCheck {
         return findings;
     }
 
-    /** @param isCertain false if the user is only the owner of the state directory, and the node may always run as root */
+    /** @param isCertain false if the user was only inferred from the owner of the state directory, so that the node may in fact run as root */
     private void examineFiles(Path config, Section banyan, boolean isCertain) throws IOException {
-        writable(banyan.optionalPath("state-directory"), Integer.MAX_VALUE, isCertain);
-        writable(banyan.section("origin").optionalPath("directory"), Integer.MAX_VALUE, isCertain);
-        // Its content may belong to applications.
-        writable(banyan.section("bulk").optionalPath("receive-directory"), 0, isCertain);
+        checkWritable(banyan.optionalPath("state-directory"), Integer.MAX_VALUE, isCertain);
+        checkWritable(banyan.section("origin").optionalPath("directory"), Integer.MAX_VALUE, isCertain);
+        // Check only the directory itself, because its content may belong to applications.
+        checkWritable(banyan.section("bulk").optionalPath("receive-directory"), 0, isCertain);
         List<Path> inputs = new ArrayList<>(List.of(config));
         for (String key : List.of("certificate", "key", "trusted")) {
             banyan.section("security")
@@ -87,7 +87,7 @@ public final class ServiceCheck {
         }
     }
 
-    private void writable(Optional<Path> configured, int depth, boolean isCertain) throws IOException {
+    private void checkWritable(Optional<Path> configured, int depth, boolean isCertain) throws IOException {
         if (configured.filter(Files::exists).isEmpty()) {
             return;
         }
@@ -101,7 +101,7 @@ public final class ServiceCheck {
                         + " cannot use it; run 'chown -R " + user.getName() + ": " + directory + "'")));
     }
 
-    /** Assumes that the user is in the file's group, unless that is root's. Write access for that group is the mask of an ACL. */
+    /** Assumes that the user is in the file's group, except for read access through group root. A write bit for group root is taken as an ACL mask. */
     private boolean isDenied(Path path, int access) {
         try {
             int mode = UnixAttributes.mode(path);

@@ -12,9 +12,9 @@ import java.util.Map;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/** Reports rejected messages, and settings that leave a node open to forged ones. */
+/** Reports rejected messages, and settings that leave a node open to forged messages. */
 public final class SignatureCheck {
-    /** The check of a recommendation, which healthy nodes get. */
+    /** The {@link Finding#check} of recommendations, which even healthy nodes can get. */
     public static final String ADVICE = "security";
 
     private static final String NAME = "signatures";
@@ -72,7 +72,7 @@ public final class SignatureCheck {
                                 "this node names no deployers, so every member may send it files, purge its store and run its responders; set banyan.deploy.from"));
     }
 
-    /** Reports durable topics that have permitted publishers, but whose store any member may pose as. */
+    /** Reports durable topics whose publishers are restricted but whose stores are not, so that any member can pose as a store. */
     static List<Finding> stores(TopicPermissions permissions, Collection<String> durable) {
         TreeSet<String> open = new TreeSet<>();
         for (String stored : durable) {

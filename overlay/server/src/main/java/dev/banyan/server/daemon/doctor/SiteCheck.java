@@ -9,7 +9,7 @@ import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Finds the members for which a transfer crosses between sites more often than once. */
+/** Finds members whose configuration makes transfers send extra copies between sites. */
 public final class SiteCheck {
     private static final String CHECK = "sites";
 
@@ -22,7 +22,7 @@ public final class SiteCheck {
         SortedMap<String, List<MemberLine>> sites = new TreeMap<>();
         members.stream()
                 .filter(MemberLine::labelsKnown)
-                // These sites need no labels, and are no reason to label the other members.
+                // Sites inferred from a NAT address need no labels, and are no reason to label the other members.
                 .filter(member -> !member.hasNatSite())
                 .forEach(member -> sites.computeIfAbsent(
                                 Objects.requireNonNullElse(member.site(), ""), absent -> new ArrayList<>())

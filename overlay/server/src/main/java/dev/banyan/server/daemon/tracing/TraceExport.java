@@ -8,11 +8,11 @@ import io.opentelemetry.sdk.autoconfigure.spi.ConfigurationException;
 import java.util.HashMap;
 import java.util.Map;
 
-/** Sends spans by OTLP over HTTP. The usual {@code OTEL_*} variables apply where Banyan has no setting. Any thread. */
+/** Sends spans by OTLP over HTTP. The usual {@code OTEL_*} variables apply where Banyan has no setting. Thread-safe. */
 public final class TraceExport implements AutoCloseable {
     private static final Map<String, String> DEFAULTS = Map.of("otel.service.name", "banyan");
 
-    /** Platforms set these for all processes, to values that need libraries which a node neither has nor would use. */
+    /** Overrides the environment, because platforms set these variables for all processes, to values that need libraries which a node lacks. */
     private static final Map<String, String> FIXED = Map.of(
             "otel.exporter.otlp.traces.protocol", TracingSettings.PROTOCOL,
             "otel.propagators", "tracecontext",

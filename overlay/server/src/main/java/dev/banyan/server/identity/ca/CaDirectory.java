@@ -133,7 +133,7 @@ public record CaDirectory(Path path) {
         return new RecordFiles(path.resolve("revocations.d"));
     }
 
-    /** Signs a revocation, and keeps it so that later certificates for the name are not covered by it. */
+    /** Signs a revocation, and stores it so that later certificates for the name can be dated after its cutoff. */
     public DurableRecord revoke(Revocation revocation) throws IOException {
         DurableRecord record = RecordSignatures.of(revocation, read().signer());
         revocations().write(record);
@@ -153,7 +153,7 @@ public record CaDirectory(Path path) {
         return issued;
     }
 
-    /** Copies the CA and its revocations, unless it cannot issue certificates. */
+    /** Copies the CA and its revocations. Throws if the CA cannot issue certificates. */
     public void copyTo(CaDirectory other) throws IOException {
         Signer signer = read().signer();
         CaChecks.requireCa(signer.certificate());

@@ -50,7 +50,7 @@ import org.bouncycastle.util.IPAddress;
  * @param signer its key, its certificate, and any CAs above it
  */
 public record CertificateAuthority(Signer signer) {
-    /** Certificates are backdated by this time, or a tenth of their lifetime, for machines whose clocks are behind. */
+    /** Certificates are backdated by this time, or by a tenth of their lifetime if that is less, for machines whose clocks are behind. */
     private static final Duration CLOCK_TOLERANCE = Duration.ofHours(1);
 
     private static final int TOLERANCE_PARTS = 10;
@@ -143,7 +143,7 @@ public record CertificateAuthority(Signer signer) {
         return renew(subject, from, until);
     }
 
-    /** Like {@link #issue}, for a node that has a certificate. It keeps its name even if an earlier release should have rejected it. */
+    /** Like {@link #issue}, but without validating the name, so that a node keeps an invalid name that an earlier release accepted. */
     public List<X509Certificate> renew(Subject subject, Instant from, Instant until) throws IOException {
         String node = subject.node();
         X500NameBuilder name = name(node, "");
@@ -211,7 +211,7 @@ public record CertificateAuthority(Signer signer) {
                 signer.key());
     }
 
-    /** RFC 5280, 4.2.1.2: the CA's subject key identifier, however it was derived. */
+    /** Copies the CA's subject key identifier, as RFC 5280, 4.2.1.2 requires. Computes an identifier only if the CA has none. */
     private AuthorityKeyIdentifier keyIdentifier() throws GeneralSecurityException {
         SubjectKeyIdentifier own =
                 SubjectKeyIdentifier.fromExtensions(new JcaX509CertificateHolder(certificate()).getExtensions());

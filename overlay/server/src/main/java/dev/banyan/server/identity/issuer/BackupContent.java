@@ -19,11 +19,11 @@ import java.util.zip.GZIPOutputStream;
  * The stored form of an {@link IssuerBackup}: a line with the format and a SHA-256, then compressed JSON in Base64. It is text, so that it survives
  * terminals and secret stores.
  *
- * @param stateDirectory where the files were
+ * @param stateDirectory the state directory from which the backup was taken
  * @param config the text of the node's configuration file
  * @param privateConfig whether that file was hidden from other users
- * @param files by their paths in the state directory
- * @param credentials the files that {@code banyan.security} names outside the identity, by setting
+ * @param files the contents of the files, by path relative to the state directory
+ * @param credentials the files that {@code banyan.security} names outside the identity directory, by setting
  */
 record BackupContent(
         long createdMillis,
@@ -55,7 +55,7 @@ record BackupContent(
     }
 
     static BackupContent decode(InputStream in) throws IOException {
-        // PowerShell saves redirected output as UTF-16. The head keeps a wrong file from being read whole.
+        // PowerShell saves redirected output as UTF-16. Check the head first, so that a wrong file is not read whole.
         byte[] head = in.readNBytes(HEAD_BYTES);
         Charset charset = TextFile.charset(head);
         String start = new String(head, charset).replace("\uFEFF", "").stripLeading();

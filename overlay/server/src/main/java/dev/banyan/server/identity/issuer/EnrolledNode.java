@@ -13,7 +13,7 @@ import java.util.stream.Stream;
  * The issuer's registry entry for the machine that holds a node name.
  *
  * @param keyId the ID of its key
- * @param validFromMillis the start of its latest certificate, since 1970
+ * @param validFromMillis the start of validity of its latest certificate, in epoch milliseconds
  * @param token the ID of the token with which it joined; empty if its certificate was imported
  * @param byName whether that token was made for this name
  * @param first the certificate from which the machine's later ones descend by renewal
@@ -27,7 +27,7 @@ public record EnrolledNode(
         boolean byName,
         Declaration declaration,
         First first) {
-    /** The key and the start of a machine's first certificate. */
+    /** The key ID and the start of validity of a machine's first certificate. */
     public record First(String keyId, long validFromMillis) {
         static First of(X509Certificate certificate) {
             return new First(
@@ -49,7 +49,7 @@ public record EnrolledNode(
                 First.of(certificate));
     }
 
-    /** This node with a certificate, which may be the same as before. */
+    /** Returns this entry updated with a certificate and a declaration. The certificate need not be new. */
     EnrolledNode with(X509Certificate certificate, Declaration declared) {
         return new EnrolledNode(
                 name,
@@ -73,13 +73,13 @@ public record EnrolledNode(
         return new EnrolledNode(name, keyId, edge, validFromMillis, token, byName, declaration, First.of(certificate));
     }
 
-    /** Whether the revocation covers this machine rather than an earlier one of its name. */
+    /** Whether the revocation covers this machine rather than an earlier machine with the same name. */
     public boolean isCoveredBy(Revocation revocation) {
         return isLatestCoveredBy(revocation)
                 || revocation.covers(first.keyId(), Instant.ofEpochMilli(first.validFromMillis()));
     }
 
-    /** Returns a revocation that also covers the latest certificate, if this machine has renewed since the given one was signed. */
+    /** Returns a revocation that also covers the latest certificate, if this machine has renewed since {@code revocation} was signed. */
     public Optional<Revocation> extend(Revocation revocation) {
         if (!isCoveredBy(revocation) || isLatestCoveredBy(revocation)) {
             return Optional.empty();

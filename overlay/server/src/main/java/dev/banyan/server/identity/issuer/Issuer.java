@@ -170,7 +170,8 @@ public final class Issuer {
                         () -> denied(
                                 "the token is unknown or has been deleted, perhaps by 'banyan revoke' without --keep-token; create a new one with 'banyan token create'"));
             }
-            // Machines behind one NAT address share a token, so the refusal of one must not delay the others.
+            // Machines behind one NAT address share a token, so count failures by name: refusing one machine must not
+            // delay the others.
             return withFailureLimit(
                     from + " #" + request.tokenId() + " " + CertificateNames.normalized(request.name()),
                     what,
@@ -249,7 +250,7 @@ public final class Issuer {
             return ((JoinRules.Refuse) decision).response();
         }
         if (!token.isFor(name) && same.filter(this::isActive).isEmpty()) {
-            // Any entry may reserve the name for a sender.
+            // A damaged entry might have declared this name as a permitted sender, which reserves the name.
             for (String other : damaged.keySet()) {
                 requireIntact(other);
             }
@@ -286,7 +287,7 @@ public final class Issuer {
                 validFrom,
                 now.plus(settings.certificateLifetime()));
         if (grant.costsUse()) {
-            // First, so that a crash can lose a use but never add one.
+            // Count the use before saving the node, so that a crash can waste a use but never grant an extra one.
             directory.countUse(token);
         }
         boolean byName = token.isFor(name)
@@ -315,7 +316,7 @@ public final class Issuer {
                 .findFirst();
     }
 
-    /** The cutoff is as early as possible, so that the new certificate can still be backdated. */
+    /** Revokes the name's former machine. The cutoff is as early as possible, so that the new certificate can still be backdated. */
     private void replace(String name, Optional<EnrolledNode> former, Instant now) throws IOException {
         Instant backdated = CertificateAuthority.validFrom(now, settings.certificateLifetime(), List.of());
         Instant cutoff = former.map(
@@ -345,7 +346,7 @@ public final class Issuer {
         }
         requireIntact(name);
         Optional<EnrolledNode> known = enrolled(name);
-        // The registered key is the next one if the response to a renewal was lost.
+        // If the response to a renewal was lost, the registered key is the request's next key, not its current key.
         Optional<EnrolledNode> same = known.filter(node -> received.hasKey(node.keyId()));
         boolean isSuperseded = same.isEmpty()
                 && known.filter(node -> current.getNotBefore().toInstant().toEpochMilli() < node.validFromMillis())
@@ -392,7 +393,7 @@ public final class Issuer {
         return chain;
     }
 
-    /** Deletes the tokens with which revoked machines have joined, by whichever route the revocation has arrived. Returns their IDs. */
+    /** Deletes the tokens with which revoked machines have joined, wherever the revocation was signed. Returns the tokens' IDs. */
     synchronized List<String> deleteTokensOfRevoked() throws IOException {
         List<String> deleted = new ArrayList<>();
         for (EnrolledNode node : nodes.values()) {
@@ -419,7 +420,7 @@ public final class Issuer {
         }
     }
 
-    /** Read for each request, so that the CA can be rotated without a restart. */
+    /** Reads the CA anew for each request, so that it can be rotated without a restart. */
     private CertificateAuthority authority(Instant now) throws IOException {
         CertificateAuthority authority = directory.ca().read();
         if (!authority.certificate().getNotAfter().toInstant().isAfter(now)) {

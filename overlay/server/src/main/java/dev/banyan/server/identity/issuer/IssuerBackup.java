@@ -33,7 +33,7 @@ public final class IssuerBackup {
     private static final String ISSUER_KEY = "issuer/issuer.key";
     private static final String STAGING = "restore" + AtomicFile.TEMPORARY_SUFFIX;
 
-    /** In the order of their installation: the node cannot start without its identity. */
+    /** The directories that a restore never overwrites. The identity is installed last, so that a half-restored node cannot start. */
     private static final List<String> IRREPLACEABLE = List.of("issuer", "identity");
 
     private final BackupContent content;
@@ -94,7 +94,7 @@ public final class IssuerBackup {
         return Path.of(content.stateDirectory());
     }
 
-    /** Whether both are backups of one issuer. Its key survives a rotation of the CA. */
+    /** Whether both are backups of the same issuer. Compares the issuer's key, which survives a rotation of the CA. */
     public boolean hasSameIssuer(IssuerBackup other) {
         return Objects.equals(
                 content.files().get(ISSUER_KEY), other.content.files().get(ISSUER_KEY));
@@ -116,7 +116,7 @@ public final class IssuerBackup {
     /**
      * Restores the issuer. Never replaces an issuer or an identity. Can be repeated after a crash; the identity is installed last.
      *
-     * @param config replaced by the backup's if it is missing, or if it is writable and describes no node yet
+     * @param config the configuration file; restored only if it is missing, or is writable and describes no node yet
      * @param withTokens whether to restore the join tokens, which may have been deleted or used up since
      * @return the file to which the backup's configuration was written, if any
      */
@@ -181,10 +181,10 @@ public final class IssuerBackup {
         boolean hasIssuer = IssuerDirectory.in(state).exists();
         for (String name : content.files().keySet()) {
             Path file = state.resolve(name);
-            boolean isSeparate = isToken(name)
+            boolean isInstalledSingly = isToken(name)
                     ? hasIssuer && Files.exists(staging.resolve(name))
                     : IRREPLACEABLE.stream().noneMatch(Path.of(name)::startsWith);
-            if (isSeparate && Files.notExists(file)) {
+            if (isInstalledSingly && Files.notExists(file)) {
                 SecretFiles.createDirectory(Objects.requireNonNull(file.getParent()));
                 AtomicFile.at(file).moveFrom(staging.resolve(name));
             }

@@ -49,7 +49,7 @@ import java.util.regex.Pattern;
  * nodes/NAME.json                  {@link EnrolledNode}
  * </pre>
  *
- * <p>A JSON file ends with a {@link Checksum}. Reading a damaged one throws, because its absence may grant what it denied.
+ * <p>A JSON file ends with a {@link Checksum}. Reading a damaged file throws, because treating it as absent could grant a request that it would deny.
  */
 public record IssuerDirectory(Path path) {
     private static final int FORMAT = 1;
@@ -61,7 +61,7 @@ public record IssuerDirectory(Path path) {
 
     private static final Pattern TOKEN_ID = Pattern.compile("[0-9a-f]{12}");
 
-    /** Not loaded by nodes that only check whether they are the issuer. */
+    /** A lazy holder, so that nodes which only check whether they are the issuer do not load Jackson. */
     private static final class Mapper {
         private static final ObjectMapper JSON = JsonMapper.builder()
                 .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
@@ -102,7 +102,7 @@ public record IssuerDirectory(Path path) {
                 addresses, Certificates.keyId(key().certificate().getPublicKey()));
     }
 
-    /** Creates whatever is missing of a new issuer. */
+    /** Creates a new issuer, or completes an interrupted creation. */
     public void create(String cluster, Instant now) throws IOException {
         if (!exists() && Files.notExists(path.resolve("ca.pem"))) {
             // An interrupted run may have left the key of a CA that has signed nothing.
@@ -114,7 +114,7 @@ public record IssuerDirectory(Path path) {
         createKey(now);
     }
 
-    /** Makes an existing CA the issuer's, and registers the names that it has issued. Returns their number. */
+    /** Makes the issuer use an existing CA, and registers the names that the CA has certified. Returns the number of new names. */
     public int adopt(CaDirectory existing, Instant now) throws IOException {
         existing.copyTo(ca());
         int count = 0;
@@ -318,7 +318,8 @@ public record IssuerDirectory(Path path) {
                 throw new IOException("it does not have format " + FORMAT);
             }
             if (type == EnrolledNode.class && fields instanceof ObjectNode node) {
-                // Earlier releases never replace a key. They ignore this field, so the format is the same.
+                // Earlier releases omit "first" and never replace a key. They ignore the field, so the format number is
+                // unchanged.
                 node.putIfAbsent("first", node.deepCopy().retain("keyId", "validFromMillis"));
             }
             if (fields.get("terms") instanceof ObjectNode terms) {

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 
 /** The files of a state directory that make up an issuer, as text by relative path. All methods block. */
 final class IssuerFiles {
-    /** With these, a restored issuer finds its cluster, and asks the other core nodes for later revocations. */
+    /** With these files, a restored issuer finds its cluster, and asks the other core nodes for later revocations. */
     private static final List<String> MEMBERSHIP = List.of("incarnation", "members", "contacts", "cores", "edges");
 
     private static final List<String> DIRECTORIES = List.of("records", "issuer", "identity");
@@ -25,7 +25,7 @@ final class IssuerFiles {
 
     private IssuerFiles() {}
 
-    /** Reads until two passes agree. The files then existed together, as after a crash, from which the issuer recovers. */
+    /** Reads until two passes agree. The snapshot is then crash-consistent, so the issuer can recover from it. */
     static SortedMap<String, String> snapshot(Path state) throws IOException {
         SortedMap<String, String> last = read(state, DIRECTORIES);
         for (int i = 0; i < READS_MAX; i++) {
@@ -39,7 +39,7 @@ final class IssuerFiles {
         throw new IOException("the files in " + state + " keep changing; try again when fewer machines are joining");
     }
 
-    /** Reads these entries of the state directory, without locks and temporary files. */
+    /** Reads these entries of the state directory, skipping lock files and temporary files. */
     static SortedMap<String, String> read(Path state, List<String> entries) throws IOException {
         SortedMap<String, String> files = new TreeMap<>();
         for (String entry : entries) {

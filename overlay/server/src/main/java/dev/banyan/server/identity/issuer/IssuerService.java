@@ -65,7 +65,7 @@ public final class IssuerService implements EnrolmentPort, AutoCloseable {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
-    /** The first cutoff is delayed, so that the issuer has received the records that were written while it was down. */
+    /** The delay before the first {@link #cutOffExpired}, so that the issuer has received the records that were written while it was down. */
     private static final Duration FIRST_CUTOFF = Duration.ofHours(1);
 
     private static final Duration CUTOFF_INTERVAL = Duration.ofDays(1);
@@ -224,7 +224,7 @@ public final class IssuerService implements EnrolmentPort, AutoCloseable {
         }
     }
 
-    /** Signs what new nodes need after a change of the CA or of the records. A failure is logged once, and the next call retries. Blocks. */
+    /** After a change of the CA or of the records, signs the records that new nodes need. A failure is logged once, and the next call retries. Blocks. */
     public synchronized void maintain() {
         NodeHost host = nodeHost;
         if (host == null || host.node().isStopped()) {
@@ -272,7 +272,7 @@ public final class IssuerService implements EnrolmentPort, AutoCloseable {
         }
     }
 
-    /** @param archived the revocations in the CA's directory, which the node may lack */
+    /** Publishes, signed by the current CA, the {@code archived} revocations that the node lacks, and any missing endorsements. */
     private static void carryOver(NodeHost host, Signer authority, List<DurableRecord> archived) throws IOException {
         Set<Revocation> enforced = new HashSet<>(host.trust().revocations());
         for (DurableRecord record : archived) {
@@ -294,7 +294,8 @@ public final class IssuerService implements EnrolmentPort, AutoCloseable {
         Optional<DurableRecord> last = host.await(node.trust().issuerRecord());
         if (last.filter(record -> record.id().author().equals(author) && Arrays.equals(record.body(), location))
                 .isEmpty()) {
-            // An issuer that was restored from a backup may not know the last sequence.
+            // An issuer that was restored from a backup may not know the last sequence number, so use the clock as a
+            // lower bound.
             long sequence = Math.max(
                     System.currentTimeMillis(),
                     last.map(record -> record.stamp().sequence() + 1).orElse(1L));
@@ -310,7 +311,7 @@ public final class IssuerService implements EnrolmentPort, AutoCloseable {
                         one.name(),
                         Optional.of(one.declaration().linkAddress()).filter(address -> !address.isEmpty()),
                         false));
-        // Without its address, nothing shows that such a node is offline.
+        // The address of a node with a damaged entry is unknown, so that node must not be assumed to be offline.
         Stream<RevocationSweep.Target> damaged =
                 issuer.damagedNames().stream().map(name -> new RevocationSweep.Target(name, Optional.empty(), true));
         return Stream.concat(damaged, intact).toList();

@@ -20,8 +20,8 @@ final class JoinRules {
     /**
      * The state of the requested name.
      *
-     * @param enrolled the machine that has or last had it
-     * @param isMember whether a running member has it
+     * @param enrolled the machine that has or last had the name
+     * @param isMember whether a running member has the name
      * @param reservedBy a node that grants this name a permission
      */
     record Name(
@@ -37,7 +37,7 @@ final class JoinRules {
     /**
      * The machine obtains the name.
      *
-     * @param costsUse false for a retry
+     * @param costsUse whether the join counts against the token's limit of uses; false for a retry
      * @param replaces whether the name's earlier certificates must be revoked first
      */
     record Grant(boolean costsUse, boolean replaces) implements Decision {}
@@ -80,16 +80,17 @@ final class JoinRules {
             return deny("token " + token.id() + " has been used " + used + (used == 1 ? " time" : " times")
                     + ", which is its limit; create a new one with 'banyan token create --uses N'");
         }
-        return isOwn ? new Grant(true, false) : decideOnOthersName(token, wanted, holder.isPresent());
+        return isOwn ? new Grant(true, false) : decideForNewMachine(token, wanted, holder.isPresent());
     }
 
-    private static Decision decideOnOthersName(TokenEntry token, Name wanted, boolean hasHolder) {
+    private static Decision decideForNewMachine(TokenEntry token, Name wanted, boolean hasHolder) {
         String name = wanted.name();
         String create = "'banyan token create --name " + name;
         Optional<Revocation> ban = wanted.revocations().stream()
                 .filter(revocation -> !revocation.replaced())
                 .max(Comparator.comparing(Revocation::at));
-        // A stolen machine may still have a token, also after a successor has joined.
+        // A revoked name needs a token made for it after the revocation, because a stolen machine may still hold older
+        // tokens.
         if (ban.isPresent()
                 && !(token.isFor(name) && token.createdMillis() > ban.get().at().toEpochMilli())) {
             return taken("the name " + name + " has been revoked; choose another with --name, or use a new token from "
@@ -121,8 +122,8 @@ final class JoinRules {
     }
 
     /**
-     * Refuses a name that a node has listed through a pattern, unless the token is limited to that pattern. A token that has already enrolled
-     * such a name keeps working, so that listing a fleet does not stop it from growing.
+     * Refuses a name to which a node grants permissions by a pattern, unless the token is limited to that pattern. A token that has already enrolled
+     * such a name keeps working, so that granting permissions to a fleet does not stop it from growing.
      *
      * @param active the enrolled machines that are not revoked
      */
@@ -145,7 +146,7 @@ final class JoinRules {
         return Optional.empty();
     }
 
-    /** Refuses a token that is bound to a service account, unless a pod of that account requests its own name, which for an edge pod is its host's. */
+    /** Refuses a token that is bound to a service account, unless a pod of that account requests its own name. An edge pod uses its host's name. */
     static Optional<Refused> refuseByPod(TokenEntry token, String name, Optional<PodIdentity> pod) {
         Optional<String> own = pod.filter(
                         one -> one.serviceAccount().equals(token.terms().serviceAccount()))

@@ -5,7 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * A token bucket (GCRA) for the events of each key, such as the failures of an address with a token. Not thread-safe.
+ * A token bucket (GCRA) for each key, such as for the failed requests from one address. Not thread-safe.
  */
 final class RateLimit {
     private static final int KEYS_MAX = 10_000;

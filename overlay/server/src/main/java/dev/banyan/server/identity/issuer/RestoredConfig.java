@@ -44,7 +44,7 @@ record RestoredConfig(Path file, Path state, BackupContent backup) {
         }
     }
 
-    /** The backup's configuration for this state directory. A receive directory in its default place moves with it. */
+    /** The backup's configuration for this state directory. A receive directory in its default place moves with the state directory. */
     private String text() {
         Path former = Path.of(backup.stateDirectory());
         if (state.equals(former)) {
@@ -83,7 +83,7 @@ record RestoredConfig(Path file, Path state, BackupContent backup) {
                 created -> RootAccess.copyGroup(state, created));
     }
 
-    /** @param credentials the files by their settings */
+    /** Restores those of the {@code credentials} that are missing. The map's keys are settings of {@code banyan.security}. */
     void writeMissing(Map<String, Path> credentials) throws IOException {
         for (Map.Entry<String, Path> credential : credentials.entrySet()) {
             if (Files.notExists(credential.getValue())) {
@@ -97,7 +97,7 @@ record RestoredConfig(Path file, Path state, BackupContent backup) {
         }
     }
 
-    /** @param access how root lets the node read the file */
+    /** @param access makes the file readable by the node's user; applied only if the file belongs to root */
     private void writeForNode(Path path, String text, String permissions, AtomicFile.Setup access) throws IOException {
         ServiceFiles.createParents(path);
         AtomicFile.at(path)

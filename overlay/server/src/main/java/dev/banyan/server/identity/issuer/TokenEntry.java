@@ -14,8 +14,8 @@ import java.util.Objects;
  * The stored form of a join token.
  *
  * @param secretHash the SHA-256 of the secret, which has 128 random bits and therefore needs no slow hash
- * @param createdMillis since 1970
- * @param expiresMillis since 1970; 0 for never
+ * @param createdMillis in epoch milliseconds
+ * @param expiresMillis in epoch milliseconds; 0 for never
  */
 public record TokenEntry(String id, String secretHash, long createdMillis, long expiresMillis, Terms terms) {
     /**
@@ -36,7 +36,7 @@ public record TokenEntry(String id, String secretHash, long createdMillis, long 
             boolean replace,
             List<String> deployers,
             String serviceAccount) {
-        /** Terms for any machine. */
+        /** Creates terms that are not bound to a service account. */
         public Terms(int uses, boolean core, List<String> names, boolean replace, List<String> deployers) {
             this(uses, core, names, replace, deployers, "");
         }
@@ -68,7 +68,7 @@ public record TokenEntry(String id, String secretHash, long createdMillis, long 
         return terms.names().isEmpty() || terms.names().stream().anyMatch(entry -> matches(entry, name));
     }
 
-    /** Whether it allows the name through an entry that matches only names which the pattern matches too. */
+    /** Whether one of the token's allowed names matches {@code name}, and is no broader than {@code pattern}. */
     boolean isWithin(String pattern, String name) {
         NodeNames outer = new NodeNames(List.of(pattern));
         return terms.names().stream().anyMatch(entry -> matches(entry, name) && outer.contains(entry));
@@ -78,7 +78,7 @@ public record TokenEntry(String id, String secretHash, long createdMillis, long 
         return Wildcards.matches(entry, CertificateNames.normalized(name));
     }
 
-    /** Whether it was made for exactly this name. */
+    /** Whether the token was made for exactly this name. */
     boolean isFor(String name) {
         return terms.names().contains(CertificateNames.normalized(name));
     }

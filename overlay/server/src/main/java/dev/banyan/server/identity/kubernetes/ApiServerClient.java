@@ -28,7 +28,7 @@ public final class ApiServerClient implements KubernetesApi {
     /** The volume of a core node's container, with only {@code ca.crt}. */
     private static final Path AUTHORITY = Path.of("/var/run/banyan-api-ca");
 
-    /** The issuer handles no other request while it waits. */
+    /** Short, because the issuer handles no other request while it waits for the API server. */
     private static final int TIMEOUT_MILLIS = 10_000;
 
     private static final int RESPONSE_BYTES_MAX = 4 << 20;

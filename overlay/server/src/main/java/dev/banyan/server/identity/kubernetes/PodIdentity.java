@@ -16,13 +16,13 @@ import java.util.regex.Pattern;
  * @param machine the name of the pod's Kubernetes node
  */
 public record PodIdentity(String serviceAccount, String name, String machine) {
-    /** Only the compact form, so that the API server verifies the same claims that are read here. */
+    /** Accepts only the compact JWT serialization, so that the API server verifies the same claims that are read here. */
     private static final Pattern JWT = Pattern.compile("[\\w-]+\\.([\\w-]+)\\.[\\w-]+");
 
     private static final String SUBJECT = "system:serviceaccount:";
 
     /**
-     * Has the API server verify an untrusted token. Using it as the credential needs none of the caller's own, unlike a TokenReview. Blocks.
+     * Verifies an untrusted token by authenticating with it. Unlike a TokenReview, this needs no other credential. Blocks.
      *
      * @param api a client that authenticates with this token
      * @return empty if the token is invalid or expired, or if it belongs to no existing pod

@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
  * The times until which a shared cache may use a response without its origin (RFC 9111; RFC 5861, section 4). Times are
  * milliseconds since the epoch.
  *
- * @param generatedMillis when the response had the age 0
+ * @param generatedMillis when the response was generated, so that its age was 0
  * @param staleMillis when it becomes stale
  * @param expiryMillis from when it must not be used even during an outage
  */
@@ -30,7 +30,7 @@ public record Freshness(long generatedMillis, long staleMillis, long expiryMilli
 
     private record ParsedDate(String text, Optional<Instant> date) {}
 
-    /** Caches the last date: the responses of one second share it, and parsing it is the most expensive step here. */
+    /** Caches the last date: all responses within one second have the same date, and parsing is the most expensive step here. */
     private static volatile ParsedDate lastDate = new ParsedDate("", Optional.empty());
 
     /** The strictest limits of a response and of the redirects that led to it. */

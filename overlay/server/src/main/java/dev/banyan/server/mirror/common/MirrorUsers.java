@@ -11,8 +11,8 @@ import java.util.OptionalInt;
 import java.util.regex.Pattern;
 
 /**
- * The local users who may read content for which no origin checks the client's own credentials. Root and the node's
- * user always may, because they can read it on disk. All methods block.
+ * The local users who may read content that is served without the origin checking the client's credentials. Root and the node's
+ * user always may, because they can read that content on disk. All methods block.
  *
  * @param listed {@code banyan.mirror.users}: names, user IDs, or {@code *} for all
  */

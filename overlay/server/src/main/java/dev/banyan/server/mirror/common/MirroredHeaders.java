@@ -16,7 +16,7 @@ public final class MirroredHeaders {
     /** The response header that reports where the node got the content. */
     public static final String SOURCE = "Banyan-From";
 
-    /** The request header that lists the further fields which a registry requires. */
+    /** The request header that lists additional header fields that a registry requires. */
     public static final String FORWARD = "Banyan-Forward";
 
     public static final String VIA = "1.1 banyan";
@@ -26,7 +26,7 @@ public final class MirroredHeaders {
 
     public static final List<String> RANGE = List.of("Range", "If-Range");
 
-    /** Any other request field may authorize the client or select the content. */
+    /** Every request field that does not match is a <i>selector</i>: it may authorize the client or select the content. */
     private static final Pattern NOT_SELECTORS = Pattern.compile(
             String.join(
                     "|",
@@ -34,9 +34,9 @@ public final class MirroredHeaders {
                     "host|connection|keep-alive|te|trailer|transfer-encoding|upgrade|http2-settings|expect|proxy-.*",
                     // Forwarded separately.
                     "range|if-.*|cache-control|pragma|accept-encoding|via|content-.*",
-                    // They could change the method, the target or the client's address.
+                    // Fields that could change the method, the target or the client's address.
                     "forwarded|x-forwarded-.*|x-real-ip|x-original-.*|x-rewrite-url|x-(http-)?method(-override)?",
-                    // They describe the client, and would prevent sharing.
+                    // Fields that describe the client, and would prevent sharing.
                     "cookie|user-agent|referer|origin|from|date|dnt|priority|sec-.*|upgrade-insecure-requests",
                     "accept-(language|charset)|want-.*|cache-store|expires",
                     "npm-(auth-type|command|in-ci|scope|session)|pacote-.*|x-fetch-attempts|x-hf-download-counter",
@@ -71,7 +71,7 @@ public final class MirroredHeaders {
     private static final List<String> OF_ORIGIN =
             List.of("WWW-Authenticate", "Cache-Control", "Age", "Expires", "RateLimit", "RateLimit-Policy");
 
-    /** A hub sends these with its redirect, and the origin may itself redirect to the hub. */
+    /** Taken from the whole redirect chain: a Hugging Face hub sends these with its redirect, and the origin may redirect to the hub. */
     private static final List<String> OF_HUB = List.of(
             "X-Repo-Commit",
             "X-Linked-Etag",
@@ -95,7 +95,8 @@ public final class MirroredHeaders {
         for (String name : String.join(",", exchange.headers("Connection")).split(",", -1)) {
             selectors.remove(name.strip());
         }
-        // The node sends this by default. As a selector, it could give the file another cache key than a preload has.
+        // This is the node's default. Keeping it as a selector could give the file a cache key that differs from that
+        // of a preload.
         selectors.remove("Accept", "*/*");
         return selectors;
     }
@@ -128,7 +129,7 @@ public final class MirroredHeaders {
         return headers;
     }
 
-    /** Returns whether the request has a cache directive. */
+    /** Returns whether the request has the given cache directive. */
     public static boolean demands(HttpExchange exchange, String directive) {
         return Stream.of("Cache-Control", "Pragma")
                 .flatMap(name -> exchange.headers(name).stream())

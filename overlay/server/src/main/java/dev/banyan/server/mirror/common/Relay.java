@@ -11,7 +11,7 @@ public final class Relay {
     public static final String DIGEST = "Docker-Content-Digest";
     public static final int BUFFER_BYTES = 256 * 1024;
 
-    /** The header fields that registry clients read. Cookies and connection options are between the node and the registry; the caller decides about challenges. */
+    /** The header fields that registry clients read. Cookies and connection options are omitted; the caller handles WWW-Authenticate. */
     private static final List<String> FORWARDED = List.of(
             "Content-Type",
             "Content-Encoding",

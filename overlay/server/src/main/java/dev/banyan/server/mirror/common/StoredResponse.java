@@ -17,7 +17,7 @@ import java.util.stream.Stream;
  * The origin's last response to a request without credentials. Its cache entry is one line of JSON, followed by the body unless that has an
  * entry of its own.
  *
- * @param url that responded, without its query
+ * @param url the URL that responded, without its query
  * @param contentKey the cache key of the body; empty if the body follows
  */
 public record StoredResponse(
@@ -38,7 +38,7 @@ public record StoredResponse(
                 FORMAT, receivedMillis, freshness, head.url().toString(), head.status(), head.headers(), contentKey);
     }
 
-    /** Takes the place of a response that must not be served, so that an older one of another member is not served either. */
+    /** Returns a marker that replaces a response which must not be served, so that another member's older copy is not served either. */
     static StoredResponse tombstone(long receivedMillis) {
         return new StoredResponse(FORMAT, receivedMillis, Freshness.UNUSABLE, "", 0, Map.of(), "");
     }
@@ -77,7 +77,7 @@ public record StoredResponse(
         return new ResponseHead(HttpUrl.parse(url), status, aged, Map.of());
     }
 
-    /** Returns whether a later response, which need not have a body, shows that this one still holds. */
+    /** Returns whether a later response, which need not have a body, shows that this response is still valid. */
     public boolean isConfirmedBy(ResponseHead later) {
         boolean isNotModified = later.status() == Status.NOT_MODIFIED;
         if (status != (isNotModified || later.status() == Status.PARTIAL_CONTENT ? Status.OK : later.status())) {

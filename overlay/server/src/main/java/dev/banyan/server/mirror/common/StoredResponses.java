@@ -17,23 +17,23 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The {@link StoredResponse}s in a node's cache. A failure to store one never fails a request. Blocking; any thread. */
+/** The {@link StoredResponse}s in a node's cache. A failure to store one never fails a request. Blocking; thread-safe. */
 public final class StoredResponses {
     private static final Logger LOG = LoggerFactory.getLogger(StoredResponses.class);
     private static final String KEY_PREFIX = "response ";
 
-    /** No member requests such a key, so no transfer that this node relays can replace the entry. */
+    /** Ends the key of a withdrawal marker. No member requests such a key, so no relayed transfer can overwrite the marker. */
     private static final String WITHDRAWAL_SUFFIX = " withdrawn";
 
-    /** The cache's limit counts bytes, but the cost of eviction grows with the number of entries. */
+    /** Limits the stored responses. The cache limits only bytes, but the cost of eviction grows with the number of entries. */
     private static final int COUNT_MAX = 10_000;
 
     private static final int WRITES_PER_TRIM = 500;
 
-    /** For one body that is stored with its response. */
+    /** The size limit of a body that is stored with its response. */
     private static final int BODY_BYTES_MAX = 8 << 20;
 
-    /** For all bodies that are being received. */
+    /** The total size of the bodies that are buffered while they are received. */
     private static final int BUFFERED_BYTES_MAX = 16 << 20;
 
     private final Supplier<FetchRequests> group;
@@ -56,7 +56,7 @@ public final class StoredResponses {
         return read(request, keyOf(request));
     }
 
-    /** Makes this node refuse all responses that were received earlier, also those of other members. */
+    /** Makes this node refuse all responses to this request that were received before now, including those of other members. */
     public void withdraw(OriginRequest request, long nowMillis) {
         StoredResponse tombstone = StoredResponse.tombstone(nowMillis);
         put(request, tombstone, new byte[0]);
@@ -109,7 +109,7 @@ public final class StoredResponses {
     }
 
     /**
-     * Returns the body as a stream that stores the response before it returns the end. The caller closes it.
+     * Returns the body as a stream that stores the response once it has been read to its end. The caller closes the stream.
      *
      * @param bytes the length of the body; negative if it is unknown
      */

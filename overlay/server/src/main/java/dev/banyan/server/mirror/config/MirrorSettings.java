@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Settings of {@code banyan.mirror}.
  *
- * @param port for clients that name the registry in each request, and for pushed images; 0 for none
+ * @param port the port for clients that name the registry in each request, and for pushed images; 0 for none
  * @param registries the registries served on that port, by name
  * @param ports the registries that have a dedicated port, by port
  * @param withoutOrigin whether cached content and the last known digests of tags are served during a registry outage
@@ -27,8 +27,8 @@ import org.slf4j.LoggerFactory;
  * @param pushedNames the registries, namespaces and repositories in which pushed images take precedence
  * @param hostsDirectory containerd's {@code config_path}, whose certificates the node uses
  * @param publicMaxAge how long after its last check a public image is served during an outage; zero for never
- * @param publicTags whether that includes tags, whose records any member can forge
- * @param users the local users, besides root and the node's, who may read private content; {@code *} for all
+ * @param publicTags whether {@code publicMaxAge} also applies to tags, whose records any member can forge
+ * @param users the local users, besides root and the node's user, who may read private content; {@code *} for all
  * @param contentStore containerd's content store, whose blobs the node offers to the group
  */
 public record MirrorSettings(
@@ -61,7 +61,8 @@ public record MirrorSettings(
             }
         }
         SortedMap<Integer, Registry> ports = byPort(section, "ports", "ghcr.io", Registry::parse);
-        // A configuration may reset the section and list only the keys of an earlier release.
+        // "http" may be absent, because a configuration may reset the section and list only the keys of an earlier
+        // release.
         SortedMap<Integer, MirroredOrigin> http = section.has("http")
                 ? byPort(section, "http", "https://huggingface.co", MirroredOrigin::parse)
                 : new TreeMap<>();
@@ -126,8 +127,8 @@ public record MirrorSettings(
     }
 
     /**
-     * Whether a URL is below the API of a mirrored registry, and has no segment with which the server could resolve it
-     * to another path.
+     * Whether a URL is below the API of a mirrored registry, and has no segment, such as {@code ..}, that the server
+     * could resolve to another path.
      */
     public boolean isAtRegistry(HttpUrl url) {
         return !url.path().matches(".*(/\\.|%(?i:2e|2f|5c|25)|[;\\\\]).*")

@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
 public record MirroredOrigin(String base) {
     public static final String NPM_REGISTRY = "https://registry.npmjs.org";
 
-    /** Includes the forms that some servers normalize: backslashes, path parameters and a second level of percent-encoding. */
+    /** Matches "..", including forms that some servers normalize: backslashes, path parameters and a second level of percent-encoding. */
     private static final Pattern PARENT_SEGMENT =
             Pattern.compile("(?i)([/\\\\]|%2f|%5c)(\\.|%2e){2}($|[/\\\\;%?#\\x00-\\x20])");
 
@@ -32,9 +32,9 @@ public record MirroredOrigin(String base) {
         return new MirroredOrigin(url.toString().replaceFirst("/+$", ""));
     }
 
-    /** Returns the URL for a request target; empty if that names a server or could leave the base path. */
+    /** Returns the URL for a request target; empty if the target names a server or could leave the base path. */
     public Optional<URI> resolve(URI target) {
-        // The text is used, because URI takes the first segment of "//a/b" for a host.
+        // Use the target's text, not its path, because URI takes the first segment of "//a/b" for a host.
         if (!target.toString().startsWith("/")) {
             return Optional.empty();
         }

@@ -24,7 +24,7 @@ public record Registry(String name, URI base) {
      */
     public static Registry parse(String text) {
         if (text.contains("@") || text.contains("?") || text.contains("#")) {
-            // The text is not repeated, since it may hold a password.
+            // The message omits the text, which may contain a password.
             throw new IllegalArgumentException(
                     "a registry URL must not have credentials or a query; the mirror forwards each client's own credentials");
         }
@@ -63,7 +63,7 @@ public record Registry(String name, URI base) {
         return URI.create(base + (hasApiPath() ? path.substring(API.length()) : path));
     }
 
-    /** The URL of the API's version check, which is above any project. */
+    /** The URL of the API's version check, at the {@code /v2/} root even if {@link #base} names a project below it. */
     public URI ping() {
         return hasApiPath() ? base.resolve(base.getRawPath().substring(0, apiIndex()) + API + "/") : at(API + "/");
     }

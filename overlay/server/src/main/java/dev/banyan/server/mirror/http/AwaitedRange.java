@@ -22,8 +22,8 @@ final class AwaitedRange extends BlockInputStream {
     static final Duration BYTE_INTERVAL = Duration.ofSeconds(2);
 
     /**
-     * At one byte per interval, enough for two hours. A range must be longer, so that a mismatch can still abort its
-     * response.
+     * The number of bytes taken from the origin; enough for two hours. A range must be longer, so that its response is
+     * still incomplete, and can be aborted, if these bytes differ from the shared download.
      */
     static final int LEAD_BYTES = 4096;
 
@@ -41,14 +41,14 @@ final class AwaitedRange extends BlockInputStream {
     private int returnedBytes;
     private boolean hasArrived;
 
-    /** @param content from the start of the range; closing it must end a read */
+    /** @param content the shared download, positioned at the start of the range; closing it must abort a blocked read */
     AwaitedRange(InputStream content, Lead origin, Duration interval) {
         InputStream buffered = new BufferedInputStream(content);
         this.shared = buffered;
         this.origin = origin;
         this.interval = interval;
         this.arrival = new FutureTask<>(() -> MirroredResponse.peek(buffered, LEAD_BYTES));
-        // One per handler at most. In the node's pool, these waits would starve other requests.
+        // At most one such thread exists per handler. In the node's pool, these waits would starve other requests.
         Thread thread = new Thread(arrival, "banyan-http-mirror-range");
         thread.setDaemon(true);
         thread.start();

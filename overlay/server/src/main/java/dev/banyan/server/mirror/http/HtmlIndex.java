@@ -12,7 +12,7 @@ import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Rewrites the anchors of a package index in HTML (PEP 503) as a stream. All other bytes are preserved. One page, one thread. */
+/** Rewrites the anchors of a package index in HTML (PEP 503) as a stream. All other bytes are preserved. Used for one page, by one thread. */
 final class HtmlIndex {
     /** A longer tag or comment is copied unchanged. */
     private static final int TAG_BYTES_MAX = 64 * 1024;
@@ -28,7 +28,7 @@ final class HtmlIndex {
     private HttpUrl base;
     private boolean hasBaseTag;
 
-    /** @param links translates a link that is relative to a URL */
+    /** @param links given a base URL and a link, returns the link's replacement */
     HtmlIndex(HttpUrl page, BiFunction<HttpUrl, String, String> links) {
         this.base = page;
         this.links = links;
@@ -45,7 +45,7 @@ final class HtmlIndex {
         }
     }
 
-    /** Returns a tag or comment with one character for each byte. */
+    /** Reads a tag or comment, decoded as ISO 8859-1 so that each byte is preserved. */
     private static String readTag(InputStream in) throws IOException {
         StringBuilder tag = new StringBuilder("<");
         boolean isComment = false;

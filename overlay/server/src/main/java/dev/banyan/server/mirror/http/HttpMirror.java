@@ -16,7 +16,7 @@ import java.util.function.Supplier;
  */
 public record HttpMirror(
         MirrorSettings settings, Supplier<FetchRequests> group, FetchResources origins, StoredResponses stored) {
-    /** Trusts the digests that mirrored origins state. A file that exceeds the cache keeps its validator, which segments need. */
+    /** Trusts the digests that mirrored origins state, except for files larger than the cache, whose segments need the HTTP validator. */
     public HttpMirror {
         origins.origin()
                 .trustLinkedDigests(content -> content.bytes()

@@ -75,7 +75,7 @@ record HttpMirrorHandler(
 
     private void serve(HttpExchange exchange, URI uri) throws IOException {
         try {
-            if (!refuses(exchange, Stream.of(HttpUrl.of(uri)))) {
+            if (!rejectIfForbidden(exchange, Stream.of(HttpUrl.of(uri)))) {
                 new MirroredRequest(exchange, uri, this).serve();
             }
         } catch (IOException e) {
@@ -89,7 +89,7 @@ record HttpMirrorHandler(
     }
 
     /** Responds with 403 if the node has a client certificate for one of the servers, and the client's user may not use it. */
-    boolean refuses(HttpExchange exchange, Stream<HttpUrl> servers) throws IOException {
+    boolean rejectIfForbidden(HttpExchange exchange, Stream<HttpUrl> servers) throws IOException {
         Optional<String> refusal = servers.anyMatch(resources::hasClientCertificate)
                 ? users.refusal(exchange, "an origin for which the node has a client certificate is")
                 : Optional.empty();

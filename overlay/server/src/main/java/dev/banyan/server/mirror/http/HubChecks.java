@@ -14,14 +14,14 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 
-/** A hub's recent responses to HEAD, for the files of commits. Each holds for one URL and one set of credentials. Thread-safe. */
+/** Caches a Hugging Face hub's responses to HEAD for files at a fixed commit, by URL and credentials. Thread-safe. */
 final class HubChecks {
     private static final int ENTRIES_MAX = 4096;
 
-    /** Without the mirror, a client's GET would use the signed URL that its HEAD has received, and the hub would not see it either. */
+    /** How long a GET may reuse the preceding HEAD. Without the mirror, that GET would use the signed URL and also bypass the hub. */
     private static final Duration SIGNED_URL_REUSE = Duration.ofSeconds(10);
 
-    /** The hub's client begins every download with HEAD, so a revocation still stops its next one. */
+    /** The kind of request. The hub's client begins every download with HEAD, so revoking its access still stops its next download. */
     enum Step {
         HUB_CLIENT_HEAD,
         HUB_CLIENT_GET,
@@ -59,7 +59,7 @@ final class HubChecks {
         try {
             OriginAnswer answer = head.send();
             answer.close();
-            // A commit never gains a file, and clients ask for many optional ones.
+            // A 404 is cached too: a commit never gains a file, and clients ask for many optional files.
             boolean isAllowed = answer.status() < Status.BAD_REQUEST
                     || (answer.status() == Status.NOT_FOUND
                             && answer.header("X-Repo-Commit").isPresent());

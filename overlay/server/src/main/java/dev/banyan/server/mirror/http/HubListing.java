@@ -8,7 +8,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.regex.Pattern;
 
-/** A file listing of the Hugging Face Hub. For an entry with a Xet hash, clients would download from Xet storage and bypass the mirror. */
+/** A file listing of the Hugging Face Hub. Xet hashes are removed, or clients would bypass the mirror and use Xet storage. */
 final class HubListing {
     private static final Pattern PATH = Pattern.compile("/api/(models|datasets|spaces|kernels)/.+/tree/");
     private static final Pattern PATHS_INFO = Pattern.compile(
@@ -20,7 +20,7 @@ final class HubListing {
     private HubListing() {}
 
     static boolean isAt(String path) {
-        // Buckets have no storage but Xet.
+        // The listings of buckets stay unchanged, because their files are available only from Xet.
         return PATH.matcher(path).lookingAt() || (isQueryAt(path) && !path.startsWith("/api/buckets/"));
     }
 

@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 final class HubRedirect {
     private HubRedirect() {}
 
-    /** Other clients need the CDN's validators. */
+    /** Whether the redirect alone can answer this request. Only the hub's client qualifies; others need the CDN's validators. */
     static boolean sufficesFor(HttpExchange exchange) {
         return exchange.isHead() && isHubClient(exchange);
     }

@@ -22,7 +22,7 @@ final class MirrorLinks {
 
     private final int port;
 
-    /** Each ends with a slash. This port comes first, because the client's login is for this port. */
+    /** The origins' base URLs by port, each with a trailing slash. This port comes first, because the client's login is valid for it. */
     private final Map<Integer, HttpUrl> bases = new LinkedHashMap<>();
 
     private final String version;
@@ -37,7 +37,7 @@ final class MirrorLinks {
         this.version = Sha256.hex(bases.toString()).substring(0, VERSION_CHARS);
     }
 
-    /** Changes with the configuration, so that clients do not keep outdated links. */
+    /** A hash of the configured origins, which is appended to entity tags so that clients do not keep outdated links. */
     String version() {
         return version;
     }

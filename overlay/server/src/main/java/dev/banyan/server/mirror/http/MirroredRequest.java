@@ -51,12 +51,12 @@ final class MirroredRequest {
     /** A shorter range is not worth a wait for the shared download. */
     private static final int AWAITED_BYTES_MIN = 512 * 1024;
 
-    /** A resumed download. */
+    /** The open-ended range of a resumed download. */
     private static final Pattern OPEN_RANGE = Pattern.compile("bytes=\\d+-");
 
     private static final Map<String, String> FIRST_BYTE = Map.of("Range", new ByteRange(0, 1).request());
 
-    /** Other errors can be a reaction to the probe's range, so the client's own request follows them. */
+    /** The probe's statuses that are relayed. Other errors may be caused by the probe's range, so the client's own request is sent next. */
     private static final Set<Integer> FINAL_STATUSES =
             Set.of(Status.NOT_MODIFIED, Status.UNAUTHORIZED, Status.NOT_FOUND, Status.TOO_MANY_REQUESTS);
 
@@ -113,7 +113,8 @@ final class MirroredRequest {
     /** {@code npm ci} prefers abbreviated metadata, but also accepts the full form that {@code npm install} has requested. */
     private boolean serveFullMetadata() throws IOException {
         String accept = request.headers().getOrDefault("Accept", "");
-        // An entry that was not served records a denial or a prohibition.
+        // If this request has a stored entry that could not be served, the origin has denied access or forbidden
+        // caching.
         if (!accept.contains(PackageIndex.NPM_ABBREVIATED)
                 || !accept.contains(PackageIndex.NPM_FULL)
                 || mirror.stored().local(request).isPresent()) {
@@ -153,7 +154,7 @@ final class MirroredRequest {
                 : Map.of();
     }
 
-    /** Passes the origin's response to the next step, unless a stored response ends the wait for it. */
+    /** Passes the origin's response to the next step, unless the origin is slow and a stored response is served instead. */
     private void send(String method, Map<String, String> fields, Step next) throws IOException {
         Map<String, String> extra = response.conditions();
         extra.putAll(fields);
@@ -165,7 +166,7 @@ final class MirroredRequest {
         if (received.isPresent()) {
             try (OriginAnswer answer = received.get()) {
                 // The handler has checked the requested server, but not the targets of redirects.
-                if (!mirror.refuses(
+                if (!mirror.rejectIfForbidden(
                         exchange, answer.responses().stream().skip(1).map(ResponseHead::url))) {
                     next.accept(answer);
                 }
@@ -198,7 +199,7 @@ final class MirroredRequest {
         return origin.follow(request, answer, "GET", extra);
     }
 
-    /** A hub's files are shared whatever their size, because they belong together and each request counts towards its limit. */
+    /** A hub's files are shared whatever their size, because they belong together and each request counts towards the hub's rate limit. */
     private void onHubCheck(OriginAnswer answer) throws IOException {
         isHubFile = (answer.status() == Status.OK || answer.status() == Status.PARTIAL_CONTENT)
                 && HubFiles.isDescribed(request, answer.responses());
@@ -215,7 +216,7 @@ final class MirroredRequest {
 
     /**
      * Anyone can create a repository that states the digest of private content. A stated digest therefore opens the cache only to permitted
-     * users, or if a preload of the same commit has pinned it.
+     * users, or if a preload of the same commit has pinned the content.
      */
     private OriginContent offered(OriginAnswer answer) throws IOException {
         OriginContent plain = origin.offered(request, answer);
@@ -255,7 +256,7 @@ final class MirroredRequest {
         }
     }
 
-    /** Sends nothing if the client's own request must follow. */
+    /** Responds to the client if the probe's result allows that. Otherwise sends nothing, and the client's own request is relayed. */
     private void onProbe(OriginAnswer probe) throws IOException {
         if (FINAL_STATUSES.contains(probe.status())) {
             relay(probe, probe.body());
@@ -323,7 +324,7 @@ final class MirroredRequest {
                 .isPresent();
     }
 
-    /** Segments of content that is identified by a digest are read from the start of the file, whatever the range. */
+    /** Excludes a file that exceeds the cache and is identified by a digest: its segments are read from the start, whatever the range. */
     private boolean isWorthAwaiting(OriginContent offered, ByteRange range, RangeDemand.OfFile demand)
             throws InterruptedException {
         return range.bytes() >= AWAITED_BYTES_MIN

@@ -35,7 +35,7 @@ record MirroredResponse(HttpExchange exchange, MirrorLinks links, Optional<Packa
     Map<String, String> conditions() {
         Map<String, String> conditions = MirroredHeaders.ofRequest(exchange, MirroredHeaders.CONDITIONS);
         if (index.isPresent()) {
-            // Only the suffix shows that the client's copy has the current links.
+            // Only the entity tag's suffix shows that the client's copy has the current links.
             conditions.remove("If-Modified-Since");
             if (!conditions.getOrDefault("If-None-Match", "").contains(tagSuffix())) {
                 conditions.remove("If-None-Match");
@@ -60,7 +60,7 @@ record MirroredResponse(HttpExchange exchange, MirrorLinks links, Optional<Packa
                 .flatMap(text -> ByteRange.parse(text, bytes));
     }
 
-    /** Sends cached content from an offset on, or the client's range of that. */
+    /** Sends cached content from an offset on, or the part of it that the client's range selects. */
     void send(ResponseHead head, FetchedContent content, long offset) throws IOException {
         send(head, content, offset, UnaryOperator.identity());
     }
@@ -139,7 +139,8 @@ record MirroredResponse(HttpExchange exchange, MirrorLinks links, Optional<Packa
                     out,
                     (base, link) ->
                             PackageIndex.isTranslatedBy(agent, link) ? link : links.translate(host, base, link));
-            // Decompression stops before the end of the stream, at which the page is stored.
+            // Decompression does not read to the end of the stream, but the page is stored only when that end is
+            // reached.
             if (body.read() >= 0) {
                 throw new IOException("the index " + head.url() + " continues after its compressed data");
             }
@@ -161,7 +162,7 @@ record MirroredResponse(HttpExchange exchange, MirrorLinks links, Optional<Packa
                 .ifPresent(link -> fields.set("Link", "<" + nextPage(head.url(), link) + ">; rel=\"next\""));
     }
 
-    /** An origin that is itself a mirror may link to the same path at its own upstream, which would take the client away from this mirror. */
+    /** An origin that is itself a mirror may link to the same path at its upstream server. Such a link is pointed at this mirror. */
     private String nextPage(HttpUrl page, String link) {
         int samePath = link.indexOf(exchange.uri().getRawPath() + "?");
         return MirrorLinks.resolve(page, link)

@@ -16,21 +16,21 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /** Waits for the origin of one port. Clients give up long before a silent origin times out, so a stored response can end the wait. Thread-safe. */
 final class OriginWait {
-    /** The wait after which a stored response may be served. Below the 10 s of huggingface_hub and the 15 s of pip. */
+    /** The wait after which a stored response may be served. Below the timeouts of huggingface_hub (10 s) and pip (15 s). */
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     private static final Duration TIMEOUT_IN_OUTAGE = Duration.ofSeconds(1);
 
-    /** An origin that responds to no request for this long is down. Below the 30 s of apt; pip repeats its request. */
+    /** An origin that responds to no request for this long is down. Below apt's timeout of 30 s; pip times out sooner, but retries. */
     private static final Duration SILENCE_MAX = Duration.ofSeconds(20);
 
     /** An older failure says nothing about the origin's present state. */
     private static final Duration FAILURE_VALID = Duration.ofMinutes(2);
 
-    /** An overdue request holds one of the node's threads until it times out, also after its client has been served. */
+    /** Limits the overdue requests. Each holds a thread until it times out, even after its client has been served. */
     private static final int OVERDUE_MAX = 16;
 
-    /** At that limit, a request with a stored response goes to the origin only this often, to notice its recovery. */
+    /** At {@link #OVERDUE_MAX}, a request with a stored response goes to the origin only this often, to notice its recovery. */
     private static final Duration RETRY_INTERVAL = Duration.ofSeconds(30);
 
     @FunctionalInterface
@@ -117,7 +117,8 @@ final class OriginWait {
             failedNanos = OptionalLong.empty();
             answer.complete(response);
         } catch (OriginException e) {
-            // A prompt failure needs no shorter wait.
+            // Only slow failures mark the origin as down; after a prompt failure, there is no need to shorten later
+            // waits.
             if (e.isTimeout() || (e.isOutage() && System.nanoTime() - startNanos > TIMEOUT.toNanos())) {
                 failedNanos = OptionalLong.of(System.nanoTime());
             }

@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
 record OutageCopy(OriginRequest request, MirroredResponse response, HttpMirrorHandler mirror) {
     private static final Logger LOG = LoggerFactory.getLogger(OutageCopy.class);
 
-    /** Clients that try several names or repositories need to know that a file is absent. */
+    /** 404 and 410 are stored too, because clients that try several names or repositories need to know that a file is absent. */
     private static final Set<Integer> STORED_STATUSES = Set.of(Status.OK, Status.NOT_FOUND, Status.GONE);
 
     private static final Set<Integer> CONFIRMING_STATUSES = Set.of(Status.PARTIAL_CONTENT, Status.NOT_MODIFIED);
@@ -43,7 +43,7 @@ record OutageCopy(OriginRequest request, MirroredResponse response, HttpMirrorHa
     /** The query with which a hub's client lists a repository. */
     private static final Pattern LISTING_FLAGS = Pattern.compile("(?i)((recursive|expand)=(true|false)&?){1,2}");
 
-    /** Returns empty if the request may have credentials: any other query or unknown header field can be one. */
+    /** Returns empty if the request may have credentials: any query but the listing flags, or any unknown header field, can hold them. */
     static Optional<OutageCopy> of(OriginRequest request, MirroredResponse response, HttpMirrorHandler mirror) {
         boolean isAnonymous = request.url().query().stream().allMatch(LISTING_FLAGS.asMatchPredicate())
                 && request.headers().keySet().stream().allMatch("Accept"::equalsIgnoreCase)
@@ -62,7 +62,7 @@ record OutageCopy(OriginRequest request, MirroredResponse response, HttpMirrorHa
         return local().filter(known -> !known.contentKey().isEmpty()).isPresent();
     }
 
-    /** Withdraws the stored response unless the origin's new response confirms it. Any thread. */
+    /** Withdraws the stored response unless the origin's new response confirms it. Thread-safe. */
     void observe(OriginAnswer answer) {
         int status = answer.status();
         if (ResponseHead.isTransient(status) || REQUEST_ERRORS.contains(status)) {
@@ -208,7 +208,7 @@ record OutageCopy(OriginRequest request, MirroredResponse response, HttpMirrorHa
         return true;
     }
 
-    /** RFC 9111, 4.3.2. */
+    /** Whether the client's preconditions show that its copy is current (RFC 9111, 4.3.2). */
     private static boolean isUnchanged(ResponseHead head, Map<String, String> conditions) {
         String tags = conditions.get("If-None-Match");
         if (tags != null) {

@@ -18,7 +18,7 @@ import java.util.function.BiFunction;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 
-/** A page that tells a client where to download files. It is recognized by the request, so that HTML and JSON files are never altered. */
+/** A page that tells a client where to download files. It is recognized by the request, so that ordinary HTML and JSON files are never altered. */
 enum PackageIndex {
     /** The simple repository API, in HTML (PEP 503) or JSON (PEP 691). */
     PYTHON,

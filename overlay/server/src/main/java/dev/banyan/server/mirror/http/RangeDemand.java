@@ -18,11 +18,11 @@ final class RangeDemand {
     static final int FILES_MAX = 1024;
     static final Duration IDLE_MAX = Duration.ofMinutes(10);
 
-    /** The start of a file is this fraction of it. A client that requests one range at a time receives that much from the origin. */
+    /** A client counts as downloading a whole file once it has requested the first 1/16. Until then, the origin serves its ranges. */
     private static final int START_DIVISOR = 16;
 
     private static final long START_BYTES_MAX = 128L << 20;
-    private static final int DETACHED_RANGES_MAX = 128;
+    private static final int RANGES_AFTER_GAP_MAX = 128;
 
     /** Parallel requests arrive in any order within this time. */
     private static final Duration ARRIVAL_SPREAD = Duration.ofMillis(500);
@@ -52,11 +52,11 @@ final class RangeDemand {
         private final CountDownLatch whole = new CountDownLatch(1);
 
         /** The ends of the ranges after the first gap, by offset. */
-        private final NavigableMap<Long, Long> detached = new TreeMap<>();
+        private final NavigableMap<Long, Long> afterGap = new TreeMap<>();
 
         private long coveredBytes;
 
-        /** Guarded by the table. */
+        /** Guarded by the enclosing RangeDemand. */
         private long usedNanos;
 
         private OfFile(long fileBytes, long nowNanos) {
@@ -65,15 +65,15 @@ final class RangeDemand {
         }
 
         synchronized void add(ByteRange range) {
-            detached.merge(range.from(), range.to(), Math::max);
-            while (!detached.isEmpty() && detached.firstKey() <= coveredBytes) {
-                coveredBytes = Math.max(coveredBytes, detached.pollFirstEntry().getValue());
+            afterGap.merge(range.from(), range.to(), Math::max);
+            while (!afterGap.isEmpty() && afterGap.firstKey() <= coveredBytes) {
+                coveredBytes = Math.max(coveredBytes, afterGap.pollFirstEntry().getValue());
             }
             if (coveredBytes >= startBytes) {
                 whole.countDown();
-                detached.clear();
-            } else if (detached.size() > DETACHED_RANGES_MAX) {
-                detached.pollLastEntry();
+                afterGap.clear();
+            } else if (afterGap.size() > RANGES_AFTER_GAP_MAX) {
+                afterGap.pollLastEntry();
             }
         }
 

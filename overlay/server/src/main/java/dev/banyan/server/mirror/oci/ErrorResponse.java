@@ -20,7 +20,7 @@ public final class ErrorResponse {
 
     private ErrorResponse() {}
 
-    /** Reports a failed request to the registry: with its status, its delay and its own challenges, or as 503 if there was no error status. */
+    /** Passes on the registry's failure with its status, Retry-After and challenges. Sends 503 if there was no error status. */
     public static void send(Exchange exchange, OriginException failure, String message) throws IOException {
         if (failure.location().isEmpty()) {
             exchange.responseHeaders().set("WWW-Authenticate", failure.challenges());

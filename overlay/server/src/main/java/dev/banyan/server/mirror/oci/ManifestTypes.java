@@ -19,7 +19,7 @@ public final class ManifestTypes {
     private static final List<String> INDEXES =
             List.of(OCI_INDEX, "application/vnd.docker.distribution.manifest.list.v2+json");
 
-    /** The {@code Accept} header of a client that supports all of them. */
+    /** The {@code Accept} header of a client that supports all these media types. */
     public static final String ACCEPT = String.join(", ", INDEXES) + ", " + String.join(", ", MANIFESTS);
 
     private ManifestTypes() {}
@@ -45,7 +45,7 @@ public final class ManifestTypes {
         return !type.isEmpty() && !MANIFESTS.contains(type) && !INDEXES.contains(type);
     }
 
-    /** The type of a document, which OCI does not require it to state; empty if it is neither a manifest nor an index. */
+    /** The media type of a document, inferred if it is not stated; empty if the document is neither a manifest nor an index. */
     public static Optional<String> of(JsonNode document) {
         List<String> known = document.has("manifests") ? INDEXES : MANIFESTS;
         return Optional.of(document.path("mediaType").asText(known.get(0)))

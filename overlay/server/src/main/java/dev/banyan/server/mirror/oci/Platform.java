@@ -80,7 +80,7 @@ public record Platform(String os, String osVersion, String architecture, String 
 
     /**
      * Ranks an image for machines of this platform; the lowest number fits best, and empty means that it does not fit. A machine also runs
-     * earlier variants. If no variant was specified, a later one is the last resort.
+     * earlier variants. If no variant was specified, a later variant is the last resort.
      */
     public OptionalInt distanceTo(Platform image) {
         if (!os.equals(image.os)

@@ -12,15 +12,15 @@ public final class Preconditions {
 
     /** Whether a request may change a resource that has this digest, or that does not exist. */
     public static boolean allowChange(Exchange exchange, Optional<String> digest) {
-        return isExpected(exchange, digest) && !isKnown(exchange, digest);
+        return satisfiesIfMatch(exchange, digest) && !matchesIfNoneMatch(exchange, digest);
     }
 
     /** Sets the entity tag for GET or HEAD. Responds with 304 or 412 and returns true if the content must not be sent. */
     public static boolean respond(Exchange exchange, String digest) throws IOException {
         exchange.responseHeaders().set("ETag", quoted(digest)).set("Docker-Content-Digest", digest);
-        if (!isExpected(exchange, Optional.of(digest))) {
+        if (!satisfiesIfMatch(exchange, Optional.of(digest))) {
             ErrorResponse.send(exchange, Status.PRECONDITION_FAILED, "DENIED", "If-Match does not name " + digest);
-        } else if (isKnown(exchange, Optional.of(digest))) {
+        } else if (matchesIfNoneMatch(exchange, Optional.of(digest))) {
             exchange.respond(Status.NOT_MODIFIED, 0);
         }
         return exchange.isCommitted();
@@ -32,11 +32,11 @@ public final class Preconditions {
                 .filter(any -> exchange.header("If-Range").stream().allMatch(quoted(digest)::equals));
     }
 
-    private static boolean isExpected(Exchange exchange, Optional<String> digest) {
+    private static boolean satisfiesIfMatch(Exchange exchange, Optional<String> digest) {
         return exchange.header("If-Match").stream().allMatch(tags -> includes(tags, digest));
     }
 
-    private static boolean isKnown(Exchange exchange, Optional<String> digest) {
+    private static boolean matchesIfNoneMatch(Exchange exchange, Optional<String> digest) {
         return exchange.header("If-None-Match").stream().anyMatch(tags -> includes(tags.replace("W/", ""), digest));
     }
 

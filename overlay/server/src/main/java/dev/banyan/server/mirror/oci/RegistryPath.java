@@ -8,7 +8,7 @@ import java.util.regex.Pattern;
 /**
  * A path of the registry API.
  *
- * @param name of the repository; may have slashes
+ * @param name the name of the repository; may have slashes
  * @param kind manifests, blobs, tags or referrers
  * @param reference a tag, a digest, or {@code list}
  */
@@ -29,10 +29,10 @@ public record RegistryPath(String name, String kind, String reference) {
 
     private static final Pattern SHA_256 = Pattern.compile("sha256:[0-9a-f]{64}");
     private static final int NAME_CHARS_MAX = 255;
-    /** The pattern recurses for each part of a name. */
+    /** Prevents a stack overflow, because matching {@link #FORM} recurses for each part of a name. */
     private static final int PATH_CHARS_MAX = 1024;
 
-    /** Returns empty if the path is not one of the pull API. */
+    /** Returns empty if the path does not belong to the pull API. */
     public static Optional<RegistryPath> parse(String path) {
         Matcher matcher = FORM.matcher(path);
         return path.length() <= PATH_CHARS_MAX

@@ -26,7 +26,7 @@ public final class RegistryQuery {
                 .findFirst();
     }
 
-    /** Returns the other parameters, still encoded; empty if there are none. */
+    /** Returns the parameters other than {@code ns}, still encoded; empty if there are none. */
     public static String withoutNamespace(Exchange exchange) {
         return parameters(exchange)
                 .filter(parameter -> !parameter.startsWith(NAMESPACE))
