@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param unavailable the faults that the machine cannot provide, with the reasons
  * @param build the build with which the nodes start
- * @param upgrade the build to which they are upgraded during the run; null if they are not
- * @param commandLine for the HTML report
+ * @param upgrade the build to which the nodes are upgraded during the run; null if there is no upgrade
+ * @param commandLine the command that started the run, shown in the HTML report
  */
 record Assignment(
         ChaosOptions options,

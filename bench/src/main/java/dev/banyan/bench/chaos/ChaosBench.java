@@ -43,12 +43,12 @@ public final class ChaosBench {
     /**
      * Runs the nodes, and ends all their processes.
      *
-     * @param commandLine for the HTML page
+     * @param commandLine the command that started the run, shown in the HTML report
      * @throws BenchException if the run cannot be set up; violations are in the report
      */
     public Outcome run(String commandLine) {
-        // A mirror cannot learn the user of a client in another network namespace. 0.3.0 serves everyone, and lacks the
-        // setting.
+        // Admit all users, because a mirror cannot identify the user of a client in another network namespace.
+        // The build to upgrade from gets no such option: 0.3.0 lacks the setting, and serves everyone.
         Build tested = build(options.build(), List.of("--set", "banyan.mirror.users=[\"*\"]"));
         Build first = options.upgradeFrom() != null ? build(options.upgradeFrom(), List.of()) : tested;
         try (Facilities facilities = new Facilities(options.nodes() + 1, options.faults());
@@ -71,7 +71,7 @@ public final class ChaosBench {
                     options.upgradeFrom() != null ? tested : null,
                     directory.root().toString(),
                     commandLine);
-            // The run has a worker so that it can live in the namespaces of the nodes' network.
+            // The run needs a separate process, which can enter the namespaces of the nodes' network.
             Jvm jvm = Jvm.plain(
                     Jvm.C1_ONLY, "-XX:+UseSerialGC", "-Xmx2g", AdminClient.HOST_OPTION, AdminClient.KEEP_ALIVE_OPTION);
             return follow(

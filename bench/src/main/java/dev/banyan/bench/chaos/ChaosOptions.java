@@ -172,7 +172,7 @@ public record ChaosOptions(
      * Refuses a run that would pass without a fault that the user has asked for.
      *
      * @param unavailable the faults that the machine cannot provide, with the reasons
-     * @throws BenchException if one of them is required
+     * @throws BenchException if {@code --faults} names an unavailable fault
      */
     void requireFaults(Map<FaultKind, String> unavailable) {
         if (faultsRequired() && !unavailable.isEmpty()) {
@@ -189,7 +189,7 @@ public record ChaosOptions(
         return Duration.ofSeconds(seconds);
     }
 
-    /** Whether the nodes list the publishers and stores of the topics. Odd seeds do, so that successive runs cover both kinds of topic. */
+    /** Whether only listed nodes may publish to and store the topics. True for odd seeds, so that runs cover both cases. */
     boolean restrictsTopics() {
         return seed() % 2 != 0;
     }

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param seconds for how long faults were injected
  * @param operations the number of commands and requests of all workloads
- * @param violations for each violated promise, up to three examples; {@code promises} has their numbers
+ * @param violations for each violated promise, up to three examples; {@code promises} has the full counts
  * @param upgraded the number of nodes that were upgraded; null if the run had no upgrade
  * @param convergedSeconds how long after the faults and workloads the nodes had converged; null if they did not
  * @param directory where the logs and the history were kept; null if they were not
@@ -48,7 +48,7 @@ public record ChaosReport(
     /** The median use of a resource by a steady node, in each sixth of the run. */
     public record Usage(String node, String resource, List<Long> medians) {}
 
-    /** Returns the report as text, with further lines between the violations and the verdict. */
+    /** Returns the report as text, with the lines of {@code diagnosis} between the violations and the verdict. */
     public List<String> lines(List<String> diagnosis) {
         List<String> lines = new ArrayList<>();
         lines.add("seed " + seed + ": " + nodes + " nodes, " + seconds + " s of faults, "

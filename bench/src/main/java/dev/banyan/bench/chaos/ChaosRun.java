@@ -41,7 +41,7 @@ final class ChaosRun {
     private static final Duration FORM_TIMEOUT = Duration.ofMinutes(5);
     private static final Duration TICK = Duration.ofSeconds(1);
 
-    /** The current phase, and the seconds of faults so far. */
+    /** The elapsed and the planned seconds of fault injection, and a description of the current phase. */
     record Progress(int done, int total, String what) {}
 
     /**
@@ -55,12 +55,12 @@ final class ChaosRun {
     private final ChaosOptions options;
     private final Path directory;
     private final Recorder recorder;
-    private final Period faults = new Period();
+    private final Period faultPeriod = new Period();
     private final Cluster cluster;
     private final Workloads workloads;
     private volatile Progress progress;
     private volatile @Nullable Outcome outcome;
-    private CompletableFuture<Void> thread = new CompletableFuture<>();
+    private CompletableFuture<Void> completion = new CompletableFuture<>();
 
     private ChaosRun(Assignment assignment) throws IOException {
         this.assignment = assignment;
@@ -68,21 +68,21 @@ final class ChaosRun {
         directory = Path.of(assignment.directory());
         recorder = new Recorder(new HistoryFile(directory.resolve("history.txt"))::append);
         cluster = new Cluster(assignment.testbed(), assignment.build(), options.steady() > 0, directory, recorder);
-        workloads = new Workloads(cluster, recorder, faults, options.seed());
+        workloads = new Workloads(cluster, recorder, faultPeriod, options.seed());
         progress = new Progress(0, (int) options.seconds(), "setting up the nodes");
     }
 
     /** Starts a run on its own thread. */
     static ChaosRun start(Assignment assignment) throws IOException {
         ChaosRun run = new ChaosRun(assignment);
-        run.thread = Parallel.start("run", () -> run.outcome = run.run());
+        run.completion = Parallel.start("run", () -> run.outcome = run.run());
         return run;
     }
 
     /** @throws BenchException if the run itself has failed; failures of the nodes are in the report */
     Status status() {
-        if (thread.isDone()) {
-            Parallel.join(List.of(thread));
+        if (completion.isDone()) {
+            Parallel.join(List.of(completion));
         }
         return new Status(
                 progress,
@@ -101,7 +101,7 @@ final class ChaosRun {
         Optional<Double> converged =
                 verdict.pending() ? Optional.empty() : Optional.of((recorder.now() - healedAt) / 1e3);
         if (!verdict.pending()) {
-            show("performing the last operations");
+            showPhase("performing the last operations");
             workloads.finish();
             verdict = converge();
         }
@@ -129,7 +129,7 @@ final class ChaosRun {
         Set<FaultKind> kinds = EnumSet.allOf(FaultKind.class);
         kinds.retainAll(options.faults());
         kinds.removeAll(assignment.unavailable().keySet());
-        FaultInjector injector = new FaultInjector(cluster, recorder, faults, kinds);
+        FaultInjector injector = new FaultInjector(cluster, recorder, faultPeriod, kinds);
         List<CompletableFuture<Void>> tasks = new ArrayList<>();
         AtomicInteger essentialLeft = new AtomicInteger();
         for (List<PlannedFault> sequence :
@@ -154,10 +154,10 @@ final class ChaosRun {
             tick(tasks);
         }
         progress = new Progress(progress.total(), progress.total(), "ending the faults");
-        faults.end();
+        faultPeriod.end();
         Parallel.join(tasks);
         while (workloads.stepping()) {
-            show(unfinishedWork());
+            showPhase(unfinishedWork());
             tick(List.of());
         }
         workloads.requireRunning();
@@ -179,7 +179,7 @@ final class ChaosRun {
         Pause.of(TICK);
     }
 
-    /** Restarts the nodes that have exited, as a service manager would. The exit remains a violation. */
+    /** Restarts the nodes that have exited, as a service manager would. The exit still counts as a violation. */
     private void restartExited() {
         for (Node node : cluster.nodes()) {
             if (node.control().tryLock()) {
@@ -194,7 +194,7 @@ final class ChaosRun {
 
     /** Upgrades one node after the other, in the middle half of the run if the machine is fast enough. */
     private void upgrade(Build next) {
-        faults.continuesAfter(options.duration().dividedBy(4));
+        faultPeriod.continuesAfter(options.duration().dividedBy(4));
         for (Node node : cluster.nodes()) {
             long due = recorder.now() + options.duration().toMillis() / 2 / options.nodes();
             node.control().lock();
@@ -204,12 +204,12 @@ final class ChaosRun {
                 node.control().unlock();
             }
             cluster.enrolWith(next);
-            faults.continuesAfter(Duration.ofMillis(due - recorder.now()));
+            faultPeriod.continuesAfter(Duration.ofMillis(due - recorder.now()));
         }
     }
 
     private Verdict converge() throws IOException {
-        show("waiting for the nodes to converge");
+        showPhase("waiting for the nodes to converge");
         long deadline = recorder.now() + options.settleSeconds() * 1000;
         while (true) {
             workloads.observe();
@@ -226,7 +226,7 @@ final class ChaosRun {
         }
     }
 
-    private void show(String what) {
+    private void showPhase(String what) {
         progress = new Progress(progress.done(), progress.total(), what);
     }
 

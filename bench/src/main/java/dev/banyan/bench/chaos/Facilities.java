@@ -26,10 +26,10 @@ import java.util.stream.Stream;
 
 /** Finds out which faults this machine can provide, and holds the network or the ports of a run. Not thread-safe. */
 final class Facilities implements AutoCloseable {
-    private static final Set<FaultKind> OF_DISKS = EnumSet.of(FaultKind.POWER_LOSS, FaultKind.DISK_FULL);
+    private static final Set<FaultKind> DISK_FAULTS = EnumSet.of(FaultKind.POWER_LOSS, FaultKind.DISK_FULL);
 
-    /** Disks and clocks use the mount namespace that comes with the network. */
-    private static final Set<FaultKind> ISOLATED = EnumSet.of(
+    /** The faults that need namespaces. Disk and clock faults use the mount namespace that is created with the network. */
+    private static final Set<FaultKind> NAMESPACE_FAULTS = EnumSet.of(
             FaultKind.PARTITION,
             FaultKind.ONE_WAY,
             FaultKind.PACKET_LOSS,
@@ -45,7 +45,7 @@ final class Facilities implements AutoCloseable {
 
     private static final String CLOCK_LIBRARY = "faketime/libfaketimeMT.so.1";
 
-    /** Mounts a small file system in a private mount namespace, and cuts its power. */
+    /** Mounts a small file system in a private mount namespace, and simulates a power loss on it. */
     private static final String DISK_PROBE = "cd \"$1\" && mkfs.ext4 -q image 8m && mkdir disk"
             + " && mount -o loop image disk && xfs_io -x -c shutdown disk && umount disk";
 
@@ -59,11 +59,11 @@ final class Facilities implements AutoCloseable {
     /** Creates the hosts: in namespaces if a fault needs them and the machine allows it, and otherwise on loopback. */
     Facilities(int count, Set<FaultKind> wanted) {
         this.wanted = wanted;
-        if (ISOLATED.stream().anyMatch(wanted::contains)) {
+        if (NAMESPACE_FAULTS.stream().anyMatch(wanted::contains)) {
             try {
                 isolate(count);
             } catch (BenchException e) {
-                markUnavailable(ISOLATED, String.valueOf(e.getMessage()));
+                markUnavailable(NAMESPACE_FAULTS, String.valueOf(e.getMessage()));
                 network.ifPresent(HostNetwork::close);
                 network = Optional.empty();
                 hosts.clear();
@@ -94,7 +94,7 @@ final class Facilities implements AutoCloseable {
         }
     }
 
-    /** Returns a port whose control port is reserved too. */
+    /** Reserves a link port and its control port, which is {@link #CONTROL_PORT_OFFSET} lower. Returns the link port. */
     private int linkPort() {
         Set<Integer> taken = new HashSet<>();
         int port;
@@ -110,18 +110,18 @@ final class Facilities implements AutoCloseable {
         return network.map(HostNetwork::namespaces).orElse(List.of());
     }
 
-    /** Returns the runner of a command that must reach all hosts. */
+    /** Returns the command prefix that runs a program where it can reach all hosts; empty on loopback. */
     List<String> runner() {
         return network.map(HostNetwork::onSwitch).orElse(List.of());
     }
 
     /**
-     * Probes the disks and clocks.
+     * Tests whether disk and clock faults work on this machine, and returns the resulting testbed.
      *
      * @param scratch an empty directory on the file system of the run
      */
     Testbed testbed(Path scratch) {
-        boolean disks = network.isPresent() && OF_DISKS.stream().anyMatch(wanted::contains) && hasDisks(scratch);
+        boolean disks = network.isPresent() && DISK_FAULTS.stream().anyMatch(wanted::contains) && probeDisks(scratch);
         Optional<String> clock =
                 network.isPresent() && wanted.contains(FaultKind.CLOCK_JUMP) ? clockLibrary(scratch) : Optional.empty();
         return new Testbed(List.copyOf(hosts), clientAddress, network.isPresent(), disks, clock.orElse(null));
@@ -132,13 +132,13 @@ final class Facilities implements AutoCloseable {
         return new EnumMap<>(unavailable);
     }
 
-    private boolean hasDisks(Path scratch) {
+    private boolean probeDisks(Path scratch) {
         try {
             requirePrograms(Disk.PROGRAMS);
             Shell.run("unshare", "--mount", "sh", "-c", DISK_PROBE, "sh", scratch.toString());
             return true;
         } catch (BenchException e) {
-            markUnavailable(OF_DISKS, "requires loop devices and ext4: " + e.getMessage());
+            markUnavailable(DISK_FAULTS, "requires loop devices and ext4: " + e.getMessage());
             return false;
         }
     }

@@ -26,9 +26,7 @@ final class Figures {
 
     private Figures() {}
 
-    /**
-     * Returns whether an operation's duration is a latency. That of a batch includes the pauses between its messages.
-     */
+    /** Whether the duration counts as a latency. Failures do not count, nor do batches, which pause between messages. */
     static boolean hasLatency(Event<Operation> event) {
         return event.fact().result().succeeded()
                 && !(event.fact() instanceof Operation.Published batch && batch.count() > 1);
@@ -54,7 +52,7 @@ final class Figures {
         return workloads;
     }
 
-    /** @param unavailable the kinds that the machine cannot provide, with the reasons */
+    /** @param unavailable the faults that the machine cannot provide, with the reasons */
     static List<ChaosReport.Fault> faults(History history, Set<FaultKind> wanted, Map<FaultKind, String> unavailable) {
         List<ChaosReport.Fault> faults = new ArrayList<>();
         for (FaultKind kind : wanted.stream().sorted().toList()) {

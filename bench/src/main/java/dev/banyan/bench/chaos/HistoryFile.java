@@ -27,7 +27,7 @@ final class HistoryFile {
     /**
      * Appends an event, with the wall-clock time of its end for comparison with the nodes' logs.
      *
-     * @throws BenchException if it cannot be written
+     * @throws BenchException if the file cannot be written
      */
     void append(Event<?> event) {
         String line = String.format(

@@ -85,7 +85,7 @@ final class BenchCommand implements Runnable {
                 distribute,
                 NetworksOptions.class,
                 (options, watcher) -> new NetworksBench(options, watcher).run(),
-                BenchCommand::networks);
+                BenchCommand::reportNetworks);
         add(distribute, RebuiltOptions.class, RebuiltBench::run, text(RebuiltReport::lines));
         add(
                 benchmarks,
@@ -107,20 +107,20 @@ final class BenchCommand implements Runnable {
                 benchmarks,
                 NodeBenchOptions.class,
                 (options, watcher) -> new NodeBench(options, watcher).run(),
-                BenchCommand::node);
+                BenchCommand::reportNode);
         add(
                 benchmarks,
                 FleetOptions.class,
                 (options, watcher) -> new FleetBench(options, watcher).run(),
-                BenchCommand::fleet);
-        new BenchmarkCommand<>(console, ChaosOptions.class, BenchCommand::runChaos, BenchCommand::chaos)
+                BenchCommand::reportFleet);
+        new BenchmarkCommand<>(console, ChaosOptions.class, BenchCommand::runChaos, BenchCommand::reportChaos)
                 .addTo(benchmarks);
         add(benchmarks, RepairOptions.class, RepairBench::run, text(RepairReport::lines));
         add(
                 benchmarks,
                 OverloadOptions.class,
                 (options, watcher) -> new OverloadBench(options, watcher).run(),
-                BenchCommand::overload);
+                BenchCommand::reportOverload);
     }
 
     /** Runs only if no benchmark was named. */
@@ -143,7 +143,7 @@ final class BenchCommand implements Runnable {
         return (options, report, output) -> output.print(report, lines);
     }
 
-    private static void networks(NetworksOptions options, NetworksReport report, ReportOutput output) {
+    private static void reportNetworks(NetworksOptions options, NetworksReport report, ReportOutput output) {
         output.print(report, NetworksReport::lines);
         ReportOutput.write("--chart", options.chart(), () -> NetworksChart.svg(report));
         for (Tool tool : List.of(Tool.BANYAN, Tool.MIXED)) {
@@ -155,11 +155,11 @@ final class BenchCommand implements Runnable {
         }
     }
 
-    private static void node(NodeBenchOptions options, NodeReport report, ReportOutput output) {
+    private static void reportNode(NodeBenchOptions options, NodeReport report, ReportOutput output) {
         output.print(report, costs -> costs.lines(options.threads()));
     }
 
-    private static void fleet(FleetOptions options, FleetReport report, ReportOutput output) {
+    private static void reportFleet(FleetOptions options, FleetReport report, ReportOutput output) {
         output.print(report, FleetReport::lines);
         ReportOutput.write("--html", options.html(), () -> FleetPlots.page(report, output.commandLine()));
         if (!report.failures().isEmpty()) {
@@ -173,7 +173,7 @@ final class BenchCommand implements Runnable {
         return new ChaosBench(options, watcher).run(commandLine);
     }
 
-    private static void chaos(ChaosOptions options, ChaosBench.Outcome outcome, ReportOutput output) {
+    private static void reportChaos(ChaosOptions options, ChaosBench.Outcome outcome, ReportOutput output) {
         ChaosReport report = outcome.report();
         output.print(report, printed -> printed.lines(outcome.diagnosis()));
         ReportOutput.write("--html", options.html(), outcome::page);
@@ -183,7 +183,7 @@ final class BenchCommand implements Runnable {
         }
     }
 
-    private static void overload(OverloadOptions options, OverloadReport report, ReportOutput output) {
+    private static void reportOverload(OverloadOptions options, OverloadReport report, ReportOutput output) {
         output.print(report, OverloadReport::lines);
         if (!report.survived()) {
             throw new CommandFailedException("the publisher's process ran out of memory");

@@ -47,7 +47,7 @@ final class BenchmarkCommand<O extends BenchOptions, R> implements Runnable {
         this.declaration = options.mixin();
     }
 
-    /** Adds this command below {@code parent}, and returns its own model. */
+    /** Adds this command below {@code parent}, and returns this command's picocli model. */
     CommandSpec addTo(CommandSpec parent) {
         CommandSpec spec = CommandSpec.forAnnotatedObject(this);
         parent.addSubcommand(declaration.name(), spec);

@@ -46,7 +46,7 @@ final class DemoCommand implements Runnable {
     @Override
     public void run() {
         DemoOptions options = options();
-        // Nodes are killed here, and their peers' ActorSystems warn of it.
+        // The demo kills nodes, which makes the ActorSystems of their peers log warnings.
         LogLevel.expectWarningsOf("org.apache.pekko");
         DemoOutcome outcome = runDemo(options);
         if (options.json()) {

@@ -15,7 +15,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** The mixin of the commands that print a report: the option {@code --json}, the output and usage errors. */
+/** The mixin of the commands that print a report: it declares {@code --json}, prints, and creates usage errors. */
 final class ReportOutput {
     private final Console console;
 
@@ -39,7 +39,7 @@ final class ReportOutput {
         return spec;
     }
 
-    /** Prints the report as JSON, or else its text. */
+    /** Prints the report: as JSON with {@code --json}, and otherwise as text. */
     <R> void print(R report, Function<R, List<String>> text) {
         if (json) {
             console.printJson(report);
@@ -59,8 +59,8 @@ final class ReportOutput {
     }
 
     /**
-     * Runs a step that validates options, and reports its rejection of one as a usage error. A message such as
-     * {@code members must be ...} gets the dashes of the option.
+     * Runs a step that validates options, and turns a rejection into a usage error. A message such as
+     * {@code members must be ...} becomes {@code --members must be ...}.
      */
     <T> T checked(Supplier<T> step) {
         try {

@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
 final class SiteSimulation {
     private static final Pattern LAYOUT = Pattern.compile("([1-9]\\d?)(?:[xX]([1-9]\\d?))?");
 
-    /** The options of the command that apply; the others describe the scenario without sites. */
+    /** The options that can be combined with {@code --sites}. */
     static final Set<String> OPTIONS = Set.of("--sites", "--members", "--seed", "--fan-out", "--protocol", "--json");
 
     private final SiteScenario scenario;

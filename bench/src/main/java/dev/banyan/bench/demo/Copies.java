@@ -56,7 +56,7 @@ final class Copies {
                 }
             });
             if (Thread.currentThread().isInterrupted()) {
-                // An interrupted demo deletes its copies, so a missing one is no fault of its node.
+                // An interrupted demo deletes its copies, so a missing copy is no fault of its node.
                 throw new DemoException("the demo was interrupted");
             }
             return faults;

@@ -28,7 +28,7 @@ public final class Demo {
     /** For more nodes, the copies of {@code lib/modules} would take more than 8 GB of disk. */
     private static final int MODULES_NODES_MAX = 64;
 
-    /** The size of the random file for more nodes: 250 copies are as large as 16 of {@code lib/modules}. */
+    /** The size of the random file above {@link #MODULES_NODES_MAX}: 250 copies take as much space as 16 of {@code lib/modules}. */
     private static final long LARGE_DEMO_BYTES = 8L * 1024 * 1024;
 
     private static final Duration QUIET_PERIOD = Duration.ofSeconds(6);
@@ -42,7 +42,7 @@ public final class Demo {
 
     /**
      * @param starter starts a node, as {@link Overlay#start} does
-     * @param settings of all nodes, before the demo's own
+     * @param settings the base settings of all nodes, which the demo's own settings override
      */
     public Demo(
             DemoOptions options, Function<OverlaySettings, Overlay> starter, OverlaySettings settings, Screen screen) {
@@ -69,7 +69,7 @@ public final class Demo {
     }
 
     /**
-     * Starts the nodes, sends the file while it kills some of them, and verifies the copies. It cleans up even if the
+     * Starts the nodes, sends the file while killing some nodes, and verifies the copies. Cleans up even if the
      * JVM shuts down during the run.
      *
      * @throws DemoException if the transfer cannot start, because disk space is short, the file is unreadable, or a
@@ -90,7 +90,7 @@ public final class Demo {
     }
 
     private DemoOutcome runWithStreams(Fleet fleet, Workspace workspace) {
-        ActorSystem streams = streams();
+        ActorSystem streams = createStreamSystem();
         try {
             return runScenario(fleet, workspace, SystemMaterializer.get(streams).materializer());
         } finally {
@@ -219,7 +219,7 @@ public final class Demo {
     }
 
     /** Creates the actor system that runs the nodes' event streams, which the API leaves to the application. */
-    private static ActorSystem streams() {
+    private static ActorSystem createStreamSystem() {
         return ActorSystem.create(
                 "banyan-demo",
                 ConfigFactory.parseString("pekko { actor { provider = local, default-dispatcher.fork-join-executor"

@@ -26,12 +26,12 @@ final class DemoNode {
         return location;
     }
 
-    /** Returns its name in the cluster. */
+    /** Returns the node's name in the cluster. */
     String name() {
         return location.node();
     }
 
-    /** Returns its name in the output. */
+    /** Returns the node's name in the output. */
     String city() {
         return location.label();
     }
@@ -62,7 +62,7 @@ final class DemoNode {
         overlay.crash();
     }
 
-    /** Returns the status of a transfer at this node; empty if the node does not know it yet. */
+    /** Returns the status of a transfer at this node; empty if the node does not know the transfer yet. */
     Optional<TransferStatus> statusOf(String transfer) {
         return group.transfers().stream()
                 .filter(status -> status.id().equals(transfer))

@@ -5,15 +5,15 @@ package dev.banyan.bench.demo;
  *
  * @param nodes nodes at the start, the source included
  * @param killed nodes killed
- * @param survivors nodes - killed, the source included
- * @param verified survivors whose file has the plain SHA-256 of the original
+ * @param survivors nodes that were not killed, the source included
+ * @param verified survivors whose file has the same SHA-256 as the original
  * @param fileBytes size of the file
  * @param seconds from the call of send until the last survivor had the file
- * @param sourceCopies payload bytes that the source wrote to links, repairs included / fileBytes
+ * @param sourceCopies payload bytes that the source wrote to links, including repairs, divided by {@code fileBytes}
  * @param fanOut the allowed number of children per node
  * @param maxFanOut most children any node had at once
- * @param orphans losses of a parent at survivors, from the start of the transfer
- * @param reattachments repairs at survivors, from the start of the transfer
+ * @param orphans how often a survivor lost its parent after the start of the transfer
+ * @param reattachments how often a survivor found a new parent after such a loss
  * @param stretchP50 median over receivers of emulated delay along the tree / direct delay from the source, right before the
  *     first kill
  * @param stretchP90 the 90th percentile of that ratio

@@ -21,7 +21,7 @@ final class DemoSettings {
 
     private final OverlaySettings common;
 
-    /** @param locations of all nodes */
+    /** @param locations the locations of all nodes */
     DemoSettings(OverlaySettings base, List<Location> locations, DemoOptions options) {
         Map<String, Object> cities = new TreeMap<>();
         locations.forEach(
@@ -42,7 +42,7 @@ final class DemoSettings {
                 .with("banyan.tree.fan-out", options.fanOut());
     }
 
-    /** The only core node, which sends the file and is the root of the tree. */
+    /** Returns the settings of the only core node, which sends the file and is the root of the tree. */
     OverlaySettings ofSource(Location location) {
         return common.withName(location.node()).withSeeds(List.of()).with("banyan.tree.root-preference", 1);
     }

@@ -23,7 +23,7 @@ import java.util.concurrent.Executors;
 final class DemoTransfer {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
 
-    /** A poll queries every node. Each this many nodes add one interval, to leave the CPUs to the transfer. */
+    /** A poll queries every node. To spare the CPUs, the pause grows by one interval for every this many nodes. */
     private static final int NODES_PER_INTERVAL = 50;
 
     private final List<DemoNode> nodes;
@@ -38,10 +38,10 @@ final class DemoTransfer {
     /**
      * The result of the transfer.
      *
-     * @param transfer its ID
+     * @param transfer the transfer's ID
      * @param elapsed from the call of send until the last survivor had the file, or until the timeout
-     * @param killed in the order of the kills
-     * @param stretches of the receivers right before the first kill, or at the start if there was none; ascending
+     * @param killed the killed nodes, in the order of the kills
+     * @param stretches the receivers' stretches right before the first kill, or at the start if no node was killed; ascending
      * @param result as reported by the source; empty after a timeout or a failure
      * @param problems the reasons for a failure; empty on success
      */
@@ -53,7 +53,7 @@ final class DemoTransfer {
             Optional<TransferResult> result,
             List<String> problems) {}
 
-    /** @param nodes the source first */
+    /** @param nodes all nodes, with the source first */
     DemoTransfer(List<DemoNode> nodes, KillPlan kills, TreeHistory history, Screen screen, Waits waits) {
         this.nodes = nodes;
         this.kills = kills;

@@ -47,10 +47,10 @@ final class Fleet implements AutoCloseable {
     /**
      * Starts the source as a core node and then the others as edge nodes, and joins them to the group.
      *
-     * @param locations of the nodes, the source first
+     * @param locations the locations of the nodes, with the source first
      * @param joined called for each node as soon as it has joined; on any thread, possibly concurrently
      * @return the nodes in the order of their locations
-     * @throws DemoException naming those that did not start or join
+     * @throws DemoException naming the nodes that did not start or join
      */
     List<DemoNode> start(
             List<Location> locations,
@@ -92,6 +92,7 @@ final class Fleet implements AutoCloseable {
                 starting);
     }
 
+    /** Returns false if the fleet is already closed; the caller must then stop the node. */
     private boolean register(Overlay overlay) {
         synchronized (overlays) {
             overlays.add(overlay);
@@ -109,7 +110,7 @@ final class Fleet implements AutoCloseable {
         });
     }
 
-    /** @throws DemoException naming a node that failed, or all that are still pending at the timeout */
+    /** @throws DemoException naming a node that failed, or all nodes that are still pending at the timeout */
     private static <T> void awaitAll(
             Map<Location, CompletableFuture<T>> steps, String step, String pendingState, Waits waits) {
         Waits.Wait wait = waits.begin();

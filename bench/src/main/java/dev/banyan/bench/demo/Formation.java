@@ -25,7 +25,7 @@ final class Formation {
     }
 
     /**
-     * Waits until every node is attached below the source and known to it, and then until the tree is stable.
+     * Waits until every node is attached below the source and known to the source, and then until the tree is stable.
      *
      * @throws DemoException naming the nodes that are not attached at the timeout
      */
@@ -44,7 +44,7 @@ final class Formation {
     }
 
     /**
-     * Waits until every survivor has a living parent, and the history has recorded it.
+     * Waits until every survivor has a living parent, and the history has recorded that parent.
      *
      * @return the failure message after a timeout; otherwise empty
      */

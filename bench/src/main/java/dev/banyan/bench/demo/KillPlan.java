@@ -38,7 +38,7 @@ final class KillPlan {
      * nearest to the source. The source is never killed.
      *
      * @param receivers the living receivers
-     * @return empty if there are none
+     * @return empty if no receiver is alive
      */
     Optional<DemoNode> next(ObservedTree tree, List<DemoNode> receivers) {
         done++;

@@ -13,10 +13,10 @@ import java.util.random.RandomGenerator;
  * A node and the city that it is placed in.
  *
  * @param node the name of the node: the label in lower-case letters, digits and hyphens
- * @param label the name in the output: that of the city, with a number from the second node of a city on
+ * @param label the name in the output: the city's name, followed by "2" for the second node in a city
  */
 record Location(String node, String label, City city) {
-    /** The number of random cities from which each location is chosen. More spread the locations wider. */
+    /** The number of random cities from which each location is chosen. A higher number spreads the locations more widely. */
     private static final int CANDIDATES = 12;
 
     Location(String label, City city) {
@@ -28,7 +28,7 @@ record Location(String node, String label, City city) {
      * of several random cities that is farthest from the earlier locations.
      *
      * <p>A city gets a second node only when all cities have one. The first node stays alone in its city, because delays along the
-     * tree are divided by the direct delay from it.
+     * tree are divided by the direct delay from that node, which must not be zero.
      *
      * @throws IllegalArgumentException if two nodes for each city are not enough
      */
@@ -71,7 +71,7 @@ record Location(String node, String label, City city) {
                 .orElse(Double.MAX_VALUE);
     }
 
-    /** A city's name as a node's name: São Paulo becomes sao-paulo. */
+    /** Converts a city's name to a node name: São Paulo becomes sao-paulo. */
     static String slug(String name) {
         return Normalizer.normalize(name, Normalizer.Form.NFD)
                 .replaceAll("\\p{M}", "")

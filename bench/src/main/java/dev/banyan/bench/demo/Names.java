@@ -5,7 +5,7 @@ import java.util.List;
 
 /** Abbreviates lists of nodes for messages. */
 final class Names {
-    /** Enough to show a pattern in an error message or a result. */
+    /** The most names to list in an error message or a result. That is enough to show a pattern. */
     static final int IN_A_RESULT = 8;
 
     private Names() {}

@@ -64,7 +64,7 @@ final class ObservedTree {
         return snapshotOf(node).flatMap(TreeSnapshot::parent);
     }
 
-    /** Living nodes that name this one as their parent, in the order of their names. */
+    /** Living nodes that name {@code node} as their parent, in the order of their names. */
     List<DemoNode> childrenOf(String node) {
         return snapshots.values().stream()
                 .filter(snapshot -> snapshot.parent().filter(node::equals).isPresent())
@@ -76,7 +76,7 @@ final class ObservedTree {
         return Optional.ofNullable(nodes.get(name));
     }
 
-    /** Returns the living nodes that are not attached below the source, or unknown to it, in start order. */
+    /** Returns the living nodes that are not attached below the source, or are unknown to the source, in start order. */
     List<DemoNode> missing() {
         Set<String> known = new TreeSet<>();
         snapshotOf(source).ifPresent(root -> root.subtree().forEach(member -> known.add(member.name())));
@@ -94,7 +94,7 @@ final class ObservedTree {
                                 && pathFromSource(node.name()).isPresent());
     }
 
-    /** The nodes from the source down to this one, both included; empty while the chain of parents does not reach the source. */
+    /** The nodes from the source down to the named node, both included; empty while the chain of parents does not reach the source. */
     Optional<List<DemoNode>> pathFromSource(String name) {
         List<DemoNode> path = new ArrayList<>();
         Optional<String> next = Optional.of(name);

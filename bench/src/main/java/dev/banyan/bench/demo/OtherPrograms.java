@@ -15,7 +15,7 @@ final class OtherPrograms {
         share();
     }
 
-    /** Returns their fraction of all CPUs since the previous call, 0 to 1; 0 if it is unknown. */
+    /** Returns the fraction of all CPUs that other processes have used since the previous call, 0 to 1; 0 if it is unknown. */
     double share() {
         return available ? Counters.share() : 0;
     }

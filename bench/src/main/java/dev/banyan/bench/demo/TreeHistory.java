@@ -27,14 +27,14 @@ final class TreeHistory {
     private long changes;
     private long lastChangeNanos = System.nanoTime();
 
-    /** Guarded by the history. */
+    /** Guarded by the lock of the enclosing {@link TreeHistory}. */
     private static final class NodeState {
         private final TreeSet<String> children = new TreeSet<>();
         /** The children that an event has named. Events take precedence over snapshots, which may be older. */
         private final TreeSet<String> childrenInEvents = new TreeSet<>();
 
         private @Nullable String parent;
-        /** Whether an event has set the parent, which snapshots then no longer do. */
+        /** Whether an event has set the parent. Snapshots then no longer change the parent. */
         private boolean parentFromEvent;
 
         private OverlayEvent.@Nullable Orphaned orphanedEvent;
@@ -66,7 +66,7 @@ final class TreeHistory {
         deaths.put(node, at);
     }
 
-    /** Adds a snapshot, which covers the changes before the subscription to the events of the node. */
+    /** Adds a snapshot, which supplies the state from before the demo subscribed to the node's events. */
     synchronized void addSnapshot(TreeSnapshot snapshot) {
         if (deaths.containsKey(snapshot.self())) {
             return;
@@ -177,22 +177,22 @@ final class TreeHistory {
         return childrenMax;
     }
 
-    /** Losses of a parent at nodes that live, since {@link #startCounting}. */
+    /** Losses of a parent at living nodes, since {@link #startCounting}. */
     synchronized int orphans() {
         return living().mapToInt(state -> state.orphaned).sum();
     }
 
-    /** Repairs at nodes that live, since {@link #startCounting}. */
+    /** Repairs at living nodes, since {@link #startCounting}. */
     synchronized int reattachments() {
         return living().mapToInt(state -> state.reattached).sum();
     }
 
-    /** The longest of those repairs. */
+    /** The duration of the longest repair that {@link #reattachments} counts. */
     synchronized Duration slowestReattachment() {
         return living().map(state -> state.slowest).max(Duration::compareTo).orElse(Duration.ZERO);
     }
 
-    /** Events that were dropped because this JVM was too slow; the counts are too low then. */
+    /** The number of events dropped because this JVM was too slow. If it is positive, the other counts may be too low. */
     synchronized long missed() {
         return missed;
     }

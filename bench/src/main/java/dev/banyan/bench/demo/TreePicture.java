@@ -10,7 +10,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The tree as text: a line per node with its city, the round trip to its parent and its children. Of a large tree, only the top is drawn.
+ * The tree as text: a line per node with its city, the round-trip time to its parent, and its number of children.
+ * Only the top of a large tree is drawn.
  */
 final class TreePicture {
     /** About one screen. */
@@ -68,7 +69,7 @@ final class TreePicture {
         return drawn.size();
     }
 
-    /** The source is left out: if it names a parent, the tree would be a cycle. */
+    /** Never includes the source, which would create a cycle if its snapshot named a parent. */
     private List<String> childrenOf(String node) {
         return tree.childrenOf(node).stream()
                 .map(DemoNode::name)

@@ -32,7 +32,7 @@ final class Verdict {
      * Compares the copies with the original and prints the result.
      *
      * @param unrepaired the problems of the tree at the end
-     * @param sha256 of the original before it was sent, in hex
+     * @param sha256 the digest of the original before it was sent, in hex
      */
     DemoOutcome verify(
             DemoTransfer.Outcome delivery, List<String> unrepaired, Path file, long fileBytes, String sha256) {

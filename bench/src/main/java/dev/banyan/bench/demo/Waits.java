@@ -33,7 +33,7 @@ final class Waits {
     private final LongSupplier nanoTime;
     private final DoubleSupplier othersShare;
 
-    /** @param deadline of the whole demo, which ends all waits */
+    /** @param deadline the deadline of the whole demo, which ends all waits */
     Waits(Deadline deadline, Duration stallTimeout, Screen screen) {
         this(deadline, stallTimeout, screen, System::nanoTime, new OtherPrograms()::share);
     }
@@ -66,7 +66,7 @@ final class Waits {
         /**
          * Returns whether the wait or the whole demo has timed out.
          *
-         * @param progress any value that equals that of the previous call if there was no progress
+         * @param progress any value that equals the previous call's value if there was no progress
          */
         boolean timedOut(Object progress) {
             long now = nanoTime.getAsLong();
@@ -78,7 +78,7 @@ final class Waits {
             return deadline.passed() || stalledNanos >= stallTimeout.toNanos();
         }
 
-        /** Also prints periodically that {@code nodes} are still in {@code pendingState}, such as "not started". */
+        /** As {@link #timedOut(Object)}, and periodically prints that {@code nodes} are still in {@code pendingState}, such as "not started". */
         boolean timedOut(Object progress, String pendingState, List<String> nodes) {
             boolean timedOut = timedOut(progress);
             if (!timedOut && polledNanos - notedNanos >= NOTE_INTERVAL.toNanos()) {

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 
-/** The directory of one run of the demo: a directory per receiver, all of it removed at the end. */
+/** The directory of one run of the demo: it has a subdirectory for each receiver, and is removed at the end. */
 final class Workspace implements AutoCloseable {
     /** Free space wanted beyond the copies, so that the demo does not fill the disk of a working machine. */
     private static final long MARGIN_BYTES = 256 * 1024 * 1024;

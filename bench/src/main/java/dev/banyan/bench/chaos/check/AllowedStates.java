@@ -22,7 +22,7 @@ final class AllowedStates {
         this.outages = outages;
     }
 
-    /** Returns whether a successful deployment may end without a target being current. */
+    /** Returns whether a fault explains why a successful deployment ended before {@code member} was current. */
     boolean mayMiss(Event<Deployed> deploy, String member) {
         return outages.disturbed(deploy.node(), member, deploy.start(), deploy.end())
                 || hadFullDisk(member, deploy)
@@ -30,13 +30,13 @@ final class AllowedStates {
     }
 
     /**
-     * Returns whether a command may end with a member in a state, which the member may still leave on its own.
+     * Returns whether a member may be in {@code target}'s state when a command ends. Transient states need a fault.
      *
      * @param version the version that the member reports
      */
-    boolean afterCommand(Event<Rollout> report, String member, Target target, int version) {
+    boolean mayBeAfterCommand(Event<Rollout> report, String member, Target target, int version) {
         boolean disturbed = outages.disturbed(report.node(), member, report.start(), report.end());
-        return atTheEnd(report, member, target, version)
+        return mayStayInState(report, member, target, version)
                 || switch (target.state()) {
                     case "OFFLINE", "WAITING" -> disturbed;
                     case "BEHIND" -> disturbed || hadFullDisk(member, report);
@@ -59,11 +59,11 @@ final class AllowedStates {
     }
 
     /**
-     * Returns whether a member may stay in a state.
+     * Returns whether a member may stay in {@code target}'s state permanently.
      *
      * @param version the version that the member runs
      */
-    boolean atTheEnd(Event<Rollout> view, String member, Target target, int version) {
+    boolean mayStayInState(Event<Rollout> view, String member, Target target, int version) {
         return switch (target.state()) {
             case "CURRENT" -> !isBroken(version);
             case "DRIFTED" ->
@@ -78,7 +78,7 @@ final class AllowedStates {
         };
     }
 
-    /** Returns whether the deployment may wait for an operator. A lost driver is no excuse, because a deployer takes over. */
+    /** Returns whether the deployment may wait for an operator. Losing its driver is no reason: another deployer takes over. */
     boolean mayStayUnfinished(Event<Rollout> view) {
         return view.fact().state().equals("FAILED")
                 && view.fact().members().keySet().stream().noneMatch(member -> hasStableVersion(member, view));
@@ -102,7 +102,10 @@ final class AllowedStates {
         return view.fact().state().equals("ROLLED_BACK") && !hasStableVersion(member, view);
     }
 
-    /** A rollback never withdraws the only stable version of a selector, but a concurrent command can replace it. */
+    /**
+     * Returns whether a deployment to {@code member} had succeeded by the end of {@code at}, with no conflicting command.
+     * A rollback never withdraws the only stable version of a selector, but a command from across a partition can replace it.
+     */
     private boolean hasStableVersion(String member, Event<?> at) {
         return history.any(
                 Deployed.class,
@@ -121,7 +124,7 @@ final class AllowedStates {
                                 outages.separated(deploy.node(), other.node(), command.start(), command.end()));
     }
 
-    /** Returns whether the run corrupted some copy, and that of each current member in {@code member}'s target set. */
+    /** Whether the run corrupted at least one copy, and the copies of all current members that are targeted like {@code member}. */
     private boolean hasNoIntactHolder(Event<Rollout> view, String member) {
         Predicate<String> damaged = node -> history.corrupted(node, view.fact().name(), 0, view.end());
         return history.nodes().stream().anyMatch(damaged)

@@ -95,7 +95,7 @@ final class ClusterChecks {
         }
     }
 
-    /** Checks M4. The search for another outage starts before the slow link, which can prolong a repair. */
+    /** Checks M4. An outage shortly before the slow link also explains a lost member, because slowness prolongs the repair. */
     private void checkSlowLinks() {
         Outages others = new Outages(history, kind -> kind != FaultKind.SLOW_LINK);
         for (Event<Incident.Fault> slow : history.faults(FaultKind.SLOW_LINK)) {
@@ -131,7 +131,7 @@ final class ClusterChecks {
                 last.stream().toArray(Event<?>[]::new));
     }
 
-    private static boolean hasOwnCheck(Operation operation) {
+    private static boolean isCheckedElsewhere(Operation operation) {
         return operation instanceof Asked || (operation instanceof Downloaded download && download.stored());
     }
 
@@ -139,7 +139,7 @@ final class ClusterChecks {
     private void checkLastOperations() {
         long healedAt = history.healedAt();
         for (Event<Operation> event :
-                history.all(Operation.class, each -> each.start() >= healedAt && !hasOwnCheck(each.fact()))) {
+                history.all(Operation.class, each -> each.start() >= healedAt && !isCheckedElsewhere(each.fact()))) {
             Operation operation = event.fact();
             if (operation instanceof Deployed deployed && deployed.broken()) {
                 findings.always(

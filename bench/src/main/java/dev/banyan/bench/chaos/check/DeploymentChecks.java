@@ -85,7 +85,7 @@ final class DeploymentChecks {
                     .forEach((member, target) -> findings.always(
                             Promise.D3,
                             !history.nodes().contains(member)
-                                    || allowed.afterCommand(report, member, target, version(target.versionId())),
+                                    || allowed.mayBeAfterCommand(report, member, target, version(target.versionId())),
                             () -> "a command left " + member + " in the state " + target + ", which no fault explains",
                             report));
         }
@@ -194,13 +194,14 @@ final class DeploymentChecks {
                 !Set.of("CURRENT", "DRIFTED").contains(target.state()) || running == version(target.versionId());
         findings.eventually(
                 Promise.D3,
-                !history.nodes().contains(member) || (truthful && allowed.atTheEnd(view, member, target, running)),
+                !history.nodes().contains(member)
+                        || (truthful && allowed.mayStayInState(view, member, target, running)),
                 () -> member + " has not reached the desired version of " + name + "; its state is " + target,
                 view,
                 read.isPresent() ? read.get() : view);
     }
 
-    /** Reports abbreviate the IDs that hooks get in full. */
+    /** Returns the version number for an ID prefix. Reports abbreviate version IDs, whereas hooks receive the full IDs. */
     private int version(String abbreviatedId) {
         Map.Entry<String, Integer> entry = versionsById.ceilingEntry(abbreviatedId);
         return entry != null && !abbreviatedId.isEmpty() && entry.getKey().startsWith(abbreviatedId)

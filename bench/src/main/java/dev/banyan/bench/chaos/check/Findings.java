@@ -24,7 +24,7 @@ final class Findings {
     private static final int FAULTS_SHOWN_MAX = 12;
 
     /** These faults also affect nodes that they do not name. */
-    private static final Set<FaultKind> SHARED = EnumSet.of(FaultKind.PARTITION, FaultKind.ONE_WAY);
+    private static final Set<FaultKind> NETWORK_WIDE = EnumSet.of(FaultKind.PARTITION, FaultKind.ONE_WAY);
 
     /** Faults this soon after an operation are shown, because they may have prevented its effect. */
     private static final long AFTERMATH_MILLIS = 10_000;
@@ -38,7 +38,7 @@ final class Findings {
             return timed().mapToLong(Event::end).max().orElse(0) + aftermathMillis;
         }
 
-        /** The start of a subscription is only context, and can be long ago. */
+        /** Returns the evidence that sets the time span. The start of a subscription is left out, because it can be long ago. */
         private Stream<Event<?>> timed() {
             return evidence.stream()
                     .filter(event -> !(event.fact() instanceof Observation.Opened)
@@ -81,7 +81,7 @@ final class Findings {
         }
     }
 
-    /** Counts further checks, which one call of {@link #always} decides together. */
+    /** Adds to the number of checks, for a caller that covers many checks with one call of {@link #always}. */
     void count(Promise promise, long count) {
         checks.merge(promise, count, Long::sum);
     }
@@ -107,7 +107,7 @@ final class Findings {
         long to = violation.to();
         Stream<Event<Incident.Fault>> faults = history.all(Incident.Fault.class).stream()
                 .filter(fault -> fault.overlaps(from, to))
-                .filter(fault -> SHARED.contains(fault.fact().kind())
+                .filter(fault -> NETWORK_WIDE.contains(fault.fact().kind())
                         || fault.fact().nodes().stream().anyMatch(nodes::contains))
                 .limit(FAULTS_SHOWN_MAX);
         return Stream.<Event<?>>concat(violation.evidence().stream(), faults)

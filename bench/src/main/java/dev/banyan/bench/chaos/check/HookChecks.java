@@ -59,7 +59,8 @@ final class HookChecks {
     private void checkHookRan(Event<Read> read, Optional<Event<HookRan>> lastRun) {
         int version = read.fact().copy().version();
         Optional<Event<Write>> write = order.write(read.fact().name(), version);
-        // A node that cannot record the run reports the hook as failed, and the operator sends again.
+        // Skip nodes that could not record the pending hook: they report it as failed, and the operator must send
+        // again.
         if (write.isEmpty()
                 || history.corrupted(read.node(), "state/hooks/", write.get().start(), read.end())
                 || (!write.get().fact().result().succeeded()

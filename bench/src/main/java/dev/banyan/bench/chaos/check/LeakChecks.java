@@ -9,10 +9,10 @@ import java.util.List;
 
 /**
  * Checks R1. The first third of the samples is ignored, because caches and bounded tables are still filling. Of the
- * rest, the median of the last quarter may exceed that of the first quarter by a tenth, or by a small fixed amount.
+ * rest, the median of the last quarter may exceed the median of the first quarter by a tenth, or by a small fixed amount.
  */
 final class LeakChecks {
-    /** Versions and offers are kept for 10 minutes, so a shorter run has not levelled off in its first third. */
+    /** Shorter runs are not checked: nodes keep versions and offers for 10 minutes, so usage still grows after the first third. */
     private static final Duration SPAN_MIN = Duration.ofMinutes(45);
 
     private static final long MIB = 1 << 20;

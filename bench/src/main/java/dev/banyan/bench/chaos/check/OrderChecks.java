@@ -19,17 +19,17 @@ import java.util.stream.Stream;
 
 /** Checks the order of replays: T6. Each pair of messages that no fault excuses counts as one check. */
 final class OrderChecks {
-    /** A publisher leaves out a store that is silent for this long, which a busy machine can cause without a fault. */
-    private static final long FENCE_MILLIS = 1_000;
+    /** A publisher stops waiting for a store that is silent for this long. On a busy machine, that happens without a fault. */
+    private static final long STORE_TIMEOUT_MILLIS = 1_000;
 
-    /** The longest time for which a store can stay left out, or lack a message that others have acknowledged. */
+    /** The longest time for which a store can stay skipped by a publisher, or lack a message that other stores have acknowledged. */
     private static final long LAG_MILLIS = 3_000;
 
     /**
      * A summary of the messages that were acknowledged by some time.
      *
      * @param position the highest of their positions in the replay; {@link Integer#MAX_VALUE} if one is missing
-     * @param batch of the message at that position
+     * @param batch the batch of the message at that position
      */
     private record Earlier(long count, int position, Event<Published> batch) {}
 
@@ -37,18 +37,18 @@ final class OrderChecks {
     private final Findings findings;
     private final Outages outages;
 
-    private final List<Event<Published>> slowPosts;
+    private final List<Event<Published>> slowBatches;
     private final long skewedAt;
-    private final Map<Long, Event<Published>> checked = new HashMap<>();
+    private final Map<Long, Event<Published>> checkedBatches = new HashMap<>();
 
     OrderChecks(History history, Findings findings) {
         this.history = history;
         this.findings = findings;
         outages = new Outages(history);
-        slowPosts = history.all(
+        slowBatches = history.all(
                 Published.class,
-                batch ->
-                        Published.LEDGER.contains(batch.fact().topic()) && batch.end() - batch.start() >= FENCE_MILLIS);
+                batch -> Published.LEDGER.contains(batch.fact().topic())
+                        && batch.end() - batch.start() >= STORE_TIMEOUT_MILLIS);
         skewedAt = Stream.concat(
                         history.all(Incident.Skewed.class).stream(), history.faults(FaultKind.CLOCK_JUMP).stream())
                 .mapToLong(Event::start)
@@ -59,21 +59,22 @@ final class OrderChecks {
     void run() {
         history.all(Published.class, batch -> batch.fact().ack() == Ack.STORED).stream()
                 .filter(batch -> !dependsOnClocks(batch))
-                .forEach(batch -> checked.put(batch.fact().batch(), batch));
+                .forEach(batch -> checkedBatches.put(batch.fact().batch(), batch));
         Subscriber.of(history).stream()
                 .filter(subscriber -> subscriber.opened().fact().start() == Start.EARLIEST)
                 .forEach(this::check);
     }
 
-    /** Leaving out a store does no harm while all clocks agree. Afterwards, a store's clock can stay ahead for good. */
+    /** Whether the batch may have skipped a store after the clocks first differed. A store's clock can then stay ahead forever. */
     private boolean dependsOnClocks(Event<Published> batch) {
         long until = batch.end() + LAG_MILLIS;
         return skewedAt <= until
                 && (mayMissAStore(batch.node(), batch.start(), until)
-                        || slowPosts.stream().anyMatch(slow -> slow.overlaps(batch.start() - LAG_MILLIS, batch.end())));
+                        || slowBatches.stream()
+                                .anyMatch(slow -> slow.overlaps(batch.start() - LAG_MILLIS, batch.end())));
     }
 
-    /** Any node can be a store, or the relay on the path to one. */
+    /** Considers outages towards every node, because any node can be a store or a relay on the path to a store. */
     private boolean mayMissAStore(String node, long from, long to) {
         return history.nodes().stream().anyMatch(other -> outages.disturbed(node, other, from, to));
     }
@@ -86,7 +87,7 @@ final class OrderChecks {
             if (mayMissAStore(subscriber.node(), subscriber.opened().start(), delivery.end())) {
                 return;
             }
-            Event<Published> later = checked.get(delivery.fact().batch());
+            Event<Published> later = checkedBatches.get(delivery.fact().batch());
             Map.Entry<Long, Earlier> before = later == null ? null : byTime.lowerEntry(later.start());
             if (later != null && before != null) {
                 Earlier earlier = before.getValue();
@@ -113,7 +114,7 @@ final class OrderChecks {
             Delivered message = deliveries.get(position).fact();
             positions.putIfAbsent(new Message(message.batch(), message.index()), position);
         }
-        List<Event<Published>> batches = checked.values().stream()
+        List<Event<Published>> batches = checkedBatches.values().stream()
                 .filter(batch -> subscriber.covers(batch.fact().topic())
                         && batch.end() < subscriber.opened().start())
                 .sorted(Comparator.comparingLong(Event::end))
@@ -123,7 +124,7 @@ final class OrderChecks {
         for (Event<Published> batch : batches) {
             for (int index = 0; index < batch.fact().acknowledged(); index++) {
                 Integer position = positions.get(new Message(batch.fact().batch(), index));
-                // A message that has become a gap is a matter for T4.
+                // A message that has become a gap is checked by T4 instead.
                 if (position == null && isGap(subscriber, batch, index)) {
                     continue;
                 }

@@ -30,12 +30,12 @@ final class Outages {
     /**
      * One fault.
      *
-     * @param separates whether its nodes still reach each other, and are cut off only from the rest
-     * @param degrades whether they continue to relay, but slowly
+     * @param partition whether its nodes still reach each other, and are cut off only from the rest
+     * @param degrades whether its nodes continue to relay, but slowly
      */
-    private record Outage(Span span, List<String> nodes, boolean separates, boolean degrades) {
+    private record Outage(Span span, List<String> nodes, boolean partition, boolean degrades) {
         boolean affects(Set<String> ends) {
-            return ends.stream().anyMatch(nodes::contains) && !(separates && nodes.containsAll(ends));
+            return ends.stream().anyMatch(nodes::contains) && !(partition && nodes.containsAll(ends));
         }
     }
 
@@ -64,11 +64,11 @@ final class Outages {
                 .forEach(revoke -> add(revoke, List.of(revoke.fact().name()), false, false));
     }
 
-    private void add(Event<?> event, List<String> nodes, boolean separates, boolean degrades) {
-        outages.add(new Outage(new Span(event.start(), event.end()), nodes, separates, degrades));
+    private void add(Event<?> event, List<String> nodes, boolean partition, boolean degrades) {
+        outages.add(new Outage(new Span(event.start(), event.end()), nodes, partition, degrades));
     }
 
-    /** Returns when two nodes have had an amount of undisturbed time since {@code from}. */
+    /** Returns the time at which two nodes have had a total of {@code allowance} without disturbance since {@code from}. */
     long deadline(String one, String other, long from, Duration allowance) {
         long at = from;
         long left = allowance.toMillis();
@@ -92,7 +92,7 @@ final class Outages {
         return separatedFor(Duration.ZERO, one, other, from, to);
     }
 
-    /** As {@link #separated}, for a minimum time. Faults count as one if they leave no time for a repair. */
+    /** As {@link #separated}, but the outage must last {@code minimum}. Outages with no time for a repair between them are merged. */
     boolean separatedFor(Duration minimum, String one, String other, long from, long to) {
         Set<String> ends = ends(one, other);
         return merged(outages.stream().filter(outage -> outage.affects(ends)).map(outage -> withRepair(outage.span())))

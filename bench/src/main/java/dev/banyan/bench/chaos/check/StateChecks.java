@@ -58,7 +58,7 @@ final class StateChecks {
         }
     }
 
-    /** A write without a response can take effect after later ones. */
+    /** Whether {@code value} must precede {@code other}. A write that did not report success can take effect after later writes. */
     private boolean isOlder(long value, long other) {
         Event<Put> put = puts.get(value);
         return value < other && (put == null || put.fact().result().succeeded());

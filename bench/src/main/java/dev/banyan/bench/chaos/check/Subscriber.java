@@ -60,7 +60,7 @@ final class Subscriber {
         return opened.node();
     }
 
-    /** Returns whether it subscribes to a topic, by name or by a pattern that ends with a wildcard. */
+    /** Returns whether the subscription includes a topic, by name or by a pattern that ends with a wildcard. */
     boolean covers(String topic) {
         String own = opened.fact().topic();
         return own.endsWith("*") ? topic.startsWith(own.substring(0, own.length() - 1)) : own.equals(topic);
@@ -78,7 +78,7 @@ final class Subscriber {
         return Optional.ofNullable(messages.get(message));
     }
 
-    /** Returns a gap that contains a number of a matching publisher. */
+    /** Returns a gap that contains the message {@code number} of a publisher whose ID matches. */
     Optional<Event<Gap>> gap(Predicate<String> publisher, long number) {
         return gaps.stream()
                 .filter(gap -> gap.fact().from() <= number

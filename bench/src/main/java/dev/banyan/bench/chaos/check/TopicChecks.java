@@ -27,10 +27,10 @@ final class TopicChecks {
     /** The time, apart from outages, in which a message must arrive. */
     private static final Duration IN_TRANSIT_MAX = Duration.ofSeconds(30);
 
-    /** Messages are recovered after an outage of up to a minute, to which a second fault can add. */
+    /** An outage this long may lose messages. Nodes recover them for a minute, but a second fault can prolong the outage. */
     private static final Duration LONG_OUTAGE = Duration.ofSeconds(45);
 
-    /** The longest fault, and the two minutes after which a member counts as lost, with a margin. */
+    /** The longest fault, plus the two minutes after which a member counts as lost, with a margin. */
     private static final Duration NOTICE_DELAY_MAX = Duration.ofMinutes(5);
 
     private final History history;
@@ -110,7 +110,7 @@ final class TopicChecks {
         }
     }
 
-    /** Lists the allowed outcomes of one message in one subscription. */
+    /** Checks T2 for one message and subscription: the message arrived in time, or a fault explains its loss. */
     private void checkArrival(Event<Published> batch, int index, Subscriber subscriber, List<Subscriber> all) {
         Message message = new Message(batch.fact().batch(), index);
         long due = due(batch, subscriber);
@@ -143,8 +143,8 @@ final class TopicChecks {
         }
         boolean vanished = history.stopped(batch.node(), batch.start(), batch.end() + IN_TRANSIT_MAX.toMillis())
                 && all.stream().noneMatch(other -> other.closedAt() > due && other.received(message));
-        // Every member that is lost for good causes a notice, so a notice alone would excuse nearly every loss of a
-        // run.
+        // Every member that is lost for good causes a notice, so a notice alone would excuse nearly every lost
+        // message. A fault must therefore explain the loss too.
         long notifiedAt = Math.min(
                 subscriber.closedAt(),
                 subscriber
@@ -178,7 +178,7 @@ final class TopicChecks {
                         Math.min(until, batch.end() + IN_TRANSIT_MAX.toMillis()));
     }
 
-    /** Whether a fault ended the subscription before the batch was due. Publishers may notice that late. */
+    /** Whether a fault ended the subscription before the batch was due. Publishers may learn of the end late. */
     private boolean closedInTransit(Event<Published> batch, Subscriber subscriber) {
         long closedAt = subscriber.closedAt();
         return closedAt <= due(batch, subscriber)
@@ -192,7 +192,7 @@ final class TopicChecks {
         return gap.fact().cause().equals("SLOW");
     }
 
-    /** A message can reach a node and not its subscriber if the subscription is slow, is new or ends. */
+    /** Checks T3. A message can reach a node without reaching its subscription, if that subscription is slow, new or closing. */
     private void checkReceipt(Event<Published> batch, int index, List<Subscriber> all) {
         Message message = new Message(batch.fact().batch(), index);
         long number = batch.fact().firstNumber() + index;
@@ -242,7 +242,7 @@ final class TopicChecks {
 
     /**
      * Matches the ID of a batch's publisher. If none of its messages was delivered, the ID is unknown, so any publisher on its node
-     * can match; for a batch that starts at number 1, only one without a delivered message.
+     * can match; for a batch that starts at number 1, only a publisher none of whose messages was delivered.
      */
     private Predicate<String> publisherOf(Event<Published> batch) {
         String known = publishers.get(batch.fact().batch());

@@ -5,7 +5,7 @@ import java.util.List;
 /**
  * The result of a check.
  *
- * @param violations for each promise, those with the shortest histories
+ * @param violations for each promise, the violations with the shortest histories
  * @param pending whether a violation could still disappear, because it is a lack of convergence
  */
 public record Verdict(List<Violation> violations, List<Tally> promises, boolean pending) {

@@ -25,7 +25,7 @@ import java.util.stream.Collectors;
 
 /** Checks the versions of files, directories and images that members hold: F1 to F5, I1 to I3, and X1 for their commands. */
 final class VersionChecks {
-    /** An offer lasts 10 minutes. Those that end soon after the faults are not required to reach anyone. */
+    /** An offer lasts 10 minutes. An offer older than this may expire before a member recovers, so it need not arrive. */
     private static final Duration OFFER_AGE_MAX = Duration.ofMinutes(5);
 
     /** The time, apart from outages, in which a send must reach a member. */
@@ -96,7 +96,7 @@ final class VersionChecks {
         }
     }
 
-    /** A power loss can undo a version that was visible but not yet synced. F2 covers those that were reported. */
+    /** A power loss can undo a version that was visible but not yet synced. F2 covers the versions that were reported as verified. */
     private void checkMonotonic(Replica replica, List<Event<Held>> events) {
         for (int i = 1; i < events.size() && !consumed.containsKey(replica); i++) {
             Event<Held> before = events.get(i - 1);
@@ -153,7 +153,7 @@ final class VersionChecks {
                 worst);
     }
 
-    /** A send arrives in time, unless its offer ends first, a later one replaces it, or the member cannot store it. */
+    /** Checks F5: a send arrives in time, unless its offer ends first, a later send replaces it, or the member cannot store it. */
     private void checkArrival(Event<Write> send, String member) {
         String name = send.fact().name();
         long due = due(send, member);
@@ -180,7 +180,7 @@ final class VersionChecks {
         return outages.deadline(send.node(), member, send.end(), DELIVERY_MAX);
     }
 
-    /** A recipient that could not store a file intact has reported that, and does not try again. */
+    /** Whether a full disk or a corrupted partial copy may have failed the transfer. The recipient then does not retry. */
     private boolean cannotStore(Event<Write> send, String member) {
         long due = due(send, member);
         return !send.fact().confirmed().contains(member)

@@ -66,7 +66,7 @@ final class WaveChecks {
         }
     }
 
-    /** No fault excuses a member that joins the first wave, or a second wave before the canaries have passed. */
+    /** Checks that no member beyond the first wave switches before the canaries have passed. No fault excuses a violation. */
     private void checkCanariesFirst(Event<?> event, Switched step) {
         Event<Deployed> deploy = deployments.get(step.version());
         Set<String> members = members(switched, step.version());
@@ -109,7 +109,7 @@ final class WaveChecks {
                 event);
     }
 
-    /** Outside its own rollout, a version is subject to the limit of whichever generation the member knows. */
+    /** Returns the batch limit. Outside the version's own rollout, the member may use the limit of any later deployment too. */
     private int limit(Event<Operation> command, Switched step) {
         if (command.fact() instanceof Deployed deploy && deploy.version() == step.version()) {
             return deploy.waves().batch();

@@ -30,7 +30,7 @@ final class WriteOrder {
         return Optional.ofNullable(writes.get(new Key(name, version)));
     }
 
-    /** Returns whether a version must not replace another. The absence of a name precedes all its versions. */
+    /** Returns whether {@code earlier} must not replace {@code later}. The absence of a name precedes all its versions. */
     boolean precedes(String name, int earlier, int later) {
         if (earlier == Copy.ABSENT) {
             return later != Copy.ABSENT;
@@ -41,7 +41,8 @@ final class WriteOrder {
         if (first == null || second == null || !first.fact().begun() || first.end() > second.start()) {
             return false;
         }
-        // Wall clocks decide between sources that did not know of each other, and later writes inherit a wrong time.
+        // Wall clocks order the writes of sources that did not know of each other, so that order is undefined after a
+        // clock jump. It stays undefined, because later writes inherit the wrong time.
         return second.end() < firstClockJump
                 || first.node().equals(second.node())
                 || first.fact().confirmed().contains(second.node());

@@ -31,16 +31,16 @@ public final class Cluster {
     /** Selects the permanent nodes. */
     public static final String ALL = "role=app";
 
-    /** Select half of the permanent nodes each. */
+    /** Two selectors, each of which matches half of the permanent nodes. */
     public static final List<String> STAGES = List.of("stage=test", "stage=live");
 
     /** The limit of each node's cache, and of its copies of sent files. It is small, so that a long run reaches it. */
     public static final long CACHE_BYTES = 32 << 20;
 
-    /** A run with clock faults mounts its own file system there. */
+    /** A run with clock faults mounts a private tmpfs on this directory. */
     public static final String SHARED_MEMORY = "/dev/shm";
 
-    /** The address of the {@link #branch}. It is on the hosts' subnet, so that they have a route for their responses. */
+    /** The address of the {@link #branch}. It is on the hosts' subnet, so that the other hosts have a route for their responses. */
     public static final String PUBLIC_ADDRESS = "10.213.254.1";
 
     private static final Duration SETUP_TIMEOUT = Duration.ofMinutes(3);
@@ -48,10 +48,10 @@ public final class Cluster {
     /** Two clocks can jump by an hour in opposite directions. */
     private static final String CLOCK_SKEW = "3h";
 
-    private static final int THREE_CORES_FROM = 6;
-    private static final int THREE_BEHIND_NAT_FROM = 8;
+    private static final int NODES_FOR_THREE_CORES = 6;
+    private static final int NODES_FOR_THREE_BEHIND_NAT = 8;
 
-    /** With their defaults, these tables fill for hours, which could not be told from a leak. */
+    /** With their defaults, these tables fill for hours, which would look like a leak. */
     private static final List<String> SMALL_TABLES = List.of(
             "banyan.live.tombstone-limit = 1000", "banyan.bulk.max-ended = 128", "banyan.bulk.resume-keep = 10m");
 
@@ -69,7 +69,7 @@ public final class Cluster {
     /**
      * Creates the machines, without starting a node.
      *
-     * @param smallTables whether the limits of the nodes' histories are lowered, so that they are reached in 20 minutes
+     * @param smallTables whether to lower the limits of the nodes' tables of ended work, so that the tables fill in 20 minutes
      */
     public Cluster(Testbed testbed, Build build, boolean smallTables, Path directory, Recorder recorder)
             throws IOException {
@@ -89,9 +89,9 @@ public final class Cluster {
             Shell.run("mount", "-t", "tmpfs", "tmpfs", SHARED_MEMORY);
         }
         for (int i = 0; i < testbed.hosts().size() - 1; i++) {
-            nodes.add(machine("node-" + (i + 1), testbed.hosts().get(i), testbed.disks()));
+            nodes.add(createNode("node-" + (i + 1), testbed.hosts().get(i), testbed.disks()));
         }
-        int behindNat = natObstacle(testbed).isPresent() ? 0 : nodes.size() < THREE_BEHIND_NAT_FROM ? 2 : 3;
+        int behindNat = natObstacle(testbed).isPresent() ? 0 : nodes.size() < NODES_FOR_THREE_BEHIND_NAT ? 2 : 3;
         branch = List.copyOf(nodes.subList(nodes.size() - behindNat, nodes.size()));
     }
 
@@ -107,7 +107,7 @@ public final class Cluster {
         return branch;
     }
 
-    private Node machine(String name, Host host, boolean fileSystem) throws IOException {
+    private Node createNode(String name, Host host, boolean fileSystem) throws IOException {
         return new Node(name, host, new Disk(directory.resolve("nodes").resolve(name), fileSystem), build, environment);
     }
 
@@ -170,20 +170,20 @@ public final class Cluster {
         return STAGES.get(nodes.indexOf(node) / 2 % 2);
     }
 
-    /** Sets the build of later guests. */
+    /** Sets the build with which future guests join. */
     public void enrolWith(Build next) {
         build = next;
     }
 
     /** Returns the number of core nodes, which come first in {@link #nodes}. */
     public int coreCount() {
-        return nodes.size() < THREE_CORES_FROM ? 2 : 3;
+        return nodes.size() < NODES_FOR_THREE_CORES ? 2 : 3;
     }
 
     /**
      * Enrols and starts all nodes.
      *
-     * @throws BenchException if one cannot be set up
+     * @throws BenchException if a node cannot be set up
      */
     public void setUp() throws IOException {
         hooks.write();
@@ -263,7 +263,7 @@ public final class Cluster {
         return String.join("\n", lines) + "\n";
     }
 
-    /** Makes the nodes list the publishers, stores and purgers of the topics. Call before {@link #setUp}. */
+    /** Configures which nodes may publish to, store and purge each topic. Call before {@link #setUp}. */
     public void restrictTopics() {
         topicRules.add("banyan.topic.max-clock-skew = " + CLOCK_SKEW);
         topicRules.add(rule("from", PLAIN_TOPIC, nodes));
@@ -285,7 +285,7 @@ public final class Cluster {
 
     /** Creates a machine on the spare host. The previous guest must have been dismissed. */
     public Node newGuest(String name) throws IOException {
-        Node node = machine(name, hosts().get(nodes.size()), false);
+        Node node = createNode(name, hosts().get(nodes.size()), false);
         guest = Optional.of(node);
         return node;
     }

@@ -19,23 +19,23 @@ public final class Disk {
     public static final List<String> PROGRAMS =
             List.of("mkfs.ext4", "mount", "umount", "mountpoint", "fallocate", "xfs_io");
 
-    /** A node makes no patches unless 1 GiB is free. */
+    /** Large enough for patches, which a node makes only if 1 GiB is free. */
     private static final long SIZE_BYTES = 2L << 30;
 
     /** Without these options, ext4 syncs a file that is renamed, and its journal every 5 s, which hides a missing sync. */
     private static final String OPTIONS = "loop,noauto_da_alloc,commit=600,noinit_itable";
 
     /** Without this guard, a script would act on the machine's own file system if the mount had gone. */
-    private static final String MOUNTED = "mountpoint \"$1\" || exit; ";
+    private static final String REQUIRE_MOUNTED = "mountpoint \"$1\" || exit; ";
 
     /** Stops all I/O without flushing the journal. The call is the same for XFS and ext4. */
-    private static final String SHUT_DOWN = MOUNTED + "xfs_io -x -c shutdown \"$1\"";
+    private static final String SHUT_DOWN = REQUIRE_MOUNTED + "xfs_io -x -c shutdown \"$1\"";
 
-    /** The first call leaves the blocks that ext4 reserves for delayed writes. */
-    private static final String FILL = MOUNTED + "cd \"$1\" && { fallocate -l " + SIZE_BYTES
+    /** {@code fallocate} leaves the blocks that ext4 reserves for delayed writes, so {@code cat} takes the rest. */
+    private static final String FILL = REQUIRE_MOUNTED + "cd \"$1\" && { fallocate -l " + SIZE_BYTES
             + " ballast; cat /dev/zero >>ballast; test -s ballast; }";
 
-    /** A hook of the killed node can still have a file open. */
+    /** Retries, because a hook of the killed node can still have a file open. */
     private static final String UNMOUNT =
             "for try in $(seq 100); do umount \"$1\" 2>/dev/null && exit; sleep 0.2; done; umount \"$1\"";
 
@@ -47,12 +47,12 @@ public final class Disk {
 
     private final Path root;
     private final Path image;
-    private final Lock mounted = new ReentrantLock();
+    private final Lock mountLock = new ReentrantLock();
 
     /**
      * Creates the storage.
      *
-     * @param fileSystem whether it is a file system of its own, which the faults require
+     * @param fileSystem whether to create a separate file system, which disk faults require, instead of a plain directory
      */
     public Disk(Path root, boolean fileSystem) throws IOException {
         this.root = Files.createDirectories(root);
@@ -70,13 +70,13 @@ public final class Disk {
         return root;
     }
 
-    /** Uses the files, while no power loss is in progress. */
+    /** Runs {@code access} while the disk is mounted. A simulated power loss waits for it, and vice versa. */
     public <T> T use(Access<T> access) throws IOException {
-        mounted.lock();
+        mountLock.lock();
         try {
             return access.run();
         } finally {
-            mounted.unlock();
+            mountLock.unlock();
         }
     }
 
@@ -108,14 +108,14 @@ public final class Disk {
      * @param kill ends the processes that use the disk; they must already be suspended, or they would see I/O errors
      */
     void losePower(Runnable kill) {
-        mounted.lock();
+        mountLock.lock();
         try {
             Shell.run("sh", "-c", SHUT_DOWN, "sh", root.toString());
             kill.run();
             Shell.run("sh", "-c", UNMOUNT, "sh", root.toString());
             mount();
         } finally {
-            mounted.unlock();
+            mountLock.unlock();
         }
     }
 

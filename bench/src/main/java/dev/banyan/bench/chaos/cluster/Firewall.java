@@ -20,8 +20,9 @@ public final class Firewall {
     }
 
     /**
-     * Puts some hosts behind one NAT router, after {@link #install}. They drop new connections from the others, which see their connections
-     * come from the public address. The receiving host translates, so the other rules still match each host's own address.
+     * Puts some hosts behind one NAT router, after {@link #install}. The inside hosts drop new connections from outside,
+     * and their own connections appear to come from the public address. The receiving host translates the address,
+     * so the other rules still match each host's own address.
      */
     public static void installNat(List<Host> inside, List<Host> outside, String publicAddress) {
         for (Host host : inside) {

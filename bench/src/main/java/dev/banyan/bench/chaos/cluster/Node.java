@@ -82,6 +82,7 @@ public final class Node {
         return admin;
     }
 
+    /** Returns the lock to hold while starting, stopping or signalling the process. */
     public Lock control() {
         return control;
     }
@@ -118,7 +119,7 @@ public final class Node {
         return Optional.ofNullable(process.get()).filter(ChildProcess::isAlive).map(ChildProcess::pid);
     }
 
-    /** Runs a command that talks to this node. It is killed after the timeout. */
+    /** Runs a command that talks to this node. The command is killed after the timeout. */
     public Reply command(Duration timeout, String... arguments) {
         return run(launcher().command(List.of(arguments)), timeout);
     }
@@ -149,7 +150,7 @@ public final class Node {
         }
     }
 
-    /** Starts the process unless it runs, and waits until it serves requests. A failure is recorded in the history. */
+    /** Starts the process unless it is already running, and waits until it serves requests. A failure is recorded in the history. */
     public void start() {
         if (process.get() != null) {
             if (pid().isPresent()) {

@@ -10,12 +10,12 @@ import dev.banyan.bench.chaos.history.Result;
 public record Reply(Result result, String output) {
     private static final JsonMapper MAPPER = JsonMapper.builder().build();
 
-    /** Returns the output as JSON; a missing node if it is not JSON. */
+    /** Returns the output as JSON; a {@link MissingNode} if it is not JSON. */
     public JsonNode json() {
         return parse(output);
     }
 
-    /** Returns text as JSON; a missing node if it is not JSON, as when a kill has truncated it. */
+    /** Returns text as JSON; a {@link MissingNode} if it is not JSON, as when a kill has truncated it. */
     public static JsonNode parse(String text) {
         try {
             return MAPPER.readTree(text);

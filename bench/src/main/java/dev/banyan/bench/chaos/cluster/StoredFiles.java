@@ -39,7 +39,7 @@ public final class StoredFiles {
         return files;
     }
 
-    /** Identifies a file with this content across renames and hard links, but not across copies or further writes. */
+    /** Returns a key made of the inode and the content. It survives renames and hard links, but not copies or further writes. */
     public static String identity(Path file, byte[] content) throws IOException {
         return Files.getAttribute(file, "unix:ino") + "/" + Arrays.hashCode(content);
     }

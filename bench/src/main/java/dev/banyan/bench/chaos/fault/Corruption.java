@@ -35,25 +35,26 @@ final class Corruption {
     /** Smaller files count as metadata. */
     static final int CONTENT_BYTES_MIN = 64 << 10;
 
-    /** The number of files, of content and of metadata each, that count as new. These are the most likely to be read again. */
-    private static final int CANDIDATES_MAX = 24;
+    /** This many of the newest content files, and as many metadata files, count as new. They are the most likely to be read again. */
+    private static final int NEW_FILES_MAX = 24;
 
+    /** One in this many older files is damaged. */
     private static final int OLD_ONE_IN = 8;
 
     /**
-     * The files without which a node or a durable name refuses to work until an operator restores them, the run's own
-     * access, and the labels by which it recognizes a version.
+     * The files that are never damaged: those that an operator would have to restore before a node or a durable name works
+     * again, the run's admin credentials, and the {@code VERSION} files by which the run recognizes a version.
      */
     private static final Pattern SPARED = Pattern.compile(
             "[^/]*|(state/)?(identity|issuer)/.*|state/admin\\..*|state/topics/.*/(messages\\.db.*|subscribers/.*)|.*/VERSION");
 
-    /** The first line of content names its version, and stays readable. */
+    /** The first line of content names its version, and is never damaged. */
     private static final Pattern LABEL = Pattern.compile("\\S+ v\\d+.*\\n");
 
     private static final int LABEL_BYTES_MAX = 64;
 
     private static final Pattern MESSAGE = Pattern.compile("m \\d+ \\d+ end");
-    /** Other nodes do not notice a shorter suspension. */
+    /** A suspension at least this long is recorded as a fault. Other nodes do not notice a shorter one. */
     private static final long PAUSE_MILLIS_MIN = 1_000;
 
     private static final int MESSAGES_MAX = 8;
@@ -78,13 +79,14 @@ final class Corruption {
     String damage(List<Node> nodes, Node store) throws IOException {
         int count = 0;
         for (Node node : nodes) {
-            count += suspended(node, () -> damage(node));
+            count += whileSuspended(node, () -> damage(node));
         }
-        return count + " files, and " + suspended(store, () -> flipMessages(store)) + " messages on " + store.name();
+        return count + " files, and " + whileSuspended(store, () -> flipMessages(store)) + " messages on "
+                + store.name();
     }
 
-    /** A running node moves and replaces data, so a position could belong to something else by the time of the write. */
-    private int suspended(Node node, Disk.Access<Integer> damage) throws IOException {
+    /** Suspends the node during the damage. Otherwise it could move data between the choice of an offset and the write. */
+    private int whileSuspended(Node node, Disk.Access<Integer> damage) throws IOException {
         long start = recorder.now();
         node.signal("STOP");
         try {
@@ -146,7 +148,7 @@ final class Corruption {
         int count = 0;
         for (Candidate candidate : candidates) {
             int rank = candidate.attributes().size() >= CONTENT_BYTES_MIN ? content++ : metadata++;
-            if (isPartialCopy(candidate.file()) || random.nextInt(rank < CANDIDATES_MAX ? 2 : OLD_ONE_IN) == 0) {
+            if (isPartialCopy(candidate.file()) || random.nextInt(rank < NEW_FILES_MAX ? 2 : OLD_ONE_IN) == 0) {
                 count += flip(node, candidate.file(), candidate.attributes()) ? 1 : 0;
             }
         }

@@ -24,7 +24,7 @@ public final class FaultInjector {
     private static final List<Duration> CLOCK_OFFSETS =
             List.of(Duration.ofSeconds(10), Duration.ofMinutes(2), Duration.ofHours(1));
 
-    /** The longest wait of a corruption or a power loss for a transfer to be in progress. */
+    /** How long a corruption or a power loss waits for a transfer to be in progress. */
     private static final Duration TRANSFER_WAIT_MAX = Duration.ofSeconds(10);
 
     /** Recipients write the bytes beyond 16 MiB with direct I/O. */
@@ -38,8 +38,8 @@ public final class FaultInjector {
     private final Set<FaultKind> kinds;
 
     /**
-     * @param period its end repairs the faults in progress at once
-     * @param kinds all kinds of the run
+     * @param period when it ends, the faults in progress are repaired at once
+     * @param kinds all kinds of fault that the run injects
      */
     public FaultInjector(Cluster cluster, Recorder recorder, Period period, Set<FaultKind> kinds) {
         this.cluster = cluster;
@@ -75,7 +75,7 @@ public final class FaultInjector {
         }
     }
 
-    /** Returns the details for the history, after the repair. */
+    /** Injects a fault, waits for its length, and repairs it. Returns the details for the history. */
     private String inject(PlannedFault fault, List<Node> nodes, Random random) throws IOException {
         Duration length = fault.length();
         return switch (fault.kind()) {
@@ -112,7 +112,7 @@ public final class FaultInjector {
         return new Corruption(recorder, random).damage(nodes, cluster.issuer());
     }
 
-    /** Returns whether one of the nodes has a partial copy of this size in time. */
+    /** Waits until one of the nodes has a partial copy of at least this size. Returns false if none has one in time. */
     private boolean awaitPartialCopy(List<Node> nodes, long bytes) {
         long deadline = recorder.now() + TRANSFER_WAIT_MAX.toMillis();
         while (nodes.stream().noneMatch(node -> Corruption.hasPartialCopy(node, bytes))) {
@@ -129,7 +129,7 @@ public final class FaultInjector {
 
     private String losePower(List<Node> nodes, Duration length, Random random) throws IOException {
         String moment = awaitPartialCopy(nodes, DIRECT_COPY_BYTES) ? ", during a large file" : "";
-        // All stop before the first disk does, so that none can act on another's failure.
+        // Suspend all nodes before the first disk shuts down, so that no node can react to another's failure.
         Parallel.forEach(nodes, node -> node.signal("STOP"));
         return restart(nodes, length, random, Node::losePower, "unsynced writes are lost" + moment);
     }

@@ -14,13 +14,13 @@ import java.util.stream.Stream;
 
 /**
  * Derives the faults of a run from its seed: one sequence that affects processes, and a concurrent one that affects
- * their surroundings. Each sequence uses all its kinds before it repeats one.
+ * networks, disks and clocks. A sequence consists of rounds, each of which uses every kind of fault once.
  *
- * <p>A notice of lost messages can take minutes, and reaches only subscriptions that last. All nodes therefore restart only in the
+ * <p>A notice of lost messages can take minutes, and reaches only subscriptions that stay open. A restart of all nodes thus occurs only in the
  * first round or the first third of a run, and two nodes are spared from other restarts.
  */
 public final class FaultPlan {
-    private static final Set<FaultKind> OF_PROCESSES = EnumSet.range(FaultKind.KILL, FaultKind.CORRUPT);
+    private static final Set<FaultKind> PROCESS_FAULTS = EnumSet.range(FaultKind.KILL, FaultKind.CORRUPT);
     private static final int SPARED_COUNT = 2;
     private static final int FAULTS_BEFORE_CORRUPTION = 3;
 
@@ -33,7 +33,7 @@ public final class FaultPlan {
     private static final Duration LONG = Duration.ofSeconds(75);
     private static final int DELAY_SECONDS_MAX = 10;
 
-    /** A shorter run may not complete its first round. */
+    /** A shorter run may not complete its first round, so an essential fault is moved forward. */
     private static final Duration FULL_ROUND = Duration.ofMinutes(3);
 
     private final Random random;
@@ -54,7 +54,7 @@ public final class FaultPlan {
     }
 
     /**
-     * Returns the two sequences. Each lasts at least for the duration, unless none of its kinds is given.
+     * Returns the two sequences. Each lasts at least for the duration, unless {@code kinds} has no fault for it.
      *
      * @param steady the number of nodes that are never restarted; less than {@code nodes}
      */
@@ -63,7 +63,7 @@ public final class FaultPlan {
         FaultPlan plan = new FaultPlan(seed, nodes, steady, duration);
         return Stream.of(true, false)
                 .map(processes -> plan.sequence(kinds.stream()
-                        .filter(kind -> OF_PROCESSES.contains(kind) == processes)
+                        .filter(kind -> PROCESS_FAULTS.contains(kind) == processes)
                         .sorted()
                         .toList()))
                 .toList();
@@ -99,7 +99,7 @@ public final class FaultPlan {
         while (elapsed.compareTo(duration) < 0 && faults.size() > planned) {
             planned = faults.size();
             List<FaultKind> round = shuffled(kinds);
-            // At first, the nodes have stored nothing.
+            // Delay the first corruption, because at first the nodes have stored nothing.
             if (planned == 0 && round.remove(FaultKind.CORRUPT)) {
                 round.add(Math.min(FAULTS_BEFORE_CORRUPTION, round.size()), FaultKind.CORRUPT);
             }
@@ -117,7 +117,7 @@ public final class FaultPlan {
                         && (elapsed.multipliedBy(3).compareTo(duration) > 0 || random.nextInt(4) > 0)) {
                     continue;
                 }
-                Duration delay = seconds(DELAY_SECONDS_MAX).plusSeconds(2);
+                Duration delay = randomDuration(DELAY_SECONDS_MAX).plusSeconds(2);
                 PlannedFault fault = new PlannedFault(kind, delay, length(kind), victims(kind), random.nextLong());
                 faults.add(fault);
                 elapsed = elapsed.plus(delay).plus(fault.length());
@@ -129,40 +129,40 @@ public final class FaultPlan {
     private Duration length(FaultKind kind) {
         return switch (kind) {
             case CORRUPT -> Duration.ZERO;
-            case KILL, POWER_LOSS, RESTART_ALL -> seconds(SHORT_SECONDS_MAX / 2);
+            case KILL, POWER_LOSS, RESTART_ALL -> randomDuration(SHORT_SECONDS_MAX / 2);
             case PAUSE, PARTITION, ONE_WAY ->
                 random.nextInt(LONG_ONE_IN) == 0 && duration.compareTo(LONG.multipliedBy(4)) >= 0
                         ? LONG
-                        : seconds(SHORT_SECONDS_MAX).plusSeconds(2);
+                        : randomDuration(SHORT_SECONDS_MAX).plusSeconds(2);
             // Outlasts the time after which a source reports a disconnected member as gone.
-            case SLOW_LINK -> seconds(SHORT_SECONDS_MAX).plusSeconds(SHORT_SECONDS_MAX);
+            case SLOW_LINK -> randomDuration(SHORT_SECONDS_MAX).plusSeconds(SHORT_SECONDS_MAX);
             case STARVE, PACKET_LOSS, DISK_FULL, CLOCK_JUMP ->
-                seconds(SHORT_SECONDS_MAX).plusSeconds(5);
+                randomDuration(SHORT_SECONDS_MAX).plusSeconds(5);
         };
     }
 
     private List<Integer> victims(FaultKind kind) {
         List<Integer> all = IntStream.range(0, nodes).boxed().toList();
         return switch (kind) {
-            case KILL, POWER_LOSS -> some(killable, 2);
+            case KILL, POWER_LOSS -> randomSubset(killable, 2);
             case RESTART_ALL -> restartable;
-            case PAUSE, STARVE, CORRUPT -> some(all, 2);
-            case SLOW_LINK, DISK_FULL, CLOCK_JUMP -> some(all, 1);
-            case PACKET_LOSS -> some(all, nodes);
+            case PAUSE, STARVE, CORRUPT -> randomSubset(all, 2);
+            case SLOW_LINK, DISK_FULL, CLOCK_JUMP -> randomSubset(all, 1);
+            case PACKET_LOSS -> randomSubset(all, nodes);
             case PARTITION, ONE_WAY ->
                 random.nextInt(3) == 0
                         ? all.stream().filter(node -> Cluster.siteOf(node) == 0).toList()
-                        : some(all, nodes / 2);
+                        : randomSubset(all, nodes / 2);
         };
     }
 
-    private List<Integer> some(List<Integer> candidates, int countMax) {
+    private List<Integer> randomSubset(List<Integer> candidates, int countMax) {
         int count = 1 + random.nextInt(Math.min(countMax, candidates.size()));
         return shuffled(candidates).stream().limit(count).sorted().toList();
     }
 
-    private Duration seconds(int max) {
-        return Duration.ofMillis(random.nextInt(max * 1000));
+    private Duration randomDuration(int secondsMax) {
+        return Duration.ofMillis(random.nextInt(secondsMax * 1000));
     }
 
     private <T> List<T> shuffled(List<T> items) {

@@ -7,7 +7,7 @@ import java.util.List;
 /**
  * A fault that is yet to be injected.
  *
- * @param delay after the repair of the previous fault of its sequence
+ * @param delay the pause after the repair of the previous fault of its sequence
  * @param nodes the indexes of the affected nodes; for a partition, those on one side
  * @param seed decides the remaining details
  */

@@ -5,7 +5,7 @@ import java.util.List;
 /**
  * The content that a client found in a file, a directory or a response.
  *
- * @param version the version that it claims to be; {@link #ABSENT} or {@link #UNKNOWN} if it claims none
+ * @param version the version that it claims to be; {@link #ABSENT} or {@link #UNKNOWN} if there is no content or no version label
  * @param defects how it differs from that version; empty if it is intact
  */
 public record Copy(int version, List<Defect> defects) {

@@ -4,14 +4,14 @@ import java.util.Locale;
 
 /** The faults that a run can inject. */
 public enum FaultKind {
-    /** SIGKILL or SIGTERM, and a start. */
+    /** SIGKILL or SIGTERM, followed by a restart. */
     KILL,
     PAUSE,
     /** The process runs for a twentieth of the time. */
     STARVE,
     /** The process is killed, and its disk loses what was not synced. */
     POWER_LOSS,
-    /** All nodes stop at once, by a power loss if the run has those. */
+    /** All nodes stop at once, by a power loss if the run injects power losses. */
     RESTART_ALL,
     /** One bit flips in each of some stored files. Their sizes and modification times stay the same. */
     CORRUPT,

@@ -77,7 +77,7 @@ public final class History {
         return all(type).stream().collect(Collectors.groupingBy(Event::node, LinkedHashMap::new, Collectors.toList()));
     }
 
-    /** Returns when the faults ended; {@link Long#MAX_VALUE} if they have not. */
+    /** Returns the time at which the faults ended; {@link Long#MAX_VALUE} if they have not. */
     public long healedAt() {
         return last(Incident.Healed.class, event -> true).map(Event::end).orElse(Long.MAX_VALUE);
     }

@@ -21,7 +21,7 @@ public sealed interface Incident extends Fact {
         SIGTERM,
         SIGKILL,
         POWER_LOSS,
-        /** It exited, failed to start or ignored SIGTERM, which no fault asked for. */
+        /** The process exited by itself, failed to start or ignored SIGTERM. */
         UNEXPECTED
     }
 
@@ -53,7 +53,7 @@ public sealed interface Incident extends Fact {
         }
     }
 
-    /** A time before the faults and the other workloads, in which all wall clocks differ. */
+    /** An initial phase, before the faults and most workloads, in which all wall clocks differ. */
     record Skewed() implements Incident {
         @Override
         public String text() {

@@ -7,7 +7,7 @@ import java.util.TreeSet;
 
 /** Something that an application or operator saw on a node. */
 public sealed interface Observation extends Fact {
-    /** The version of a name on a node. */
+    /** The version of a file, directory or image that a node holds. */
     sealed interface Held extends Observation {
         String name();
 
@@ -100,7 +100,7 @@ public sealed interface Observation extends Fact {
         }
     }
 
-    /** A subscription's notices without details. */
+    /** The kinds of notice that carry no further data. */
     enum Signal {
         READY,
         INTERRUPTED,
@@ -119,7 +119,7 @@ public sealed interface Observation extends Fact {
     /**
      * A message.
      *
-     * @param batch of the message; -1 if its content is not that of any message
+     * @param batch the batch of the message; -1 if its content is not that of any message
      * @param index its position in the batch
      */
     record Delivered(long id, String publisher, long number, long batch, int index) implements Subscription {
@@ -130,7 +130,7 @@ public sealed interface Observation extends Fact {
         }
     }
 
-    /** A notice that the numbers {@code from} to {@code to} of a publisher are missing. */
+    /** A notice that the messages {@code from} to {@code to} of a publisher are missing. */
     record Gap(long id, String publisher, long from, long to, String cause) implements Subscription {
         @Override
         public String text() {
@@ -167,7 +167,7 @@ public sealed interface Observation extends Fact {
         }
     }
 
-    /** A member in the status of a deployment. */
+    /** One member's entry in the status of a deployment. */
     record Target(String state, String versionId, String detail) {
         @Override
         public String toString() {

@@ -30,7 +30,7 @@ public sealed interface Operation extends Fact {
      * {@code banyan send}.
      *
      * @param members the number of recipients in the command's report
-     * @param verified how many of them it reports as verified
+     * @param verified how many recipients the command reports as verified
      */
     record Sent(
             Feature feature,
@@ -132,7 +132,7 @@ public sealed interface Operation extends Fact {
      *
      * @param version the only correct version
      * @param output what the client was left with
-     * @param stored whether the node must have it in its cache
+     * @param stored whether the node must already have the content in its cache
      */
     record Downloaded(String request, int version, boolean stored, Result result, Copy output) implements Operation {
         @Override
@@ -172,7 +172,7 @@ public sealed interface Operation extends Fact {
             int acknowledged,
             List<Integer> members)
             implements Operation {
-        /** The topics on which each batch is one request, whose duration is therefore that of its acknowledgement. */
+        /** The topics on which each batch is one request, so that a batch's duration is the latency of its acknowledgement. */
         public static final List<String> LEDGER = List.of("ledger.debit", "ledger.credit");
 
         /** Matches the {@link #LEDGER}. */
@@ -202,7 +202,7 @@ public sealed interface Operation extends Fact {
      * A query, to which each member responds with its name and the question.
      *
      * @param others the members that the result names as having no response
-     * @param members the smaller of the node's member counts before and after the query; 0 if one is unknown
+     * @param members the smallest of the node's member counts before, during and after the query; 0 if any is unknown
      */
     record Asked(String question, Result result, Map<String, String> answers, Set<String> others, int members)
             implements Operation {
@@ -234,7 +234,7 @@ public sealed interface Operation extends Fact {
     /**
      * {@code banyan revoke}.
      *
-     * @param everywhere whether all other nodes were reported to enforce it
+     * @param everywhere whether all other nodes were reported to enforce the revocation
      */
     record Revoked(String name, Result result, boolean everywhere) implements Operation {
         @Override

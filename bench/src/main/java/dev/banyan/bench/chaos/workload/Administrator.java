@@ -22,7 +22,7 @@ final class Administrator extends Workload {
     private static final Duration RETRY = Duration.ofSeconds(5);
     private static final Duration BETWEEN_GUESTS = Duration.ofSeconds(60);
 
-    /** Enough for the issuer to restart after the last fault. */
+    /** The retries of a revocation after the faults have ended. They leave the issuer enough time to restart. */
     private static final int LATE_RETRIES_MAX = 48;
 
     private int guests;
@@ -45,7 +45,7 @@ final class Administrator extends Workload {
         if (joined.result().succeeded()) {
             guest.start();
             period.continuesAfter(OBSERVATION_TIME);
-            // Also after the faults, because every send fails while a lost member is not revoked.
+            // Retry even after the faults have ended, because every send fails until the lost guest is revoked.
             for (int late = 0; !revoke(guest) && late < LATE_RETRIES_MAX; late += period.ended() ? 1 : 0) {
                 Pause.of(RETRY);
             }
@@ -90,7 +90,7 @@ final class Administrator extends Workload {
                 names(node.get("/v1/revocations").json()));
     }
 
-    /** The tree can connect all nodes while their cluster is split. Returns an empty text if it is whole, or for an edge node. */
+    /** Describes the core nodes that a core node cannot reach; otherwise empty. The tree can be whole while the cluster is split. */
     private static String missingCores(Cluster cluster, Node node, JsonNode status) {
         List<Node> cores = cluster.nodes().subList(0, cluster.coreCount());
         Set<String> missing = cores.stream().map(Node::name).collect(Collectors.toCollection(TreeSet::new));

@@ -23,7 +23,7 @@ record Clients(Cluster cluster, Recorder recorder, ReceivedFiles files, Period f
     /** An operator gives up on a command after this time. */
     private static final Duration COMMAND_TIMEOUT = Duration.ofSeconds(45);
 
-    /** Without faults, a command must succeed, even on a busy machine. */
+    /** The timeout after the faults. It is long, because a command must then succeed even on a busy machine. */
     private static final Duration CALM_COMMAND_TIMEOUT = Duration.ofMinutes(3);
 
     List<Node> nodes() {
@@ -48,7 +48,7 @@ record Clients(Cluster cluster, Recorder recorder, ReceivedFiles files, Period f
         return node.command(faults.ended() ? CALM_COMMAND_TIMEOUT : COMMAND_TIMEOUT, arguments);
     }
 
-    /** Returns a random one of the nodes that run. It may be paused or cut off, which a client cannot know. */
+    /** Returns a random running node. The node may be paused or cut off, which a client cannot know. */
     Optional<Node> any(List<Node> nodes) {
         List<Node> serving = nodes.stream().filter(Node::serving).toList();
         return serving.isEmpty() ? Optional.empty() : Optional.of(oneOf(serving));

@@ -25,7 +25,7 @@ import java.util.regex.Pattern;
  * @param bytes the size of the file, or of each large file of the directory; at least 1 KiB
  */
 record Content(String name, int bytes, boolean directory) {
-    /** Multiples of this version of the deployment fail: alternately their health check and their hook. */
+    /** Deployed versions whose number is a multiple of this are broken: alternately their health check and their hook fails. */
     private static final int BROKEN_EVERY = 3;
 
     /** Smaller content gets no patch. */
@@ -73,7 +73,7 @@ record Content(String name, int bytes, boolean directory) {
         return (name + " v" + version + (broken(version) ? defect : "") + "\n").getBytes(StandardCharsets.US_ASCII);
     }
 
-    /** One file changes with every version, one with every third, one never, and one has a new name each time. */
+    /** Returns the directory's files. One changes with every version, one with every third, one never, and one has a new name each time. */
     private Map<String, byte[]> tree(int version) {
         return new TreeMap<>(Map.of(
                 LABEL_FILE,

@@ -16,7 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** Deploys working and broken versions of one name from changing deployers, and rolls them back. */
+/** Deploys working and broken versions of one name from randomly chosen nodes, and rolls them back. */
 final class Deployer extends Workload {
     static final String NAME = "shop";
 
@@ -30,10 +30,10 @@ final class Deployer extends Workload {
     private final Sources sources;
     private int version;
     private int selector;
-    /** The successful deployments that no rollback has undone. */
+    /** The number of successful deployments that no rollback has undone. */
     private int stable;
 
-    private boolean rolledBack;
+    private boolean everRolledBack;
 
     /** Whether the last deployment has been rolled back, which precludes another rollback. */
     private boolean withdrawn;
@@ -50,13 +50,13 @@ final class Deployer extends Workload {
         if (deployer.isEmpty()) {
             return;
         }
-        if (stable >= 2 && !withdrawn && (!rolledBack || clients.oneIn(2))) {
+        if (stable >= 2 && !withdrawn && (!everRolledBack || clients.oneIn(2))) {
             rollBack(deployer.get());
         } else {
             // After the faults, the run only waits for a first rollback, which needs two versions of one selector.
             selector += clients.faults().ended() || clients.oneIn(SAME_SELECTOR_ONE_IN) ? 0 : 1;
             if (clients.faults().ended()) {
-                skipTo(false);
+                prepareNextVersion(false);
             }
             deploy(
                     deployer.get(),
@@ -100,7 +100,7 @@ final class Deployer extends Workload {
         Reply reply = clients.command(deployer, "rollback", NAME, "--json");
         stable--;
         withdrawn = reply.result().succeeded();
-        rolledBack |= reply.result().succeeded();
+        everRolledBack |= reply.result().succeeded();
         clients.record(
                 start,
                 deployer,
@@ -153,17 +153,17 @@ final class Deployer extends Workload {
                         ofCommand));
     }
 
-    /** Deploys a working version and then a broken one, so that every run checks waves and a rollback without excuses. */
+    /** Deploys a working version and then a broken one, so that every run checks waves and a rollback free of faults. */
     @Override
     void finish() throws IOException {
         for (boolean broken : List.of(false, true)) {
-            skipTo(broken);
+            prepareNextVersion(broken);
             deploy(clients.oneOf(clients.writers()), Cluster.ALL, broken ? 0 : 1, BATCH_PERCENTS.get(0));
         }
     }
 
-    /** Chooses whether the next version is broken. */
-    private void skipTo(boolean broken) {
+    /** Skips version numbers until the next version is broken or working, as requested. */
+    private void prepareNextVersion(boolean broken) {
         while (SHOP.broken(version + 1) != broken) {
             version++;
         }

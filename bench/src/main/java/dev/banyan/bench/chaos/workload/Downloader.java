@@ -46,7 +46,7 @@ final class Downloader extends Workload {
                 holders.add(node);
             }
         }
-        // A power loss may drop the newest entries.
+        // Without a sync, a power loss could drop the new cache entries.
         holders.forEach(node -> node.disk().sync());
     }
 
@@ -86,6 +86,7 @@ final class Downloader extends Workload {
         return Digests.of(file.file(version(file)));
     }
 
+    /** @param stored whether the content must come from the node's own cache */
     private Result fetch(Node node, Content file, Optional<String> digest, boolean stored) {
         Map<String, Object> request = new HashMap<>(Map.of("url", origin.url(file.name())));
         digest.ifPresent(value -> request.put("digest", value));

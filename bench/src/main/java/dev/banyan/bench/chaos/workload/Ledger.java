@@ -12,19 +12,19 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/** Stores one message after the other, from changing nodes on changing topics, and replays them all with a slow consumer. */
+/** Stores one message after the other, from random nodes on random topics, and replays them all with a slow consumer. */
 final class Ledger extends Workload {
-    /** The difference between the clocks of two neighbouring nodes. */
+    /** The difference between the clocks of two consecutive nodes. */
     private static final Duration SKEW = Duration.ofSeconds(10);
 
     private static final int SKEW_STEPS = 4;
     private static final int SKEW_ROUNDS = 2;
     private static final int MESSAGES_PER_ROUND = 24;
 
-    /** A node reads its clock's offset once a second, so the clocks jump in the middle of a round. */
+    /** The pause between messages. A node reads its clock's offset once a second, so the clocks jump in the middle of a round. */
     private static final Duration SKEWED_PAUSE = Duration.ofMillis(50);
 
-    /** The first acknowledgements of a node are slow, which excuses disorder for a while. */
+    /** A node's first acknowledgements are slow, and the checker tolerates reordering for a while after a slow one. */
     private static final Duration WARM_UP_PAUSE = Duration.ofSeconds(3);
 
     private static final Duration CLOCK_DELAY = Duration.ofMillis(1100);
@@ -42,8 +42,8 @@ final class Ledger extends Workload {
         this.publishers = publishers;
     }
 
-    /** Publishes and replays with skewed clocks. It precedes the faults, which excuse most disorder in a short run. */
-    void open() throws IOException {
+    /** Publishes and replays with skewed clocks. Call it before the faults, which would excuse most reordering in a short run. */
+    void runWithSkewedClocks() throws IOException {
         List<Node> nodes = clients.nodes();
         Parallel.forEach(nodes, node -> publishers.forEach(publisher -> publisher.post(node)));
         Pause.of(WARM_UP_PAUSE);
@@ -58,7 +58,7 @@ final class Ledger extends Workload {
             }
         }
         Pause.of(SKEWED_PAUSE);
-        // A replay that hangs must not hang the run; the last one is required to end.
+        // A replay that hangs must not hang the run; only the final replay, after the faults, is required to end.
         Parallel.start("ledger", () -> Parallel.forEach(nodes, this::replaySlowly))
                 .completeOnTimeout(null, REPLAY_WAIT_MAX.toMillis(), TimeUnit.MILLISECONDS)
                 .join();

@@ -13,7 +13,7 @@ import java.util.function.Predicate;
 final class Lines {
     private Lines() {}
 
-    /** Passes each JSON line of a stream to a reader, until it returns false, or the node ends or refuses the stream. */
+    /** Passes each JSON line of a stream to a reader, until the reader returns false, or the node ends or refuses the stream. */
     static void follow(Node node, String path, Predicate<JsonNode> reader) {
         try (BufferedReader lines =
                 new BufferedReader(new InputStreamReader(node.admin().stream(path), StandardCharsets.UTF_8))) {

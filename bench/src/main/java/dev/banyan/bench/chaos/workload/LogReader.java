@@ -13,7 +13,7 @@ final class LogReader {
     private final int fieldCount;
     private long position;
 
-    /** @param fieldCount the fields of a line, which spaces separate; the last one can contain spaces */
+    /** @param fieldCount the number of space-separated fields in a line; the last field can contain spaces */
     LogReader(Path file, int fieldCount) {
         this.file = file;
         this.fieldCount = fieldCount;

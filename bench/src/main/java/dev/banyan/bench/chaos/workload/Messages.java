@@ -4,11 +4,11 @@ import dev.banyan.bench.chaos.history.Observation;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The texts of topic messages. Each names its batch and index, from which its other bytes follow. */
+/** The texts of topic messages. Each names its batch and index, which determine its other bytes. */
 final class Messages {
     private static final Pattern HEAD = Pattern.compile("m (\\d{1,18}) (\\d{1,9}) ");
     private static final int LARGE_ONE_IN = 97;
-    /** Makes a message of several frames. */
+    /** Enough for a message to span several frames. */
     private static final int LARGE_REPEATS = 8_000;
 
     private Messages() {}

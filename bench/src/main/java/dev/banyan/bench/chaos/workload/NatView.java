@@ -12,7 +12,8 @@ final class NatView {
     private NatView() {}
 
     /**
-     * Returns an empty text if exactly the branch is listed as behind NAT, with its public address and in one site of its own.
+     * Describes how the list is wrong. Returns an empty string if exactly the nodes of {@code branch} are listed as behind NAT,
+     * with the public address and in one site of their own.
      *
      * @param members as in {@code GET /v1/members}
      * @param branch the names of the nodes behind NAT

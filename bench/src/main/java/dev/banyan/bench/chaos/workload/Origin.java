@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
 
 /** An HTTP server with strong validators and ranges. It runs until the JVM exits. Thread-safe. */
 final class Origin {
-    /** Paused nodes can block several server threads. */
+    /** Generous, because paused nodes can block several server threads. */
     private static final int THREADS = 16;
 
     private static final Pattern RANGE = Pattern.compile("bytes=(\\d{1,9})-(\\d{0,9})");

@@ -25,7 +25,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/** Publishes batches of messages from changing nodes: over a WebSocket, with the command, or by POST. */
+/** Publishes batches of messages from random nodes: over a WebSocket, with the command, or by POST. */
 final class Publisher extends Workload {
     private static final int COPIES = 2;
     private static final int COMMAND_ONE_IN = 30;
@@ -106,7 +106,7 @@ final class Publisher extends Workload {
 
     private Receipts byCommand(Node node, Ack ack, long batch) {
         List<String> words = new ArrayList<>(List.of("publish", style.topic(), Messages.text(batch, 0), "--json"));
-        // A minimum yields the counts that the checks compare, also while members are missing.
+        // With --min-members, the receipt has the member count that the checker needs, even while members are missing.
         words.addAll(ack == Ack.ALL ? List.of("--min-members", "1") : List.of("--ack", level(ack)));
         if (ack == Ack.STORED) {
             words.addAll(List.of("--copies", Integer.toString(COPIES)));

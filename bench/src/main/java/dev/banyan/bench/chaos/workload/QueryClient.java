@@ -53,7 +53,8 @@ final class QueryClient extends Workload {
         String question = "q" + ++questions;
         int before = memberCount(node);
         long start = clients.now();
-        // A member can depart just before the query, and return while it waits for another one.
+        // Count during the query too: a member can leave just before it, and return while the query awaits another
+        // member.
         CompletableFuture<Integer> during = CompletableFuture.supplyAsync(
                 () -> memberCount(node), CompletableFuture.delayedExecutor(RECOUNT_MILLIS, TimeUnit.MILLISECONDS));
         Reply reply = node.post(QUESTIONS, Map.<String, Object>of("question", question, "withinMillis", WITHIN_MILLIS));

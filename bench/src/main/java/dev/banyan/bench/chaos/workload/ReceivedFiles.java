@@ -18,12 +18,12 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** The application on every node: it reads the received names and the hook's log. Thread-safe. */
+/** Acts as the application on every node: reads the received files and the hook's log. Thread-safe. */
 final class ReceivedFiles {
     private static final int HOOK_FIELDS = 3;
     private static final int STEP_FIELDS = 4;
 
-    /** The read positions of one node's application. Guarded by the node's disk. */
+    /** The read positions of one node's application. Guarded by the lock of the node's disk. */
     private record Seen(Map<String, String> stamps, LogReader hooks) {}
 
     private final Cluster cluster;
@@ -43,7 +43,7 @@ final class ReceivedFiles {
         watched.add(content);
     }
 
-    /** Lets a hook run be attributed by its digest, because the hook may find a newer file than it was started for. */
+    /** Remembers the version's digest, which identifies its hook runs. The hook itself may already find a newer file. */
     void sent(Content content, int version) {
         if (!content.directory()) {
             versionsByDigest.put(Digests.of(content.file(version)), version);
@@ -54,7 +54,7 @@ final class ReceivedFiles {
         watched.remove(content);
     }
 
-    /** Records the hook runs, and the names that have changed or whose node has restarted. */
+    /** Records the hook runs, and each watched file that has changed or whose node has restarted. */
     void poll() throws IOException {
         readSteps();
         for (Node node : cluster.withGuest()) {
@@ -64,7 +64,7 @@ final class ReceivedFiles {
         }
     }
 
-    /** Records a name on all nodes, whether or not it has changed. */
+    /** Records the content of a file or directory on all nodes, whether or not it has changed. */
     void read(Content content) throws IOException {
         readSteps();
         for (Node node : cluster.withGuest()) {
@@ -72,7 +72,7 @@ final class ReceivedFiles {
         }
     }
 
-    /** Deletes a received file durably, as an application does that has processed it. */
+    /** Deletes a received file durably, as an application does after processing it. */
     void consume(Node node, Content content) throws IOException {
         node.disk().use(() -> {
             long start = recorder.now();
@@ -99,7 +99,8 @@ final class ReceivedFiles {
                 read = stamp;
                 Copy copy = content.read(path);
                 stamp = stamp(node, path);
-                // A copy that was replaced during the read may have been pruned meanwhile.
+                // Ignore defects if the copy was replaced during the read, because the node may have deleted the old
+                // files.
                 if (copy.intact() || stamp.equals(read)) {
                     recorder.add(start, node.name(), new Observation.Read(content.name(), copy));
                     state.stamps.put(content.name(), read);

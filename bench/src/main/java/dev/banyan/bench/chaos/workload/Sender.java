@@ -15,7 +15,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 
-/** Sends new versions of some names from changing sources. */
+/** Sends new versions of some files and directories from randomly chosen nodes. */
 abstract class Sender extends Workload {
     private final List<Content> names;
     private final Sources sources;
@@ -30,7 +30,7 @@ abstract class Sender extends Workload {
 
     abstract void sendFrom(Node source) throws IOException;
 
-    /** Returns the rate for the next send. A limit stretches it to seconds, so that faults interrupt it. */
+    /** Returns the rate limit of the next send, if any. A limit makes the send last seconds, so that faults interrupt it. */
     abstract Optional<String> limit();
 
     @Override
@@ -41,7 +41,7 @@ abstract class Sender extends Workload {
         }
     }
 
-    /** Returns the members that the source reports as verified. */
+    /** Sends the next version, and returns the members that the source reports as verified. */
     final List<String> send(Node source, Content content) throws IOException {
         Path path = sources.add(content.write(sources.directory(), ++version));
         clients.files().sent(content, version);

@@ -7,7 +7,7 @@ import java.util.Deque;
 
 /** The files and directories that a workload has given to nodes. Not thread-safe. */
 final class Sources {
-    /** A node reads a source for as long as it offers it. At the workloads' pace, this many outlast any offer. */
+    /** A node reads a source throughout its offer. At the workloads' pace, the oldest of this many is no longer offered. */
     private static final int KEPT_MAX = 300;
 
     /** The limit for large files. A later version ends the offer of such a file, so fewer are needed. */

@@ -12,7 +12,7 @@ import java.util.concurrent.atomic.AtomicLong;
 /** Subscribes to topics, and records every event. Thread-safe. */
 final class Subscriptions {
     private static final String DURABLE_NAME = "audit";
-    /** Each acknowledgement is a request, and covers the earlier messages. */
+    /** Only every nth message is acknowledged: an acknowledgement costs a request, and covers the earlier messages. */
     private static final int ACK_EVERY = 5;
 
     private final Recorder recorder;

@@ -71,7 +71,7 @@ final class UsageSampler extends Workload {
         try {
             return tools.liveHeapBytes(pid);
         } catch (BenchException e) {
-            return Optional.empty(); // the node has exited, which its own check reports
+            return Optional.empty(); // the node has exited, which the checker reports separately
         }
     }
 

@@ -15,7 +15,7 @@ abstract class Workload {
     /** The average pause between two steps. */
     final Duration pause;
 
-    /** The features of which an operation must succeed before the workload stops. */
+    /** The workload continues after the faults until each of these features has had a successful operation. */
     final List<Feature> features;
 
     Workload(Clients clients, Duration pause, Feature... features) {
@@ -27,7 +27,7 @@ abstract class Workload {
     /** Performs one operation. It is called repeatedly while faults occur. */
     abstract void step() throws IOException;
 
-    /** Records the nodes' current state. It is called repeatedly after the faults, until they have converged. */
+    /** Records the nodes' current state. It is called repeatedly after the faults, until the nodes have converged. */
     void observe() throws IOException {}
 
     /** Performs a last operation, which must succeed on all members. It is called once, after convergence. */

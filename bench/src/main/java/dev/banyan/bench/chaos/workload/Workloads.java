@@ -53,7 +53,7 @@ public final class Workloads {
         subscriptions = new Subscriptions(recorder);
     }
 
-    /** Returns a node that is not healthy or does not see all others, with its view. */
+    /** Describes the first node that is unhealthy or does not see all others; empty if the cluster has formed. */
     public Optional<String> formationProblem() {
         for (Node node : cluster.nodes()) {
             View view = Administrator.view(cluster, node);
@@ -93,7 +93,7 @@ public final class Workloads {
             workloads.add(new Publisher(clients(), style, batches));
         }
         startLedger(batches);
-        follow();
+        startFollowers();
         workloads.forEach(this::repeat);
     }
 
@@ -103,7 +103,7 @@ public final class Workloads {
                 .map(style -> new Publisher(clients(), style, batches))
                 .toList();
         Ledger ledger = new Ledger(clients(), subscriptions, publishers);
-        ledger.open();
+        ledger.runWithSkewedClocks();
         workloads.add(ledger);
         Node reader = cluster.nodes().get(2);
         whileServing(reader, () -> ledger.replaySlowly(reader));
@@ -128,7 +128,7 @@ public final class Workloads {
         }));
     }
 
-    private void follow() {
+    private void startFollowers() {
         followers.add(Parallel.start("files", () -> forever(files::poll)));
         List<Node> nodes = cluster.nodes();
         for (int i = 0; i < nodes.size(); i++) {
@@ -138,7 +138,7 @@ public final class Workloads {
                 whileServing(node, () -> subscriptions.follow(node, Cluster.PLAIN_TOPIC, Start.LATEST));
             }
         }
-        // One of them stores the topic, and the other does not.
+        // One of these two nodes stores the topic, and the other does not.
         for (Node node : nodes.subList(nodes.size() - 2, nodes.size())) {
             whileServing(node, () -> subscriptions.follow(node, Cluster.DURABLE_TOPIC, Start.NAME));
         }
@@ -164,7 +164,7 @@ public final class Workloads {
     /**
      * Checks the clients' threads.
      *
-     * @throws dev.banyan.bench.harness.BenchException if one has failed for a reason of the run's own
+     * @throws dev.banyan.bench.harness.BenchException if a thread has failed because of the run itself, not a node
      */
     public void requireRunning() {
         List<CompletableFuture<Void>> all = new ArrayList<>(steps);

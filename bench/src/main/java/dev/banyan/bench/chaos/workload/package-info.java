@@ -1,4 +1,4 @@
-/** The clients of a run, one class for each feature. A client records a wrong result like a correct one. */
+/** The clients of a run, one class for each feature. A client records results without judging them. */
 @NullMarked
 package dev.banyan.bench.chaos.workload;
 

@@ -17,7 +17,7 @@ public final class ServiceFiles {
 
     private ServiceFiles() {}
 
-    /** Throws an {@link OverlayException} if this is root, and the node of this state directory runs as another user. */
+    /** Throws an {@link OverlayException} if this process is root, and the state directory's node runs as another user. */
     public static void refuseRoot(Path stateDirectory) {
         if (!RootAccess.isRoot()) {
             return;
@@ -31,7 +31,10 @@ public final class ServiceFiles {
         });
     }
 
-    /** The user of the last run, or else a service account. Root may start a new node in the directory of a person, or in a container's volume. */
+    /**
+     * Returns the non-root user who last ran the node or, for a new node, the service account that owns its directory. Other
+     * owners do not count, because root may start a new node in a person's directory or in a container's volume.
+     */
     private static Optional<String> otherUser(Path state) {
         Path lastRun = state.resolve("incarnation");
         Path existing = lastRun;
@@ -65,7 +68,7 @@ public final class ServiceFiles {
     /**
      * Makes a file or directory that root has just created usable for the node, whatever the umask. In another user's directory, it is given to that user.
      *
-     * @param permissions for a directory of root, as {@code ls -l} shows them
+     * @param permissions the permissions to set if root owns the parent directory, as {@code ls -l} shows them
      */
     public static void share(Path created, String permissions) throws IOException {
         if (UnixAttributes.uid(Objects.requireNonNull(created.toAbsolutePath().getParent())) == 0

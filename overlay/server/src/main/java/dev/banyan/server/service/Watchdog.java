@@ -91,7 +91,7 @@ public final class Watchdog implements AutoCloseable {
         }
     }
 
-    /** The log is the only evidence, because systemd ends the process with SIGKILL. */
+    /** Returns the stack trace of a loop's thread for the log. No other evidence remains, because systemd uses SIGKILL. */
     private String stackOf(int index) {
         Thread thread = threads.get(index);
         return thread == null

@@ -15,17 +15,18 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a blob of an image that this member has not stored yet: from the image's background download if that runs or is about to, and otherwise through the
- * group by digest. The two exclude each other for a large blob, so that it crosses the member's link once. The stream changes its source when one fails.
- * The caller verifies the digest. Blocking; one thread.
+ * Reads a blob of an image that this member has not stored yet: from the image's background download if that is
+ * running or about to start, and otherwise through the group by digest. A large blob is never read both ways at once, so that
+ * it crosses the member's link only once. If its source fails, the stream opens another. The caller verifies the digest.
+ * Blocking; not thread-safe.
  */
 final class PendingBlob extends BlockInputStream {
-    /** The longest wait of a large blob for a background download to start. Below the 30 s for which clients wait for a response. */
+    /** How long a large blob waits for a background download to start. Clients wait 30 s for a response, so this is less. */
     private static final Duration START_TIMEOUT = Duration.ofSeconds(20);
 
     private static final Duration POLL = Duration.ofMillis(20);
 
-    /** Changes of the source without progress. */
+    /** How often one read may switch to another source before it fails. */
     private static final int CHANGES_MAX = 3;
 
     private final PendingImages images;
@@ -44,7 +45,7 @@ final class PendingBlob extends BlockInputStream {
         this.source = open();
     }
 
-    /** Returns null while a starting download may have the blob. The response can begin meanwhile. */
+    /** Opens a source. Returns null if a download that may contain the blob is starting; the caller then tries again. */
     private @Nullable InputStream open() throws IOException {
         if (part.bytes() < PendingImages.LARGE_BYTES) {
             InputStream local = openLocal(false);
@@ -52,7 +53,8 @@ final class PendingBlob extends BlockInputStream {
         }
         long deadlineNanos = System.nanoTime() + START_TIMEOUT.toNanos();
         for (boolean waits = true; waits; LockSupport.parkNanos(waits ? POLL.toNanos() : 0)) {
-            // Before the sources, because a download stops being expected when it becomes one of them.
+            // Test this first: a download stops being expected when it starts, so the reverse order could miss the
+            // download.
             waits = member.isExpected(repository, part.image()) && System.nanoTime() - deadlineNanos < 0;
             boolean isStarting = member.isStarting(repository);
             InputStream local = openLocal(true);

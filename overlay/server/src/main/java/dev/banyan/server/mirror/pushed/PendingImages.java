@@ -47,7 +47,7 @@ public final class PendingImages {
      * A blob or manifest.
      *
      * @param image the digest of the pushed image that contains it
-     * @param bytes as its descriptor states; 0 for the image's own manifest
+     * @param bytes the size that its descriptor states; 0 for the image's own manifest
      */
     record Part(String image, String digest, long bytes, boolean isManifest) {}
 
@@ -55,12 +55,13 @@ public final class PendingImages {
     private final Supplier<FetchRequests> group;
 
     /** The descriptors in recently read manifests, by the digest of the manifest. */
-    private final Map<String, List<Part>> listed = Collections.synchronizedMap(new LinkedHashMap<>(16, 0.75f, true) {
-        @Override
-        protected boolean removeEldestEntry(Map.Entry<String, List<Part>> eldest) {
-            return size() > CACHED_MANIFESTS_MAX;
-        }
-    });
+    private final Map<String, List<Part>> partsByManifest =
+            Collections.synchronizedMap(new LinkedHashMap<>(16, 0.75f, true) {
+                @Override
+                protected boolean removeEldestEntry(Map.Entry<String, List<Part>> eldest) {
+                    return size() > CACHED_MANIFESTS_MAX;
+                }
+            });
 
     /** @param blocking runs the searches that background downloads request */
     public PendingImages(MemberImages member, Supplier<FetchRequests> group, Executor blocking) {
@@ -92,9 +93,9 @@ public final class PendingImages {
     }
 
     /**
-     * Finds a digest in some images.
+     * Finds the blob or manifest with a digest in the given images.
      *
-     * @throws IOException if it may be in a manifest that no member has delivered
+     * @throws IOException if the digest may be listed in a manifest that no member has delivered
      */
     Optional<Part> find(List<String> images, String digest) throws IOException {
         Predicate<Part> isSought = part -> part.digest().equals(digest);
@@ -119,19 +120,19 @@ public final class PendingImages {
             if (!part.isManifest() || !seen.add(part.digest())) {
                 continue;
             }
-            if (!listed.containsKey(part.digest())) {
+            if (!partsByManifest.containsKey(part.digest())) {
                 try {
                     if (fetches++ >= fetchesMax) {
                         throw new IOException("too many images are on their way to this member");
                     }
                     manifest(part.image(), part.digest());
                 } catch (IOException e) {
-                    // Each further attempt could wait for a timeout.
+                    // Fetch no more manifests, because each further attempt could wait for a timeout.
                     fetches = fetchesMax;
                     failure = failure == null ? e : failure;
                 }
             }
-            for (Part child : listed.getOrDefault(part.digest(), List.of())) {
+            for (Part child : partsByManifest.getOrDefault(part.digest(), List.of())) {
                 open.add(new Part(part.image(), child.digest(), child.bytes(), child.isManifest()));
             }
         }
@@ -153,7 +154,7 @@ public final class PendingImages {
         }
         JsonNode manifest = JSON.readTree(body);
         boolean isIndex = manifest.has("manifests");
-        listed.put(
+        partsByManifest.put(
                 digest,
                 (isIndex ? manifest.path("manifests").valueStream() : ManifestTypes.blobsOf(manifest))
                         .filter(one -> RegistryPath.isDigest(one.path("digest").asText()))

@@ -9,13 +9,13 @@ import java.util.stream.Stream;
 
 /**
  * The name of a pushed image, as it follows {@code localhost:PORT/} in a pull. The registries that Docker and podman add to a short name are left out; any
- * other is the first part of the repository.
+ * other registry becomes the first part of the repository.
  *
  * @param reference a tag or a digest
  */
 public record PushedName(String repository, String reference) {
     private static final Pattern TAG = Pattern.compile("\\w[\\w.-]{0,127}");
-    private static final Pattern IMPLIED =
+    private static final Pattern IMPLIED_REGISTRY =
             Pattern.compile("docker\\.io|index\\.docker\\.io|(localhost|127\\.0\\.0\\.1)(:\\d+)?");
 
     /** Reads a name as {@link ImageName#parse} does, or throws {@link IllegalArgumentException}. */
@@ -40,9 +40,9 @@ public record PushedName(String repository, String reference) {
     }
 
     /**
-     * The name on a remote port. Registry clients put the port's address before a name, and it is no part of the repository.
+     * Removes the remote port's address from the repository. Registry clients put that address before the name of an image.
      *
-     * @param addresses of the port, as {@code host:port}
+     * @param addresses the addresses of the remote port, as {@code host:port}
      */
     public PushedName onPort(List<String> addresses) {
         return addresses.stream()
@@ -54,7 +54,7 @@ public record PushedName(String repository, String reference) {
                 .orElse(this);
     }
 
-    /** The repository for the name in the path of a request that names no other registry. */
+    /** Returns the repository for the image name in a request's path, if the request names no other registry. */
     public static String repositoryOf(String path) {
         return repositoryOf("localhost", path);
     }
@@ -65,7 +65,7 @@ public record PushedName(String repository, String reference) {
     }
 
     static String repositoryOf(String registry, String path) {
-        return IMPLIED.matcher(registry).matches()
+        return IMPLIED_REGISTRY.matcher(registry).matches()
                 ? path.replaceFirst("^(docker\\.io/)?(library/(?=[^/]*$))?", "")
                 : registry.replace(':', '_') + "/" + path;
     }

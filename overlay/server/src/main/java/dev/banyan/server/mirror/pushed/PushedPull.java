@@ -30,7 +30,7 @@ import java.util.Optional;
 /**
  * Serves one request from the pushed images of its repository.
  *
- * @param images the newest first
+ * @param images the repository's images, newest first
  * @param group supplies the content that the node has not stored; empty on the remote port
  */
 public record PushedPull(Exchange exchange, RegistryPath path, List<ServedImage> images, Optional<Group> group) {
@@ -48,30 +48,30 @@ public record PushedPull(Exchange exchange, RegistryPath path, List<ServedImage>
     /** Returns false if nothing was sent, because no image has the requested content. */
     public boolean serve() throws IOException {
         return switch (path.kind()) {
-            case RegistryPath.MANIFESTS -> content();
-            case RegistryPath.BLOBS -> path.hasDigest() && content();
-            case RegistryPath.TAGS -> tags();
+            case RegistryPath.MANIFESTS -> serveContent();
+            case RegistryPath.BLOBS -> path.hasDigest() && serveContent();
+            case RegistryPath.TAGS -> serveTags();
             case RegistryPath.REFERRERS -> {
                 try {
                     new PushedReferrers(this).serve();
                     yield true;
                 } catch (IOException e) {
-                    yield failed(e);
+                    yield respondFailed(e);
                 }
             }
             default -> false;
         };
     }
 
-    private boolean isNamed(ServedImage image) {
+    private boolean isRequested(ServedImage image) {
         return path.reference().equals(path.hasDigest() ? image.digest() : image.tag());
     }
 
-    private boolean content() throws IOException {
+    private boolean serveContent() throws IOException {
         // A tag never resolves to an earlier image.
         List<ServedImage> candidates = path.hasDigest()
                 ? images
-                : images.stream().filter(this::isNamed).limit(1).toList();
+                : images.stream().filter(this::isRequested).limit(1).toList();
         if (candidates.isEmpty()) {
             return false;
         }
@@ -81,9 +81,9 @@ public record PushedPull(Exchange exchange, RegistryPath path, List<ServedImage>
         for (ServedImage image : candidates) {
             Path file = image.blob(digest).orElse(null);
             if (file != null) {
-                // Starts the repair of a copy that has lost files, before the client requests them.
-                if (isNamed(image) && !image.isComplete().getAsBoolean() && group.isEmpty()) {
-                    return damaged(image.verify());
+                // If the copy has lost files, start its repair before the client requests those files.
+                if (isRequested(image) && !image.isComplete().getAsBoolean() && group.isEmpty()) {
+                    return respondDamaged(image.verify());
                 }
                 return path.kind().equals(RegistryPath.BLOBS)
                         ? serveBlob(file, image.verify())
@@ -118,22 +118,23 @@ public record PushedPull(Exchange exchange, RegistryPath path, List<ServedImage>
                 return serveBlob(in, bytes, false, () -> {});
             }
         } catch (IOException e) {
-            return failed(e);
+            return respondFailed(e);
         }
     }
 
-    private boolean failed(IOException cause) throws IOException {
+    private boolean respondFailed(IOException cause) throws IOException {
         if (exchange.isCommitted() || group.isEmpty()) {
             throw cause;
         }
         return unavailable("the image is on its way to this member, and " + cause.getMessage());
     }
 
-    private boolean damaged(Runnable repair) throws IOException {
+    private boolean respondDamaged(Runnable repair) throws IOException {
         repair.run();
         return unavailable("this member's copy of the image is damaged, and is being replaced");
     }
 
+    /** Responds with 503, and returns true. */
     boolean unavailable(String reason) throws IOException {
         ErrorResponse.send(exchange, Status.SERVICE_UNAVAILABLE, reason + "; see 'banyan image status', and try again");
         return true;
@@ -141,10 +142,10 @@ public record PushedPull(Exchange exchange, RegistryPath path, List<ServedImage>
 
     private boolean manifest(ServedImage image, String digest, Path file) throws IOException {
         if (Files.size(file) > ManifestTypes.BYTES_MAX) {
-            return isNamed(image) && damaged(image.verify());
+            return isRequested(image) && respondDamaged(image.verify());
         }
         byte[] body = Files.readAllBytes(file);
-        return Sha256.of(body).equals(digest) ? manifest(digest, body) : damaged(image.verify());
+        return Sha256.of(body).equals(digest) ? manifest(digest, body) : respondDamaged(image.verify());
     }
 
     private boolean manifest(String digest, byte[] body) throws IOException {
@@ -179,7 +180,7 @@ public record PushedPull(Exchange exchange, RegistryPath path, List<ServedImage>
     private boolean serveBlob(InputStream in, long blobBytes, boolean wasVerified, Runnable repair) throws IOException {
         String digest = path.reference().toLowerCase(Locale.ROOT);
         if (blobBytes == 0 && !digest.equals(Sha256.of(new byte[0]))) {
-            return damaged(repair);
+            return respondDamaged(repair);
         }
         if (Preconditions.respond(exchange, digest)) {
             return true;
@@ -198,7 +199,7 @@ public record PushedPull(Exchange exchange, RegistryPath path, List<ServedImage>
         exchange.respond(requested.isPresent() ? Status.PARTIAL_CONTENT : Status.OK, range.bytes());
         return exchange.isHead()
                 || copy(in, range, wasVerified && range.bytes() < blobBytes ? Optional.empty() : Optional.of(digest))
-                || damaged(repair);
+                || respondDamaged(repair);
     }
 
     /** Sends a range. Returns false, and withholds its last bytes, if the whole stream does not have the expected digest. */
@@ -227,7 +228,7 @@ public record PushedPull(Exchange exchange, RegistryPath path, List<ServedImage>
         return true;
     }
 
-    private boolean tags() throws IOException {
+    private boolean serveTags() throws IOException {
         if (images.isEmpty() || !path.reference().equals("list")) {
             return false;
         }

@@ -31,7 +31,7 @@ record PushedReferrers(
         Exchange exchange, RegistryPath path, List<ServedImage> images, Optional<PushedPull.Group> group) {
     private static final String ARTIFACT_TYPE = "artifactType";
 
-    /** A page is an index, and must stay below the size that clients accept for one. */
+    /** A page is an index, and must stay below the size that clients accept for an index. */
     private static final int PAGE_BYTES_MAX = 1 << 20;
 
     PushedReferrers(PushedPull pull) {
@@ -58,7 +58,8 @@ record PushedReferrers(
                     exchange, Status.BAD_REQUEST, "DIGEST_INVALID", path.reference() + " is not a SHA-256 digest");
             return;
         }
-        // Clients do not all escape the plus sign of a media type, which has no spaces.
+        // Some clients do not escape the plus sign of a media type, so it arrives as a space. Media types have no
+        // spaces.
         Optional<String> filter = RegistryQuery.value(exchange, ARTIFACT_TYPE)
                 .filter(type -> !type.isEmpty())
                 .map(type -> type.replace(' ', '+'));
@@ -137,7 +138,7 @@ record PushedReferrers(
         return Optional.of(descriptor);
     }
 
-    /** Empty if the manifest is absent or damaged; a damaged one is replaced. */
+    /** Empty if the manifest is absent or damaged; a damaged manifest also starts a repair of the image. */
     private Optional<byte[]> read(ServedImage image, String digest) throws IOException {
         if (image.layout().isEmpty() && group.isPresent()) {
             return Optional.of(group.get().images().manifest(image.digest(), digest));

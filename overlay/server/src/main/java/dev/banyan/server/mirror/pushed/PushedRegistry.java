@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Routes the requests for pushed images. They are served on {@code banyan.mirror.port} to requests that name no registry, and under the name of another
- * registry only if {@code banyan.mirror.pushed-names} lists it.
+ * registry only if {@code banyan.mirror.pushed-names} lists that name.
  */
 public record PushedRegistry(MirrorSettings settings, PendingImages pending) {
     private static final Logger LOG = LoggerFactory.getLogger(PushedRegistry.class);
@@ -57,15 +57,15 @@ public record PushedRegistry(MirrorSettings settings, PendingImages pending) {
     }
 
     /**
-     * Confirms that this member knows the latest pushes before it responds, unless it has the requested digest.
+     * Confirms that this member knows the latest pushes before responding, unless the member has the requested digest.
      *
-     * @param isOverride whether the request names a mirrored registry, which serves it if no pushed image does
+     * @param isOverride whether the request names a mirrored registry, which serves the request if no pushed image does
      */
     private boolean serve(HttpExchange exchange, String registry, RegistryPath path, boolean isOverride)
             throws IOException {
         if (path.hasDigest() && !path.kind().equals(RegistryPath.REFERRERS)) {
             PushedPull known = pull(exchange, registry, path);
-            if (refuses(exchange, known) || known.serve()) {
+            if (respondIfForbidden(exchange, known) || known.serve()) {
                 return true;
             }
         }
@@ -77,13 +77,13 @@ public record PushedRegistry(MirrorSettings settings, PendingImages pending) {
             throw new InterruptedIOException("interrupted");
         }
         PushedPull current = pull(exchange, registry, path);
-        return refuses(exchange, current)
+        return respondIfForbidden(exchange, current)
                 || (staleReason.isPresent()
                         ? current.unavailable(staleReason.get())
-                        : isOverride ? override(current) : current.serve() || unknown(current));
+                        : isOverride ? serveOverride(current) : current.serve() || respondUnknown(current));
     }
 
-    private static boolean unknown(PushedPull pull) throws IOException {
+    private static boolean respondUnknown(PushedPull pull) throws IOException {
         String message = new PushedName(pull.path().name(), pull.path().reference())
                 + " has not been pushed to this member, and the request names no registry in banyan.mirror; see 'banyan image list'";
         if (pull.images().isEmpty()) {
@@ -95,7 +95,7 @@ public record PushedRegistry(MirrorSettings settings, PendingImages pending) {
     }
 
     /** Responds with 403 if the repository has pushed images that the client's user may not read. */
-    private boolean refuses(HttpExchange exchange, PushedPull pull) throws IOException {
+    private boolean respondIfForbidden(HttpExchange exchange, PushedPull pull) throws IOException {
         Optional<String> refusal = pull.images().isEmpty()
                 ? Optional.empty()
                 : new MirrorUsers(settings.users()).refusal(exchange, "pushed images are");
@@ -105,8 +105,8 @@ public record PushedRegistry(MirrorSettings settings, PendingImages pending) {
         return refusal.isPresent();
     }
 
-    /** Leaves a request for referrers to the mirrored registry if none was pushed, because an empty list would hide its referrers. */
-    private static boolean override(PushedPull pull) throws IOException {
+    /** Leaves a request for referrers to the mirrored registry if none was pushed, because an empty list would hide the registry's. */
+    private static boolean serveOverride(PushedPull pull) throws IOException {
         return (!pull.path().kind().equals(RegistryPath.REFERRERS) || new PushedReferrers(pull).exist())
                 && pull.serve();
     }
@@ -128,7 +128,7 @@ public record PushedRegistry(MirrorSettings settings, PendingImages pending) {
         }
     }
 
-    /** Whether pushed images take precedence over a registry. Never for a list of tags, which would then lack those of the registry. */
+    /** Whether pushed images take precedence over a registry. Never for a list of tags, which would then lack the registry's tags. */
     private boolean isOverridden(String registry, RegistryPath path) {
         return !path.kind().equals(RegistryPath.TAGS)
                 && settings.pushedNames().stream()

@@ -9,8 +9,9 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The recent checks of blob requests at one registry. A check holds for one blob of one repository: the cache is shared by all repositories,
- * and a manifest can name any digest. Only hashes of the credentials are kept. Thread-safe.
+ * The recent authorization checks of blob requests at one registry. A check is valid for only one blob of one repository,
+ * because the cache is shared by all repositories, and a manifest can name any digest.
+ * Only hashes of the credentials are kept. Thread-safe.
  */
 final class Authorizations {
     private static final int ENTRIES_MAX = 4096;
@@ -20,7 +21,7 @@ final class Authorizations {
     private final Duration lifetime;
     private final Map<String, Check> checks = new LinkedHashMap<>();
 
-    /** @param lifetime zero disables reuse */
+    /** @param lifetime how long a check may be reused; zero disables reuse */
     Authorizations(Duration lifetime) {
         this.lifetime = lifetime;
     }
@@ -44,7 +45,7 @@ final class Authorizations {
         }
     }
 
-    /** Returns the check of the same request, unless it has expired. Using a check does not extend it. */
+    /** Returns the check of the same request, unless it has expired. Using a check does not extend its lifetime. */
     synchronized Optional<CompletableFuture<OptionalLong>> find(String request, long nowNanos) {
         return Optional.ofNullable(checks.get(Sha256.hex(request)))
                 .filter(check -> nowNanos - check.startNanos() < lifetime.toNanos())

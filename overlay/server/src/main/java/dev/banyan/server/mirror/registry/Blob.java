@@ -79,7 +79,8 @@ record Blob(Pull pull, RegistryPath path) implements Resource {
         Optional<ByteRange> asked = exchange().header("Range").flatMap(text -> ByteRange.parse(text, content.bytes()));
         if (asked.isPresent() && !asked.get().isSatisfiable()) {
             if (!onlyCached && content.available() < content.bytes()) {
-                // Until the download is verified, the length is only that of the registry's response to HEAD.
+                // Until the download is verified, the length is only the registry's claim, so let the registry judge
+                // the range.
                 return false;
             }
             exchange().responseHeaders().set("Content-Range", asked.get().response(content.bytes()));

@@ -26,13 +26,13 @@ import org.slf4j.LoggerFactory;
 final class BlobReader implements Closeable {
     private static final Logger LOG = LoggerFactory.getLogger(BlobReader.class);
 
-    /** A range that starts within this distance of the download waits for it. */
+    /** A range that starts at most this far beyond the downloaded bytes waits for the download. */
     private static final long NEAR_BYTES = 256 * 1024;
     /** A range also waits if the download reaches it within this time at its current rate. */
     private static final Duration NEAR = Duration.ofSeconds(2);
 
     private static final Duration RATE_SAMPLE = Duration.ofMillis(200);
-    /** Range requests that continue one response; each but the first needs progress since the one before. */
+    /** The most range requests that resume one response. Each but the first requires progress since the previous one. */
     private static final int RESUMES_MAX = 8;
 
     private final Pull pull;
@@ -43,7 +43,7 @@ final class BlobReader implements Closeable {
     private final boolean isUnverified;
     /**
      * Present for a whole blob that is still being downloaded, so that continuing from the registry does not hide
-     * corrupt bytes from the group.
+     * corrupt bytes that the group has delivered.
      */
     private final Optional<MessageDigest> digest;
 
@@ -78,7 +78,8 @@ final class BlobReader implements Closeable {
      * @throws GroupException if the source fails
      */
     int readFirst(byte[] buffer) throws IOException {
-        // The group withholds only the end of an unverified blob, so a range without the end needs the whole blob.
+        // The group withholds only the last bytes of a blob until it is verified. A range that stops before those bytes
+        // would be unverified, so it must wait for the whole blob.
         boolean needsWhole = isUnverified && range.to() < content.bytes();
         long needed = needsWhole ? content.bytes() : position - NEAR_BYTES;
         boolean isOpen = !onlyCached && !arrivesSoon(needed) && openRegistry(false);
@@ -162,7 +163,10 @@ final class BlobReader implements Closeable {
         return count;
     }
 
-    /** Lazy pulls read the index at the end of a layer first. Clients that fetch ranges in parallel should still share a fast download. */
+    /**
+     * Returns whether the download, at its current rate, has {@code needed} bytes within {@link #NEAR}. A lazy pull, which first
+     * reads the end of a layer, must not wait for a slow download, but parallel range requests should share a fast one.
+     */
     private boolean arrivesSoon(long needed) {
         long available = content.available();
         for (long samples = NEAR.dividedBy(RATE_SAMPLE); available < needed; samples--) {

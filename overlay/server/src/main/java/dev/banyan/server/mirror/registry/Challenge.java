@@ -39,7 +39,7 @@ record Challenge(String scheme, Map<String, String> parameters) {
         return challenges;
     }
 
-    /** Returns a field with the error {@code insufficient_scope} if it is a Bearer challenge with a scope, and otherwise unchanged. */
+    /** Sets the error {@code insufficient_scope} in a Bearer challenge that has a scope. Other fields are returned unchanged. */
     static String withInsufficientScope(String field) {
         List<Challenge> all = parse(List.of(field));
         boolean hasScope = all.size() == 1
@@ -48,7 +48,7 @@ record Challenge(String scheme, Map<String, String> parameters) {
         return hasScope ? field.replaceFirst(",\\s*error=\"?\\w+\"?", "") + ",error=\"insufficient_scope\"" : field;
     }
 
-    /** Describes a challenge that came from the target of a redirect. */
+    /** Returns the error message for a challenge that came from the target of a redirect. */
     static String foreign(URI target) {
         return "the registry redirects to " + HttpUrl.of(target).authority() + ", which requires authentication";
     }

@@ -109,7 +109,10 @@ record CheckedDownloads(Supplier<FetchRequests> group, FetchResources origins, P
         }
     }
 
-    /** Under the lease of a bundle, this client's GET of the whole blob is both the check and the download. Returns the closed response. */
+    /**
+     * Checks this client's access, and returns the closed response. If this node holds the lease to download the blob for a
+     * bundle, one GET of the whole blob is both the check and the download.
+     */
     private OriginAnswer checkOrDownload(OriginRequest request) throws IOException {
         Optional<Bundles> bundles = bundles();
         Optional<Bundles.PartDownload> leased =

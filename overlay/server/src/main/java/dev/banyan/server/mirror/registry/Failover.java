@@ -18,13 +18,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Serves one request so that a pull that works without the mirror also works with it. That matters most for podman and CRI-O, which ask
- * no other host for blobs once they have the manifest. In order:
+ * Serves one request so that a pull that works without the mirror also works with the mirror. That matters most for podman and CRI-O, which ask
+ * no other host for blobs once they have the manifest. The response is the first of these that is available:
  *
  * <ol>
  *   <li>the content from the group, after the registry has authorized the client;
  *   <li>the registry's response to the client's own request;
- *   <li>during an outage, cached content that is public, or any with {@code serve-without-origin};
+ *   <li>during an outage, cached content that is public, or any cached content with {@code serve-without-origin};
  *   <li>the registry's redirect, if this node cannot follow it;
  *   <li>the failure.
  * </ol>
@@ -93,7 +93,7 @@ final class Failover {
         serveFromRegistry();
     }
 
-    /** After a refused blob request, only containerd tries the next host. It is recognized by naming the registry. */
+    /** After a refused blob request, only containerd tries the next host. Its requests name the registry in the query. */
     private boolean canClientFallBack() {
         return !(resource instanceof Blob) || RegistryQuery.namespace(exchange).isPresent();
     }
@@ -115,8 +115,8 @@ final class Failover {
     }
 
     /**
-     * Podman requests its token for the repository name that it knows, which lacks the project. It adopts the registry's scope
-     * only if the challenge names this error.
+     * Podman requests its token for the repository name that it knows, which lacks the project in the registry's API path.
+     * Podman adopts the registry's scope only if the challenge has the error {@code insufficient_scope}.
      */
     private List<String> challenges(OriginAnswer answer) {
         List<String> fields = answer.headers("WWW-Authenticate");
@@ -128,7 +128,7 @@ final class Failover {
     }
 
     /**
-     * The registry is a redirector for another one that wants a token. Its challenge is not relayed: the client would answer it with the
+     * Handles a redirect to a second registry that requires a token. That challenge is not relayed: the client would answer with the
      * first registry's password, and the token would not be forwarded across the redirect.
      */
     private void leaveToClient(URI target) throws IOException {
@@ -167,7 +167,7 @@ final class Failover {
         }
     }
 
-    /** Responds if the registry has asked for a delay. Otherwise the client's own request gets the registry's whole response. */
+    /** Responds and returns true if the registry has asked for a delay. Otherwise the caller forwards the client's own request. */
     private boolean honourDelay(CheckedDownloads.RefusedException refusal) throws IOException {
         boolean asksToWait = Status.isOutage(refusal.status) && !refusal.retryAfter.isEmpty();
         String message = String.valueOf(refusal.getMessage());
@@ -180,8 +180,8 @@ final class Failover {
     }
 
     /**
-     * The failed request was not the client's own (often a HEAD), so the client's may still succeed. But it must not ignore a delay that
-     * the registry asked for, or double a timeout that the user set.
+     * The failed request was not the client's own (often a HEAD), so the client's request may still succeed. But forwarding it must not
+     * ignore a delay that the registry asked for, or double a timeout that the user set.
      */
     private static boolean isWorthRepeating(OriginException failure) {
         boolean isTimeout = failure.getCause() instanceof InterruptedIOException;
@@ -193,7 +193,8 @@ final class Failover {
         try {
             return pull.forward(resource.uri());
         } catch (OriginException e) {
-            // Blobs only: the client verifies their digest, whatever TLS checks it skips for an insecure mirror.
+            // Redirect only for blobs: the client verifies their digests even if it skips TLS checks for an insecure
+            // mirror.
             redirect = e.location().filter(location -> resource instanceof Blob);
             throw e;
         }
@@ -201,7 +202,7 @@ final class Failover {
 
     /** Returns whether a response was sent. The status is the registry's, or 0 if it has sent none. */
     private boolean serveCached(String outage, int status) throws IOException {
-        // A rate limit concerns one client, whose other routes may know the current tag.
+        // A rate limit is no outage: it affects only this client, which may get the current tag from another host.
         boolean isAllowed =
                 withoutOrigin || (pull.client().publicImages().isEnabled() && status != Status.TOO_MANY_REQUESTS);
         if (!isAllowed || hasTriedCache || MirroredHeaders.demands(exchange, "no-cache")) {

@@ -48,10 +48,10 @@ final class ImageLayers {
         /** A hash of the credentials to which the registry has served the manifest. */
         final String client;
 
-        /** The layers of the bundles that have not started. Their bounds depend only on the manifest, so that nodes share their transfers. */
+        /** The layers of the bundles that have not started. The grouping depends only on the manifest, so all nodes form the same bundles. */
         final Deque<BitSet> bundles = new ArrayDeque<>();
 
-        /** Empty once it has been read ahead. Some clients request it after the last layer. */
+        /** The configuration blob, which some clients request last. Empty once it has been read ahead. */
         Optional<Layer> config = Optional.empty();
 
         private long lastBundleBytes;
@@ -92,9 +92,9 @@ final class ImageLayers {
     private final Deque<Image> images = new ArrayDeque<>();
 
     /**
-     * @param readsAhead whether layers are checked before their request, which is useful only if the request can reuse
-     *     the check
-     * @param startBundle runs under this object's lock, so that no request for a part overtakes it
+     * @param readsAhead whether layers are checked before the client requests them, which is useful only if the
+     *     client's request can reuse the authorization check
+     * @param startBundle runs under this object's lock, so that no request for a part precedes the start of its bundle
      */
     ImageLayers(LongSupplier nanoClock, boolean readsAhead, Consumer<List<Bundle.Part>> startBundle) {
         this.nanoClock = nanoClock;

@@ -39,7 +39,7 @@ public final class ImageRegistry {
     /**
      * A manifest or blob of an image.
      *
-     * @param options with its digest and the headers for the registry
+     * @param options the part's digest and the headers for the registry
      * @param bytes empty if its descriptor states no length
      */
     public record Part(URI uri, FetchOptions options, Optional<Long> bytes) {}
@@ -47,13 +47,13 @@ public final class ImageRegistry {
     /**
      * The files of an image.
      *
-     * @param digest of its manifest or index
+     * @param digest the digest of its manifest or index
      * @param parts each manifest precedes its configuration and layers
      * @param omitted its platforms that were not selected
      */
     public record Contents(String digest, List<Part> parts, List<Platform> omitted) {}
 
-    /** @param digest of the bytes */
+    /** @param digest the digest of the document's bytes */
     private record Document(JsonNode json, String digest, long bytes) {}
 
     private final ImageName image;
@@ -93,7 +93,7 @@ public final class ImageRegistry {
      *
      * @param platforms empty for all entries of an index, including attestations
      * @throws OriginException if the registry does not respond
-     * @throws OverlayException if it refuses the image, or has none for one of the platforms
+     * @throws OverlayException if it refuses the image, or has no image for one of the platforms
      */
     public Contents contents(List<Platform> platforms) throws OriginException {
         Map<RegistryPath, Optional<Long>> files = new LinkedHashMap<>();
@@ -209,7 +209,7 @@ public final class ImageRegistry {
         return path;
     }
 
-    /** The part with a token that is still valid. Tokens last for minutes, and the layers before this one may have taken longer. */
+    /** Returns the part with a valid token. Tokens last only minutes, and downloading the earlier layers may have taken longer. */
     public Part renewed(Part part) throws OriginException {
         session.ask(part.uri(), "HEAD").close();
         return new Part(

@@ -62,7 +62,7 @@ record Manifest(Pull pull, RegistryPath path, Tags tags) implements Resource {
     @Override
     public boolean servePublic() throws IOException {
         PublicImages known = pull.client().publicImages();
-        // HEAD may have resolved the tag, so the manifest needs its own record.
+        // The tag's record may come from a HEAD request, which proves no read access. So the digest needs a record too.
         Optional<Tags.Resolution> resolution = known.find(path).flatMap(found -> known.find(byDigest(found.digest())));
         return resolution.isPresent()
                 && (RegistryQuery.namespace(pull.exchange()).isPresent() || hasOnlyPublicBlobs(resolution.get()))
@@ -84,7 +84,7 @@ record Manifest(Pull pull, RegistryPath path, Tags tags) implements Resource {
                         && pull.client().publicImages().find(blob).isPresent());
     }
 
-    /** Reads and remembers the digest and the media type; empty if the response does not settle both. */
+    /** Reads and remembers the digest and the media type; empty if the response does not determine both. */
     private Optional<Tags.Resolution> resolve(OriginAnswer answer) {
         if (!path.hasDigest() || !CheckedDownloads.isGranted(answer)) {
             pull.observe(path, answer);
@@ -143,7 +143,7 @@ record Manifest(Pull pull, RegistryPath path, Tags tags) implements Resource {
         try {
             pull.client().layers().add(path.name(), JSON.readTree(body), pull.credentials());
         } catch (IOException e) {
-            // The client judges the manifest. Its layers are then requested and authorized one by one.
+            // Leave the invalid manifest to the client. Its layers are then requested and authorized one by one.
         }
     }
 

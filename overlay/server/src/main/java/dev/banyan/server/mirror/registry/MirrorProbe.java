@@ -23,7 +23,7 @@ import java.util.concurrent.CompletableFuture;
  * @param isUnused whether the node reports that no client has requested an image of this registry
  */
 public record MirrorProbe(String registry, Optional<String> failure, boolean isUnused) {
-    /** Above the node's connect timeout, so that its reason arrives. */
+    /** Longer than the node's connect timeout, so that the node's error message arrives first. */
     private static final int TIMEOUT_MILLIS = 15_000;
 
     private static final int ERROR_BYTES_MAX = 8192;

@@ -38,7 +38,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Records the tags, manifests and blobs that one registry has served without credentials, so that they may be served during an outage. A
- * record holds for one URL, because the cache is shared by all repositories. A client's token does not show whether it is anonymous, so the
+ * record is valid for only one URL, because the cache is shared by all repositories. A client's token does not show whether it is anonymous, so the
  * node repeats such requests in the background with an anonymous token. A refusal of an anonymous request withdraws all records of
  * the repository, because a client stops at its first refusal. Blocking; any thread.
  */
@@ -46,7 +46,7 @@ final class PublicImages {
 
     private static final Logger LOG = LoggerFactory.getLogger(PublicImages.class);
 
-    /** A record is renewed after its lifetime divided by this, and a private repository is checked again. */
+    /** After the lifetime divided by this number, a record is renewed and a private repository is checked again. */
     private static final int REFRESH_DIVISOR = 24;
 
     /** Checks beyond this limit are dropped. */
@@ -54,7 +54,7 @@ final class PublicImages {
 
     private static final int REPOSITORIES_MAX = 256;
 
-    /** Keeps the records apart from those of an HTTP mirror of the same server, whose clients cannot send a line break. */
+    /** Separates these records from an HTTP mirror's responses for the same URLs. No client can send a header with a line break. */
     private static final Map<String, String> VARIANT = Map.of("Accept", "\npublic image");
 
     private final Registry registry;
@@ -75,14 +75,14 @@ final class PublicImages {
     /** By the URL of the repository; only the checker uses it. */
     private final Map<String, Access> access = new LinkedHashMap<>();
 
-    /** @param token the headers of an anonymous client; empty if the registry has refused one */
+    /** @param token the headers of an anonymous client; empty if the registry has refused anonymous access */
     private record Access(long sinceMillis, Optional<Map<String, String>> token) {}
 
-    /** @param length that the content must have; empty if the registry has confirmed the digest */
+    /** @param length the length that the content must have; empty if the registry has confirmed the digest */
     private record Grant(String digest, String type, String length) {}
 
     /**
-     * @param lifetime of a record; zero keeps none
+     * @param lifetime how long a record is valid; zero disables recording
      * @param resolvesTags whether the records of tags are used. They are unsigned, and unlike a digest, a tag does not verify its content
      */
     PublicImages(
@@ -105,7 +105,7 @@ final class PublicImages {
     }
 
     /**
-     * Records the registry's response to a client. For a digest, a success must be that of
+     * Records the registry's response to a client. For a request by digest, a successful response must come from
      * {@link CheckedDownloads#check}.
      */
     void observe(OriginRequest request, OriginAnswer answer) {
@@ -116,7 +116,7 @@ final class PublicImages {
         }
         String login = request.headers().getOrDefault("Authorization", "");
         Optional<Grant> granted = granted(request, answer);
-        // Any forwarded header may be a key.
+        // Any forwarded header except Accept may be a credential, so the request may not be anonymous.
         if (request.headers().keySet().stream().anyMatch(name -> !name.equalsIgnoreCase("Accept"))) {
             boolean isChanged = !isLatest(request) && current(request, granted).isEmpty();
             if (isChanged && stored.local(key(request.url())).isPresent()) {
@@ -128,7 +128,7 @@ final class PublicImages {
         } else if (!offersToken(answer)) {
             update(request, answer);
         } else if (isDueForRenewal(request.url())) {
-            // If the token server refuses the client, the node sees no further request.
+            // Check now, because the node sees no further request if the token server refuses the client.
             checker.execute(() -> checkAnonymously(request));
         }
     }
@@ -149,7 +149,7 @@ final class PublicImages {
         }
     }
 
-    /** A login page has the status 200 too. */
+    /** Compares the granted length with the cached content, because a login page also has the status 200. */
     private boolean isOfCachedContent(Grant grant) {
         return grant.length().isEmpty()
                 || grant.length().equals(Long.toString(cached(grant.digest()).bytes()));
@@ -182,7 +182,7 @@ final class PublicImages {
         return new OriginRequest(url, VARIANT, Optional.empty());
     }
 
-    /** The clock of another member may be ahead. */
+    /** Uses the absolute difference, because the clock of another member may be ahead. */
     private static boolean isYounger(long sinceMillis, long ageMillis) {
         return Math.abs(System.currentTimeMillis() - sinceMillis) < ageMillis;
     }
@@ -225,7 +225,10 @@ final class PublicImages {
                         .findAny();
     }
 
-    /** A server can request the certificate after the handshake, and a connection can outlive the certificate's file. */
+    /**
+     * Whether the response may depend on a client certificate. Both tests are needed: a server can request the certificate after
+     * the handshake, and a connection can outlive the certificate's file.
+     */
     private boolean mayNeedCertificate(ResponseHead response) {
         return origins.hasClientCertificate(response.url())
                 || response.elements("Cache-Control").contains(TlsFiles.AUTHENTICATED);
@@ -251,8 +254,7 @@ final class PublicImages {
         if (isRefusal(answer)) {
             stored.withdraw(key(repository(request.url())), now);
         }
-        // A digest does not depend on where it is stored, so a redirect counts as the registry's response with the
-        // content.
+        // A digest does not depend on where it is stored, so the registry's redirect is treated as a 200 response.
         List<ResponseHead> ofRegistry = answer.responses().stream()
                 .filter(head -> request.url().sharesCredentialsWith(head.url()))
                 .map(head -> head.withStatus(Status.OK))
@@ -312,7 +314,7 @@ final class PublicImages {
     /** Renews the token in the headers if the registry refuses it. */
     private OriginAnswer checkWithToken(OriginRequest request, Map<String, String> headers) throws OriginException {
         OriginAnswer answer = check(request, headers);
-        // An expired token need not get a challenge.
+        // A registry may answer an expired token with 403 and no challenge, so retry without the token.
         if (answer.status() == Status.FORBIDDEN && headers.remove("Authorization") != null) {
             answer = check(request, headers);
         }

@@ -26,7 +26,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * One request for a mirrored registry, and the blocking calls to the registry and the group on its behalf. They carry its client's credentials and no
+ * One request for a mirrored registry, and the blocking calls to the registry and the group on its behalf. The calls carry the client's credentials and no
  * others, and end when the client disconnects. Used by the handler's thread only.
  */
 final class Pull {
@@ -62,7 +62,7 @@ final class Pull {
         return registry().at(path + (query.isEmpty() ? "" : "?" + query));
     }
 
-    /** Limits how long later calls wait for the registry before the response has begun; empty leaves it to the origin's timeouts. */
+    /** Limits how long later calls wait for the registry before the response has begun; if empty, only the origin's timeouts apply. */
     void limitWait(Optional<Duration> limit) {
         waitLimit = limit;
     }
@@ -89,7 +89,7 @@ final class Pull {
 
     /** Gets a manifest through the group, after a successful {@link #check} of its digest or its tag. */
     FetchedContent fetchGranted(RegistryPath path, OriginAnswer grant) throws IOException {
-        return shared(client.fetchGranted(uri(path), options(path), grant));
+        return awaitShared(client.fetchGranted(uri(path), options(path), grant));
     }
 
     OriginAnswer get(URI uri, ByteRange range) throws IOException {
@@ -109,11 +109,11 @@ final class Pull {
      * @throws GroupException if the group cannot deliver it, or the registry refuses it
      */
     FetchedContent fetch(RegistryPath path, boolean onlyCached) throws IOException {
-        return shared(client.fetch(uri(path), onlyCached ? options(path).withoutOrigin() : options(path)));
+        return awaitShared(client.fetch(uri(path), onlyCached ? options(path).withoutOrigin() : options(path)));
     }
 
     /**
-     * Gets a blob through the group, and starts on the small layers that follow it. Each of them needs its own check.
+     * Gets a blob through the group, and reads ahead the small layers that follow it. Each layer is authorized separately.
      */
     FetchedContent fetchBlob(RegistryPath path) throws IOException {
         boolean isWhole = exchange.header("Range").isEmpty();
@@ -121,9 +121,9 @@ final class Pull {
             client.layers().requested(path, credentials()).forEach(this::readAhead);
         }
         Optional<CompletableFuture<OptionalLong>> earlier =
-                client.authorizations().find(identity(path), System.nanoTime());
+                client.authorizations().find(authorizationKey(path), System.nanoTime());
         OptionalLong bytes = earlier.isPresent() ? await(earlier.get(), unused -> {}) : OptionalLong.empty();
-        FetchedContent content = shared(
+        FetchedContent content = awaitShared(
                 bytes.isPresent()
                         ? client.fetchAuthorized(uri(path), options(path), bytes.getAsLong())
                         : fetchChecked(path, () -> client.fetch(uri(path), options(path))));
@@ -135,7 +135,9 @@ final class Pull {
 
     private void readAhead(ImageLayers.Layer layer) {
         RegistryPath path = layer.path();
-        if (client.authorizations().find(identity(path), System.nanoTime()).isEmpty()) {
+        if (client.authorizations()
+                .find(authorizationKey(path), System.nanoTime())
+                .isEmpty()) {
             var unused = fetchChecked(path, () -> client.fetchOfLength(uri(path), options(path), layer.bytes()));
         }
     }
@@ -146,7 +148,7 @@ final class Pull {
         CompletableFuture<FetchedContent> content = request.get();
         client.authorizations()
                 .add(
-                        identity(path),
+                        authorizationKey(path),
                         startNanos,
                         content.thenApply(found -> found.bypassReason().isEmpty()
                                         ? OptionalLong.of(found.bytes())
@@ -155,7 +157,7 @@ final class Pull {
         return content;
     }
 
-    private String identity(RegistryPath path) {
+    private String authorizationKey(RegistryPath path) {
         return uri(path) + "\n" + credentials();
     }
 
@@ -167,10 +169,11 @@ final class Pull {
         return FetchOptions.defaults().withHeaders(headers()).withDigest(path.reference());
     }
 
-    private FetchedContent shared(CompletableFuture<FetchedContent> request) throws IOException {
+    private FetchedContent awaitShared(CompletableFuture<FetchedContent> request) throws IOException {
         FetchedContent content = await(request, unused -> {});
         if (content.bypassReason().isPresent()) {
-            // Each read of such content starts at byte 0; a relayed request can ask for a range.
+            // Content that bypasses the cache is always read from byte 0. Relay the request instead, which supports
+            // ranges.
             throw new GroupException(content.bypassReason().get());
         }
         return content;

@@ -35,8 +35,8 @@ final class RegistryClient {
     private static final Logger LOG = LoggerFactory.getLogger(RegistryClient.class);
 
     /**
-     * The limit of pending requests, each of which holds a thread. More than the server has handlers, so only abandoned
-     * ones exceed it.
+     * The limit of pending requests, each of which holds a thread. It exceeds the server's number of handlers, so
+     * it is reached only through requests whose callers have stopped waiting.
      */
     private static final int PENDING_MAX = 512;
 
@@ -81,7 +81,7 @@ final class RegistryClient {
         return registry;
     }
 
-    /** The requests of clients other than version checks. */
+    /** Counts the clients' requests, except for version checks. */
     AtomicLong requestCount() {
         return requestCount;
     }

@@ -12,7 +12,7 @@ import java.util.function.Supplier;
  * first response closes it. Thread-safe.
  */
 final class RegistryHealth {
-    /** A failure that takes this long opens the breaker, and requests wait this long from the start of a probe. */
+    /** A failure that takes this long opens the breaker, and requests wait for a probe until it is this old. */
     static final Duration SLOW = Duration.ofSeconds(2);
     /** A probe that hangs is replaced after this time, so that a recovery is noticed. */
     static final Duration PROBE_INTERVAL = Duration.ofSeconds(10);
@@ -31,19 +31,19 @@ final class RegistryHealth {
         this.prober = prober;
     }
 
-    /** The registry responded, with any status. */
+    /** Records that the registry responded, with any status. */
     synchronized void responded() {
         isOpen = false;
         isDown = false;
     }
 
-    /** A request that started at that time got no response. */
+    /** Records that a request, which started at {@code startNanos}, got no response. */
     synchronized void failed(long startNanos) {
         isOpen = nanoClock.getAsLong() - startNanos >= SLOW.toNanos();
         isDown = isOpen;
     }
 
-    /** A request has been waiting for a long time, but has not failed. */
+    /** Records that a request has been waiting for a long time, but has not failed. */
     synchronized void stalled() {
         isOpen = true;
     }

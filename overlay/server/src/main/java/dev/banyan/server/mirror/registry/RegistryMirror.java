@@ -71,15 +71,15 @@ public final class RegistryMirror {
 
     private void handle(HttpExchange exchange, int port) throws IOException {
         try {
-            check(exchange, port);
+            validateAndServe(exchange, port);
         } catch (RuntimeException e) {
             LOG.error("the mirror failed to serve {}", exchange.uri().getRawPath(), e);
             ErrorResponse.send(exchange, Status.BAD_GATEWAY, "the mirror failed; see the node's log");
         }
     }
 
-    private void check(HttpExchange exchange, int port) throws IOException {
-        // A dedicated port ignores the parameter.
+    private void validateAndServe(HttpExchange exchange, int port) throws IOException {
+        // Echo the ns parameter, except on a port that is dedicated to one registry and so ignores it.
         RegistryQuery.namespace(exchange)
                 .filter(name -> !settings.ports().containsKey(port) && Registry.isName(name.toLowerCase(Locale.ROOT)))
                 .ifPresent(name -> exchange.responseHeaders().set("OCI-Namespace", name));

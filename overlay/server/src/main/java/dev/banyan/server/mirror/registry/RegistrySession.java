@@ -25,7 +25,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** A command's requests to one registry. It answers Basic and Bearer challenges, again whenever a token expires. Blocking; one thread. */
+/** A command's requests to one registry. It answers Basic and Bearer challenges, and renews expired tokens. Blocking; one thread. */
 final class RegistrySession {
     private static final String AUTHORIZATION = "Authorization";
     private static final int TOKEN_RESPONSE_BYTES_MAX = 1 << 20;
@@ -57,7 +57,10 @@ final class RegistrySession {
         this.given = Optional.ofNullable(this.headers.get(AUTHORIZATION));
     }
 
-    /** Returns the {@code Authorization} header that a client without credentials gets for a challenge. A client certificate is a credential. */
+    /**
+     * Returns the {@code Authorization} header that a client without credentials gets for a challenge.
+     * Empty if the node would present a client certificate to the token server, because that is a credential too.
+     */
     static Optional<String> anonymousToken(FetchResources origins, Registry registry, OriginAnswer refusal)
             throws OriginException {
         RegistrySession session = new RegistrySession(origins.origin(), registry, Map.of(), host -> Optional.empty());
@@ -152,7 +155,8 @@ final class RegistrySession {
         for (Challenge challenge : challenges) {
             if (challenge.scheme().equals("bearer") && challenge.parameters().containsKey("realm")) {
                 URI server = tokenServer(challenge);
-                // As Docker does, but only if nobody on the network can forge the challenge or read the password.
+                // Send the password to the token server, as Docker does, but only if nobody on the network can forge
+                // the challenge or read the password.
                 boolean isTrusted = Origin.isSameServer(registry.base(), server)
                         || (registry.usesTls() && server.getScheme().equalsIgnoreCase("https"));
                 Optional<String> login = isTrusted ? password() : Optional.empty();

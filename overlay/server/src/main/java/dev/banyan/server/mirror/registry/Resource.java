@@ -15,7 +15,7 @@ interface Resource {
     /**
      * Serves the resource from the group, after the registry has authorized this client.
      *
-     * @return false if nothing was sent because it cannot be shared
+     * @return false if nothing was sent because the resource cannot be shared
      * @throws GroupException if the group cannot deliver it
      */
     default boolean serveShared() throws IOException {
@@ -30,7 +30,7 @@ interface Resource {
     /**
      * Serves the resource without contacting the registry.
      *
-     * @return false if nothing was sent because it is not cached
+     * @return false if nothing was sent because the resource is not cached
      * @throws GroupException if the group cannot deliver it
      */
     default boolean serveCached() throws IOException {

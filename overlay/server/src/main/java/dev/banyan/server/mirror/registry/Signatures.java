@@ -18,7 +18,7 @@ record Signatures(Pull pull, URI uri) implements Resource {
         if (!path.startsWith(PREFIX + "/v2/") || kind < 0) {
             return Optional.empty();
         }
-        // The name and the digest have the syntax of a manifest's.
+        // The name and the digest have the same syntax as in the path of a manifest.
         String manifest = path.substring(PREFIX.length(), kind) + "/manifests/" + path.substring(kind + KIND.length());
         return RegistryPath.parse(manifest)
                 .filter(RegistryPath::hasDigest)

@@ -49,9 +49,9 @@ public final class StoredCredentials {
     }
 
     /**
-     * The value of an {@code Authorization} header.
+     * Returns the stored login as the value of an {@code Authorization} header.
      *
-     * @param host of the registry, with its port if it has one
+     * @param host the registry's host, with its port if it has one
      * @param repository selects among logins for single namespaces, which podman stores
      */
     Optional<String> find(String host, String repository) {
@@ -97,7 +97,7 @@ public final class StoredCredentials {
                     .flatMap(key -> entry(config.path("auths"), key).flatMap(StoredCredentials::header).stream())
                     .findFirst());
         } catch (JsonProcessingException e) {
-            // Jackson's message quotes the input.
+            // Omit Jackson's message, which quotes the input and so could reveal a secret.
             warnings.accept("ignoring the credentials of " + file + ": it or its helper's output is not valid JSON");
         } catch (IOException e) {
             warnings.accept("ignoring the credentials of " + file + ": " + e.getMessage());
@@ -140,7 +140,7 @@ public final class StoredCredentials {
                 input.write(
                         (host.equals(Registry.DOCKER_HUB) ? DOCKER_HUB_KEY : host).getBytes(StandardCharsets.UTF_8));
             }
-            // A login fits into the pipe's buffer, so the helper can exit before it is read.
+            // A login fits into the pipe's buffer, so the helper can exit before its output is read.
             if (!helper.waitFor(HELPER_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
                 throw new IOException(
                         "docker-credential-" + name + " did not finish within " + HELPER_TIMEOUT.toSeconds() + " s");

@@ -30,7 +30,7 @@ record Tags(boolean isEnabled, Function<String, CompletionStage<FetchedContent>>
     /**
      * The manifest that a tag resolves to.
      *
-     * @param digest of the manifest
+     * @param digest the manifest's digest
      * @param type its media type; empty if the registry sent none
      */
     record Resolution(String digest, String type) {}

@@ -22,7 +22,7 @@ record Uncached(Pull pull, RegistryPath path) implements Resource {
         Relay.send(pull.exchange(), answer);
     }
 
-    /** Points a link to the next page at the mirror, which knows neither the registry's host nor its path prefix. */
+    /** Rewrites the link to the next page so that it leads to the mirror, without the registry's host and path prefix. */
     private String atMirror(String link) {
         String samePath = "<[^>?]*/" + Pattern.quote(path.kind() + "/" + path.reference()) + "\\?";
         String namespace = RegistryQuery.namespace(pull.exchange()).isPresent()

@@ -14,7 +14,7 @@ import java.util.TreeSet;
 /**
  * The settings for Kubernetes' image pulls in containerd's {@code config.toml} and its imports.
  *
- * @param configPath of the CRI plugin; empty if it reads no hosts.toml
+ * @param configPath the CRI plugin's {@code config_path}; empty if the plugin reads no hosts.toml
  * @param discardsLayers whether layers leave the content store once they are unpacked
  */
 record ContainerdConfig(boolean hasCri, String configPath, boolean discardsLayers) {
@@ -23,7 +23,7 @@ record ContainerdConfig(boolean hasCri, String configPath, boolean discardsLayer
 
     private static final String DEFAULT_PATH = "/etc/containerd/certs.d:/etc/docker/certs.d";
 
-    /** @param root of the machine's file system */
+    /** @param root the root of the machine's file system */
     static ContainerdConfig read(Path root, Path file) throws IOException {
         JsonNode main = parse(file);
         List<JsonNode> parts = new ArrayList<>(List.of(main));

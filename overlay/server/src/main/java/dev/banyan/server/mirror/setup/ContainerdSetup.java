@@ -23,7 +23,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/** Adds the mirror to containerd's {@code config_path}, or removes it. Both are idempotent. Blocking; for one run. */
+/** Adds the mirror to containerd's {@code config_path}, or removes it. Both are idempotent. Blocking; use an instance once. */
 public final class ContainerdSetup {
     private static final Base64.Encoder PEM = Base64.getMimeEncoder(64, new byte[] {'\n'});
 
@@ -49,7 +49,7 @@ public final class ContainerdSetup {
      * Adds the mirror for the configured registries where that is safe, and removes it for all others.
      *
      * @param caFile the node's additional CAs, which are copied
-     * @throws IOException if a folder cannot be written, after all others have been
+     * @throws IOException if a folder cannot be written; the other folders are still written
      */
     public void write(MirrorSettings settings, Optional<Path> caFile) throws IOException {
         writer.createRoot();
@@ -63,7 +63,7 @@ public final class ContainerdSetup {
         throwFailures();
     }
 
-    /** Returns the folder that has Banyan's entry. */
+    /** Adds the mirror for one registry. Returns the folder with Banyan's entry; empty if no entry is to be added. */
     private Optional<Path> setUp(MirrorSettings settings, Registry registry, int port, Optional<Path> caFile) {
         try {
             HostsPlan plan = HostsPlan.of(directory, registry, port);
@@ -86,7 +86,7 @@ public final class ContainerdSetup {
             Registry registry = entry.getKey();
             int port = entry.getValue();
             if (outdated(registry, port).isPresent()) {
-                // An undo may get the lock first.
+                // Test again under the lock, because an undo may get the lock first.
                 HostsLock.run(
                         directory.root(),
                         () -> outdated(registry, port).ifPresent(folder -> {
@@ -116,9 +116,9 @@ public final class ContainerdSetup {
     }
 
     /**
-     * Removes all that {@link #write} has added, also in earlier releases.
+     * Removes everything that {@link #write} has added, in this or an earlier release.
      *
-     * @throws IOException if a folder cannot be restored, after all others have been
+     * @throws IOException if a folder cannot be restored; the other folders are still restored
      */
     public void undo() throws IOException {
         HostsLock.run(directory.root(), () -> {
@@ -147,7 +147,7 @@ public final class ContainerdSetup {
                         + ", which lacks the comment of --write; remove it if it is Banyan's mirror");
             }
         } catch (IOException e) {
-            // restore() has reported the file. Without access, it may well have the entry.
+            // restore() has already warned about this file. If access is denied, the file may still have the entry.
             if (e instanceof AccessDeniedException) {
                 failures.add(reason(e));
             }
@@ -168,7 +168,8 @@ public final class ContainerdSetup {
         HostsFile fallback = plan.fallback(authorities.isEmpty() ? Optional.empty() : Optional.of(copy));
         List<Path> named = new ArrayList<>();
         if (plan.isGenerated()) {
-            // The fallback names them anyway, and a copy would miss their renewal.
+            // Refer to the operator's CA files directly: the fallback does so anyway, and a copy would miss their
+            // renewal.
             named.addAll(plan.tls().authorities());
         } else {
             plan.tls().authorities().forEach(file -> authorities.addAll(certificates(file)));

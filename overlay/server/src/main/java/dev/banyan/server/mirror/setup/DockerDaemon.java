@@ -12,11 +12,11 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** Docker's {@code daemon.json}. Its mirrors apply to Docker Hub only, and Docker does not name the registry to them. */
+/** Docker's {@code daemon.json}. Its mirrors apply to Docker Hub only, and Docker's requests to them do not name the registry. */
 public record DockerDaemon(Path file, ObjectNode settings) {
     private static final String MIRRORS = "registry-mirrors";
 
-    /** Reads the file below a machine's {@code /etc}. It need not exist. */
+    /** Reads the file below a machine's {@code /etc}. The file need not exist. */
     public static DockerDaemon read(Path etc) throws IOException {
         Path file = etc.resolve("docker/daemon.json");
         String text = Toml.text(file).orElse("");

@@ -49,7 +49,10 @@ record HostsDirectory(Path root) {
                 : HostsFolder.read(candidates(registry).get(0));
     }
 
-    /** Whether a file names the registry's folders below another root, so that containerd may not find this process's paths. */
+    /**
+     * Whether the folder's {@code hosts.toml} refers to the registry's folders below another root. That suggests that containerd
+     * sees this directory at another path, and would not find the paths that this process writes.
+     */
     boolean isMountedElsewhere(Registry registry, HostsFolder folder) throws IOException {
         return HostsFile.parse(folder.path(), folder.text().orElse("")).routes(registry).stream()
                 .flatMap(route -> route.tls().paths().stream())

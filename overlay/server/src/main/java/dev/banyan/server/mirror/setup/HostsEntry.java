@@ -29,21 +29,22 @@ final class HostsEntry {
     }
 
     /**
-     * Returns the text without the table and its subtables. A key that remained would apply to the registry or to another host. Only
-     * unindented keys after the table's own remain, because they were appended for the registry.
+     * Returns the text without the table and its subtables. The table's keys are removed too, or they would apply to the
+     * registry or to another host. Unindented keys that follow the table's keys are kept: the operator appended them for the registry.
      */
     static String removeFrom(String text) {
         List<String> lines = new ArrayList<>(List.of(text.split("\n", -1)));
         for (int index = lines.size() - 1; index >= 0; index--) {
             Matcher header = HEADER.matcher(lines.get(index));
             if (header.lookingAt()) {
-                lines.subList(index, end(lines, index, header.group(1) + ".")).clear();
+                lines.subList(index, tableEnd(lines, index, header.group(1) + "."))
+                        .clear();
             }
         }
         return String.join("\n", lines);
     }
 
-    private static int end(List<String> lines, int headerIndex, String subtable) {
+    private static int tableEnd(List<String> lines, int headerIndex, String subtable) {
         int end = headerIndex + 1;
         int openArrays = 0;
         boolean isInSubtable = false;

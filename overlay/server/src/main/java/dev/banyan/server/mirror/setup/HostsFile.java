@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 /**
  * The content of a {@code hosts.toml}, as containerd interprets it.
  *
- * @param folder against which relative paths are resolved
+ * @param folder the folder against which relative paths are resolved
  */
 record HostsFile(Path folder, String text, ObjectNode root) {
     static final String NAME = "hosts.toml";
@@ -164,9 +164,9 @@ record HostsFile(Path folder, String text, ObjectNode root) {
     }
 
     /**
-     * Returns the text with another first host. All other bytes stay, and so does the lack of a final line break.
+     * Returns the text with a new first host. All other bytes are unchanged, and no final line break is added.
      *
-     * @param table its lines, without the last line break
+     * @param table the lines of the host's table, without the last line break
      * @throws IOException if the table would change the meaning of the rest
      */
     String withFirstHost(String table) throws IOException {
@@ -183,7 +183,7 @@ record HostsFile(Path folder, String text, ObjectNode root) {
         throw new IOException(folder.resolve(NAME) + " does not list its hosts as [host.\"URL\"] tables");
     }
 
-    /** A line that looks like a table header may be part of an array or a string. */
+    /** Verifies the insertion by parsing, because a line that looks like a table header may be part of an array or a string. */
     private boolean addsOnlyAFirstHost(String changed) {
         try {
             HostsFile other = parse(folder, changed);

@@ -14,17 +14,18 @@ import java.util.stream.Stream;
 
 /**
  * One folder of containerd's {@code config_path}, as it is and as it would be without Banyan. Comments in {@code hosts.toml} record what
- * Banyan added, so the record changes atomically with the file. A created file that somebody has edited belongs to the operator.
+ * Banyan added, so the record changes atomically with the file. Once somebody edits a file that Banyan created,
+ * the file counts as the operator's.
  *
- * @param text of {@code hosts.toml}; empty if there is no such file
- * @param original the same without Banyan's changes
+ * @param text the content of {@code hosts.toml}; empty if there is no such file
+ * @param original the content without Banyan's changes
  * @param isCreated whether the folder exists only because of Banyan
  */
 record HostsFolder(Path path, Optional<String> text, Optional<String> original, boolean isCreated) {
-    /** Banyan's copy of CA certificates. containerd does not load this extension by itself. */
+    /** Banyan's copy of CA certificates. containerd does not load files with this extension automatically. */
     static final String CA_COPY = "banyan-ca.pem";
 
-    /** The next {@code hosts.toml}. The usual temporary name could be that of an operator's file. */
+    /** The temporary name of a new {@code hosts.toml}. The usual temporary name could collide with an operator's file. */
     static final String DRAFT = "banyan-hosts";
 
     static final List<String> TEMPORARY_FILES =
@@ -43,7 +44,7 @@ record HostsFolder(Path path, Optional<String> text, Optional<String> original, 
     private static final Pattern UNVERSIONED_REST =
             Pattern.compile("server = .*\n(override_path = true\n)?(ca = \\[.*\n)?(client = \\[\\[.*\n)?\n");
 
-    /** Reads a folder. One that does not exist counts as created. */
+    /** Reads a folder. A folder that does not exist yet counts as created by Banyan. */
     static HostsFolder read(Path path) throws IOException {
         // Java 25 reports a path below a regular file as missing, where Java 17 fails.
         if (Files.exists(path) && !Files.isDirectory(path)) {
@@ -96,7 +97,7 @@ record HostsFolder(Path path, Optional<String> text, Optional<String> original, 
         return path.resolve(HostsFile.NAME);
     }
 
-    /** Whether the whole file is Banyan's, or would be, and not only the mirror's entry. */
+    /** Whether Banyan generates the whole file, because the operator has no content in it, rather than only the mirror's entry. */
     boolean isGenerated() {
         return original.orElse("").isEmpty();
     }

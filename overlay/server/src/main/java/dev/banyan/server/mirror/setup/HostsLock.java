@@ -39,7 +39,8 @@ final class HostsLock {
                         change.apply();
                     } finally {
                         Files.delete(file);
-                        // Tells the waiting processes that the file that they have opened is deleted.
+                        // Tells the waiting processes that the file that they have opened is deleted: it is no longer
+                        // empty.
                         channel.write(ByteBuffer.allocate(1));
                     }
                     return;

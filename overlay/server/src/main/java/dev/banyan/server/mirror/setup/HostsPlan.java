@@ -22,7 +22,7 @@ import java.util.stream.Collectors;
  *
  * @param target the folder that gets the mirror's entry
  * @param source the folder that applies without Banyan; the target if there is none
- * @param configured the operator's file in the source, which may be empty
+ * @param configured the operator's file in the source, which may have no content
  */
 record HostsPlan(Registry registry, int port, HostsFolder target, HostsFolder source, HostsFile configured) {
     /** @throws IOException with the reason if the mirror cannot be added safely */
@@ -119,7 +119,7 @@ record HostsPlan(Registry registry, int port, HostsFolder target, HostsFolder so
                 || routes.equals(fallback(Optional.of(copy)).routes(registry));
     }
 
-    /** containerd's settings for the registry that the node lacks. If the registry needs them, pulls bypass the mirror. */
+    /** Describes settings that containerd has for the registry but the node lacks. If the registry needs them, pulls bypass the mirror. */
     List<String> obstacles(MirrorSettings settings) {
         List<String> found = new ArrayList<>();
         Optional<HostsFile.Route> direct = configured.routeTo(registry);
@@ -172,7 +172,7 @@ record HostsPlan(Registry registry, int port, HostsFolder target, HostsFolder so
         return HostsFile.parse(target.path(), configured.text().isEmpty() ? generate(caFile) : configured.relocated());
     }
 
-    /** containerd finds certificates by their extension only while there is no hosts.toml. */
+    /** Generates a file that names the certificates, because containerd finds them by extension only without a hosts.toml. */
     private String generate(Optional<Path> caFile) {
         TlsFiles all =
                 registry.usesTls() ? tls().and(new TlsFiles(caFile.stream().toList(), List.of())) : TlsFiles.NONE;
@@ -191,7 +191,8 @@ record HostsPlan(Registry registry, int port, HostsFolder target, HostsFolder so
     /**
      * The mirror's table, without the last line break.
      *
-     * @param authorities containerd requests tokens with the TLS settings of the host that sent the challenge
+     * @param authorities the CAs to trust, which the table needs because containerd requests tokens with the TLS
+     *     settings of the host that sent the challenge
      */
     String entry(String mark, List<Path> authorities) {
         Optional<HostsFile.Route> direct = configured.routeTo(registry);
@@ -202,7 +203,8 @@ record HostsPlan(Registry registry, int port, HostsFolder target, HostsFolder so
                 .filter(header -> MirroredHeaders.isSelector(header.getKey()))
                 .forEach(header -> headers.set(
                         header.getKey().replaceFirst("(?i)^authorization$", "Authorization"), header.getValue()));
-        // containerd sends them, so other local users do not gain the access that they grant.
+        // containerd sends these headers and the node only forwards them, so other local users gain no access through
+        // them.
         if (headers.size() > (headers.has("Authorization") ? 1 : 0)) {
             headers.put(
                     MirroredHeaders.FORWARD,

@@ -14,7 +14,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the files that the set-up has generated in {@code banyan.mirror.hosts-directory} current. They hide the operator's
+ * Keeps the files that the set-up has generated in {@code banyan.mirror.hosts-directory} current. Those files hide the operator's
  * certificates and defaults, and containerd fails every pull if they name a missing file.
  */
 public final class HostsRefresher implements AutoCloseable {

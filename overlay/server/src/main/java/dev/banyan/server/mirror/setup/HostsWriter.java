@@ -14,10 +14,11 @@ import java.util.stream.Stream;
 
 /**
  * Changes the files below containerd's {@code config_path} so that pulls work after every step. An empty folder would hide other
- * folders, so folders appear and disappear by renaming; a CA file exists for as long as it is named. Blocking; needs the {@link HostsLock}.
+ * folders, so folders appear and disappear by renaming; a CA file exists for as long as {@code hosts.toml} names it.
+ * Blocking; needs the {@link HostsLock}.
  */
 record HostsWriter(Path root, AtomicFile.Opener opener) {
-    /** No registry has this name. */
+    /** The directory in which a folder is prepared or deleted. No registry can have this name. */
     private static final String STAGING = ".banyan-staging";
 
     /** An empty file in the root, and in each of its parents, if Banyan has created that directory. */
@@ -26,7 +27,7 @@ record HostsWriter(Path root, AtomicFile.Opener opener) {
     /**
      * Writes a folder's files, and returns whether anything changed.
      *
-     * @param model gives its owner and permissions to {@code hosts.toml}, which may contain passwords; need not exist
+     * @param model the file whose owner and permissions {@code hosts.toml} gets, since it may contain passwords; need not exist
      */
     boolean write(HostsFolder folder, String text, String authorities, Path model) throws IOException {
         boolean isNew = Files.notExists(folder.path());

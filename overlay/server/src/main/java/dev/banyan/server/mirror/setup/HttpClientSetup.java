@@ -33,7 +33,10 @@ record HttpClientSetup(int port, MirroredOrigin origin) {
         }
     }
 
-    /** A shell that runs the snippets of all origins keeps the last value, and the client would send its token to that origin. */
+    /**
+     * Returns the snippet, or only a comment if the origin seems to be for another kind of client. A shell that runs the snippets
+     * of all origins keeps each variable's last value, so the client could otherwise send its token to the wrong origin.
+     */
     private List<String> ifServes(Kind kind, String variables, List<String> snippet) {
         boolean isOther =
                 !kind.isNamedBy(origin) && Stream.of(Kind.values()).anyMatch(other -> other.isNamedBy(origin));

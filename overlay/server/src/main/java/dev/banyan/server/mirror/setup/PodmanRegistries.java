@@ -37,7 +37,7 @@ record PodmanRegistries(Path directory, List<Path> files, SortedMap<String, Entr
                     port, table.path(MIRROR).path(0).path(LOCATION).asText().replaceFirst("/.*", ""));
         }
 
-        /** Whether the operator blocks these images, or takes them from elsewhere than the node would. */
+        /** Whether the operator blocks these images, or pulls them from another location than the node would. */
         boolean excludes(Registry registry) {
             String location = table.path(LOCATION).asText();
             boolean isRemapped = !location.isEmpty() && !location.equals(prefix);
@@ -133,7 +133,7 @@ record PodmanRegistries(Path directory, List<Path> files, SortedMap<String, Entr
         return entry;
     }
 
-    /** Returns a drop-in file that does not exist yet, and applies after those of the entries. */
+    /** Returns a drop-in file that does not exist yet, and sorts after the files of the replaced entries. */
     Path fileAfter(List<Entry> replaced) {
         Path usual = directory.resolve(FILE);
         boolean isUsable = !files.contains(usual)

@@ -49,7 +49,7 @@ public final class RuntimeSurvey {
         this.root = root;
     }
 
-    /** Examines the machine whose file system starts at {@code root}. Returns nothing if it shows no runtime. */
+    /** Examines the machine whose file system starts at {@code root}. Returns an empty list if no runtime is found. */
     public static List<Observation> of(MirrorSettings settings, Path root) {
         RuntimeSurvey survey = new RuntimeSurvey(settings, root);
         survey.examine("Docker", survey::docker);
@@ -173,7 +173,7 @@ public final class RuntimeSurvey {
             return;
         }
         add(Kind.USES, "containerd");
-        // Other paths may exist on the host only.
+        // Check only paths in the hosts directory: others may exist on the host but not in this container.
         List<Path> missing = routes.stream()
                 .flatMap(route -> route.tls().paths().stream())
                 .filter(path -> path.startsWith(directory.root()) && Files.notExists(path))

@@ -17,7 +17,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** Reads and writes the TOML of container runtimes. The library writes dotted keys, but containerd orders hosts by table headers. */
+/**
+ * Reads and writes the TOML of container runtimes. The writing does not use Jackson, because Jackson writes dotted keys
+ * and containerd orders hosts by their table headers.
+ */
 final class Toml {
     private static final int FILE_BYTES_MAX = 1 << 20;
     private static final TomlMapper MAPPER = new TomlMapper();
