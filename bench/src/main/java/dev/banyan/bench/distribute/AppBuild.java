@@ -37,11 +37,11 @@ record AppBuild(Path jar, OciImage image) {
         return image.layers().get(0);
     }
 
-    /** Writes the build with this number, from 1, into a new subdirectory. */
+    /** Writes the build with this number (1 is the first) into a new subdirectory of {@code parent}. */
     static AppBuild write(Path parent, int number, long sizeBytes, long changedBytes) throws IOException {
         Path directory = Files.createDirectory(parent.resolve("build-" + number));
         Instant time = LIBRARY_TIME.plus(BUILD_INTERVAL.multipliedBy(number));
-        // The class also grows, which shifts all later entries.
+        // The changed class also grows with each build, which shifts all later entries.
         byte[] changed = new byte[Math.toIntExact(changedBytes) + number * GROWTH_BYTES];
         new Random(number).nextBytes(changed);
         Path jar = Files.write(directory.resolve(JAR), fatJar(sizeBytes, changed, time));
@@ -86,7 +86,7 @@ record AppBuild(Path jar, OciImage image) {
         zip.closeEntry();
     }
 
-    /** The classes of the running JDK in a fixed order. When they run out, they repeat with other byte values. */
+    /** The classes of the running JDK in a fixed order. When they run out, they are reused with every byte incremented. */
     private static final class Classes {
         private final List<Path> files;
         private int next;

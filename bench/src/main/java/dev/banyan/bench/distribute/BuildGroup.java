@@ -8,6 +8,6 @@ interface BuildGroup {
     /** Compares each member's copy with the build. */
     void verify(AppBuild build);
 
-    /** Returns the file data that a host has received from other sites so far. */
+    /** Returns the bytes of file data that a host has received from other sites so far. */
     long crossSiteBytes(int host);
 }

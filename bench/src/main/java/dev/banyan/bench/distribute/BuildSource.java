@@ -32,10 +32,10 @@ final class BuildSource {
     }
 
     RebuiltReport.Patch send(AppBuild build) {
-        return finish(node.group().send(build.jar()));
+        return awaitAndReport(node.group().send(build.jar()));
     }
 
-    /** Preloads one part of the image after the other, as {@code banyan preload} does, and reports on the layer. */
+    /** Preloads one part of the image after the other, as {@code banyan preload} does, and returns the patch figures of the layer. */
     RebuiltReport.Patch preload(AppBuild build) throws IOException {
         preload("manifests", build.image().manifest());
         preload("blobs", build.image().config());
@@ -45,7 +45,7 @@ final class BuildSource {
     private RebuiltReport.Patch preload(String kind, Path blob) throws IOException {
         String digest = OciImage.digest(blob);
         URI uri = serve("/v2/app/" + kind + "/" + digest, blob);
-        return finish(Await.result(
+        return awaitAndReport(Await.result(
                 node.group().preload(uri, FetchOptions.defaults().withDigest(digest), SendOptions.defaults()),
                 "preloading"));
     }
@@ -68,7 +68,7 @@ final class BuildSource {
         return URI.create("http://127.0.0.1:" + registry.getAddress().getPort() + path);
     }
 
-    private RebuiltReport.Patch finish(Transfer transfer) {
+    private RebuiltReport.Patch awaitAndReport(Transfer transfer) {
         TransferResult result = transfer.waitFor(Crew.TRANSFER_TIMEOUT);
         if (!result.missing().isEmpty()) {
             throw new BenchException("the transfer failed for " + result.missing());

@@ -18,17 +18,17 @@ public enum Contestant {
     EDGE_TLS(GroupCrew::new),
     /** Standalone nodes from {@code init} and {@code join}, with TLS and default settings. They are new in each run. */
     INSTALLED(InstalledCrew::new),
-    /** The same with another build. */
+    /** Like {@link #INSTALLED}, but with the build of Banyan that {@code --baseline} names. */
     BASELINE(InstalledCrew::new),
     /** Plain sockets. Each recipient writes to its disk and forwards to the next. */
     CHAIN(PipeCrew::new),
     /** The same, but each recipient also computes the SHA-256, as verification would require. */
     HASHING_CHAIN(PipeCrew::new),
-    /** The source sends to all at once. */
+    /** The source sends a copy to every recipient at once. */
     STAR(PipeCrew::new),
     /** BitTorrent with aria2. */
     ARIA2(SwarmCrew::new),
-    /** The same with libtorrent. */
+    /** BitTorrent with libtorrent. */
     LIBTORRENT(SwarmCrew::new);
 
     private final BiFunction<Contestant, Crew.Testbed, Crew<?>> crews;
@@ -60,17 +60,17 @@ public enum Contestant {
         return missing.isEmpty() || SwarmHost.isInstalled(this) ? Optional.empty() : Optional.of(missing);
     }
 
-    /** Whether its processes are {@code banyan node} commands. */
+    /** Whether the contestant's processes are {@code banyan node} commands. */
     public boolean isStandalone() {
         return this == INSTALLED || this == BASELINE;
     }
 
-    /** Whether its processes embed Banyan nodes. */
+    /** Whether the contestant's processes embed Banyan nodes. */
     public boolean isBanyan() {
         return this == BANYAN || this == EDGE || this == EDGE_TLS;
     }
 
-    /** Whether {@code --kill} applies to it. */
+    /** Whether {@code --kill} applies to this contestant. */
     public boolean runsWithKills() {
         return this == BANYAN || this == EDGE;
     }

@@ -23,13 +23,13 @@ import java.util.stream.IntStream;
 /**
  * The workers of one contestant, one on each host. Host 0 is the source. Failures throw a {@link BenchException}.
  *
- * @param <H> the target of the workers
+ * @param <H> the object in each worker process on which calls run
  */
 abstract class Crew<H extends Crew.Recipient> {
     static final Duration TRANSFER_TIMEOUT = Duration.ofHours(1);
 
     interface Recipient {
-        /** Waits until the file with this name is complete, and returns the {@link System#nanoTime} at which it was. */
+        /** Waits until the file with this name is complete, and returns the {@link System#nanoTime} of its completion. */
         long awaitFile(String name) throws Exception;
     }
 
@@ -73,7 +73,7 @@ abstract class Crew<H extends Crew.Recipient> {
     /** Starts sending a file into the {@link #directory} of each recipient, and returns the {@link System#nanoTime} of the start. */
     abstract long send(Path file);
 
-    /** Stops serving the file, which all recipients have. */
+    /** Stops serving the file. Called after all recipients have received it. */
     void endTransfer() {}
 
     final Worker<H> startWorker(int host, Worker.Factory<H> factory) {
@@ -104,7 +104,7 @@ abstract class Crew<H extends Crew.Recipient> {
     }
 
     /**
-     * Runs unmeasured turns until JIT compilation has been {@linkplain WarmUp#isSettled settled} for several in a row.
+     * Runs unmeasured turns until JIT compilation has been {@linkplain WarmUp#isSettled settled} for {@code settledTurns} in a row.
      *
      * @param onTurn receives the number of each turn, from 1, before it starts
      */
@@ -116,7 +116,7 @@ abstract class Crew<H extends Crew.Recipient> {
         }
     }
 
-    /** Returns the seconds from a {@link System#nanoTime} until each of these recipients has the file. */
+    /** Returns for each recipient the seconds from {@code startNanos}, a {@link System#nanoTime}, until it has the file. */
     final List<Double> awaitArrivals(List<Worker<H>> recipients, Path file, long startNanos) {
         String name = String.valueOf(file.getFileName());
         return Worker.<Recipient, Long>measureAll(recipients, host -> host.awaitFile(name), TRANSFER_TIMEOUT).stream()
@@ -147,7 +147,7 @@ abstract class Crew<H extends Crew.Recipient> {
                         .toList());
     }
 
-    /** Checks and removes the copies. */
+    /** Verifies and deletes the recipients' copies, ends the transfer, and deletes the link {@code named}. */
     final void clear(Path file, Path named) {
         for (int i = 1; i < hosts.size(); i++) {
             Path copy = directory(i).resolve(named.getFileName());

@@ -18,7 +18,7 @@ import java.util.stream.IntStream;
 
 /** Measures how long each contestant takes to send a file of random bytes from one host to all others. */
 public final class DistributeBench {
-    /** One turn is long enough to show that JIT compilation has settled, because it takes seconds. */
+    /** A turn takes seconds, so a single one is enough to show that JIT compilation has settled. */
     private static final int SETTLED_TURNS = 1;
 
     private final DistributeOptions options;
@@ -48,14 +48,15 @@ public final class DistributeBench {
             RandomFile.write(file, options.sizeBytes());
             BenchHosts hosts = options.sites() > 1 ? new SiteHosts(network, options.sites()) : network;
             for (Contestant contestant : options.contestants()) {
-                Crew<?> crew = crew(contestant, hosts, harness);
+                Crew<?> crew = startCrew(contestant, hosts, harness);
                 List<DistributeTurn> fresh = new ArrayList<>();
                 for (int run = 0; (contestant.isBanyan() || contestant.isStandalone()) && run < options.runs(); run++) {
                     if (run > 0) {
                         crew.end();
-                        crew = crew(contestant, hosts, harness);
+                        crew = startCrew(contestant, hosts, harness);
                     }
-                    watcher.doing(done(contestant), total(), contestant.label() + ", fresh nodes " + (run + 1));
+                    watcher.doing(
+                            runsBefore(contestant), totalRuns(), contestant.label() + ", fresh nodes " + (run + 1));
                     fresh.add(crew.turn(file, options.sizeBytes()));
                 }
                 freshTurns.put(contestant, contestant.isStandalone() ? List.of() : fresh);
@@ -73,27 +74,29 @@ public final class DistributeBench {
         return DistributeReport.of(options, freshTurns, turns, killTurns);
     }
 
-    private Crew<?> crew(Contestant contestant, BenchHosts network, Harness harness) {
+    private Crew<?> startCrew(Contestant contestant, BenchHosts network, Harness harness) {
         watcher.doing(
-                done(contestant), total(), contestant.label() + ": starting " + (options.members() + 1) + " processes");
+                runsBefore(contestant),
+                totalRuns(),
+                contestant.label() + ": starting " + (options.members() + 1) + " processes");
         return contestant.start(new Crew.Testbed(network, harness, installations), options.members());
     }
 
-    private int done(Contestant contestant) {
+    private int runsBefore(Contestant contestant) {
         return options.contestants().indexOf(contestant) * options.runs();
     }
 
-    private int total() {
+    private int totalRuns() {
         return options.contestants().size() * options.runs();
     }
 
     private List<DistributeTurn> turns(Contestant contestant, Crew<?> crew, Path file) {
-        int before = done(contestant);
-        int total = total();
+        int before = runsBefore(contestant);
+        int totalRuns = totalRuns();
         warmUp(crew, file, before, contestant.label());
         List<DistributeTurn> turns = new ArrayList<>();
         for (int run = 0; run < options.runs(); run++) {
-            watcher.doing(before + run, total, contestant.label());
+            watcher.doing(before + run, totalRuns, contestant.label());
             turns.add(crew.turn(file, options.sizeBytes()));
         }
         return turns;
@@ -105,7 +108,7 @@ public final class DistributeBench {
                 options.sizeBytes(),
                 options.warmUpsMax(),
                 SETTLED_TURNS,
-                run -> watcher.doing(done, total(), label + ", warm-up " + run));
+                run -> watcher.doing(done, totalRuns(), label + ", warm-up " + run));
     }
 
     /**
@@ -118,12 +121,12 @@ public final class DistributeBench {
         Duration after = Duration.ofNanos((long) (seconds / 2 * 1e9));
         List<KillTurn> turns = new ArrayList<>();
         for (int run = 0; run < options.runs(); run++) {
-            int done = done(crew.contestant) + options.runs();
+            int done = runsBefore(crew.contestant) + options.runs();
             String label = crew.contestant.label() + " with " + options.killed() + " killed";
             if (run > 0) {
                 warmUp(crew, file, done, label);
             }
-            watcher.doing(done, total(), label);
+            watcher.doing(done, totalRuns(), label);
             int first = run * options.killed();
             List<Integer> killed = IntStream.range(first, first + options.killed())
                     .mapToObj(i -> 1 + i % options.members())

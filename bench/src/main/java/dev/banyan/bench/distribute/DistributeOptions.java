@@ -124,17 +124,17 @@ public record DistributeOptions(
     static final long SIZE_MAX = 1L << 40;
     private static final int QUARTER = 4;
 
-    /** The start of all processes of a contestant. */
+    /** The estimated time to start all processes of a contestant. */
     private static final double START_SECONDS = 10;
 
-    /** The set-up of one standalone node. */
+    /** The estimated time to set up one standalone node. */
     private static final double INSTALL_SECONDS = 5;
 
     private static final double TURN_OVERHEAD_SECONDS = 0.5;
     private static final int USUAL_WARM_UPS = 16;
     private static final int USUAL_WARM_UPS_OF_OTHERS = 2;
 
-    /** One run with kills, including its warm-up. */
+    /** The estimated time of one run with kills, including its warm-up. */
     private static final double KILL_RUN_SECONDS = 60;
 
     public DistributeOptions {
@@ -210,24 +210,24 @@ public record DistributeOptions(
      * file once, each recipient downloads it, and all hosts together upload one copy per recipient.
      */
     double boundSeconds() {
-        return Math.max(fastBoundSeconds(), Math.max(slowBoundSeconds(), togetherSeconds(members)));
+        return Math.max(fastBoundSeconds(), Math.max(slowBoundSeconds(), combinedUploadSeconds(members)));
     }
 
     /** Returns the lower bound for the fast recipients alone; the slow ones may upload to them. */
     double fastBoundSeconds() {
-        return Math.max(onceSeconds(rate()), togetherSeconds(members - slowMembers()));
+        return Math.max(oneCopySeconds(rate()), combinedUploadSeconds(members - slowMembers()));
     }
 
     /** Returns the lower bound for a slow recipient; 0 if there is none. */
     double slowBoundSeconds() {
-        return slowMembers() == 0 ? 0 : onceSeconds(rateOf(members));
+        return slowMembers() == 0 ? 0 : oneCopySeconds(rateOf(members));
     }
 
-    private double onceSeconds(BitRate at) {
+    private double oneCopySeconds(BitRate at) {
         return sizeBytes * 8.0 / at.bitsPerSecond();
     }
 
-    private double togetherSeconds(int receivers) {
+    private double combinedUploadSeconds(int receivers) {
         double all = IntStream.rangeClosed(0, members)
                 .mapToDouble(host -> rateOf(host).bitsPerSecond())
                 .sum();

@@ -21,12 +21,12 @@ import org.jspecify.annotations.Nullable;
  *
  * @param delayMillis the one-way delay
  * @param boundSeconds see {@link DistributeOptions#boundSeconds}
- * @param warmUpsMax the most warm-up transfers; with 0, all of Banyan's figures are those of fresh nodes
+ * @param warmUpsMax the maximum number of warm-up transfers; with 0, all of Banyan's figures are those of fresh nodes
  * @param killed the runs in which core nodes were killed; null without {@code --kill}
  * @param edgeKilled the same with edge nodes
  * @param edgeToCore the time of {@code edge} divided by that of {@code banyan}; null unless both were measured
  * @param own the contestant {@code banyan}; null unless it was measured
- * @param peers the other contestants by name, in the order of their turns
+ * @param peers the other contestants by name, in the order of measurement
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record DistributeReport(
@@ -52,12 +52,12 @@ public record DistributeReport(
      * The {@linkplain DistributeTurn figures} of one contestant's {@linkplain #middle median run}.
      *
      * @param seconds until the last recipient had the file
-     * @param secondsP50 until half of the recipients had it
+     * @param secondsP50 until half of the recipients had the file
      * @param secondsMin of the fastest run
      * @param secondsMax of the slowest run
      * @param fast the recipients with the full rate; null without {@code --slow-quarter}
      * @param slow the other recipients; null without that option
-     * @param crossings null without sites
+     * @param crossings the traffic between sites; null without {@code --sites}
      * @param fresh the same figures for the first transfer, with new nodes for each run; null for other systems
      */
     @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -103,10 +103,10 @@ public record DistributeReport(
      * The copies of the file that crossed between sites, headers included.
      *
      * @param copies into all sites together
-     * @param intoSiteMax the most into one site other than the source's
+     * @param intoSiteMax the highest number of copies into any site other than the source's
      * @param backToSource into the source's site
-     * @param minimum one for each other site
-     * @param unicast one for each recipient outside the source's site
+     * @param minimum the fewest copies possible: one for each site other than the source's
+     * @param unicast the copies that unicast needs: one for each recipient outside the source's site
      */
     public record Crossings(double copies, double intoSiteMax, double backToSource, int minimum, int unicast) {
         static Crossings of(List<Double> bySite, DistributeOptions options) {

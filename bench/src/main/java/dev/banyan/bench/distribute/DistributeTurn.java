@@ -9,8 +9,8 @@ import java.util.List;
  *
  * @param seconds for each recipient, from the start until it had the file
  * @param sourceCopies the bytes that the source sent, including headers, divided by the file size
- * @param cpuSecondsPerGigabyte of all processes, per GB and recipient
- * @param firstCpuSecondsPerGigabyte of the first recipient's process, per GB
+ * @param cpuSecondsPerGigabyte the CPU time of all processes, per GB and recipient
+ * @param firstCpuSecondsPerGigabyte the CPU time of the first recipient's process, per GB
  * @param settled whether JIT compilation took a negligible share of the CPU time
  * @param siteCopies the bytes that entered each site, including headers, divided by the file size; empty without sites
  */

@@ -14,7 +14,7 @@ interface Distributor {
     /** Starts the transfer, and returns its start as {@link System#nanoTime}. */
     long send(Path file);
 
-    /** Returns a recipient's copy once the tool presents it as complete. Does not block. */
+    /** Returns the path of a recipient's copy; empty until the tool reports the copy as complete. Does not block. */
     Optional<Path> copy(int host);
 
     /** Returns the share of the received payload, 0 to 1, that the recipients already had; empty if the tool does not count it. */

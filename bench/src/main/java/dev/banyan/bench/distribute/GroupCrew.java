@@ -52,7 +52,7 @@ class GroupCrew extends Crew<GroupHost> {
                                         host -> host.node.overlay().controlAddress())))
                 : NodeHandle.edgeSettings(
                         source().call(host -> host.node.overlay().dataAddress()));
-        // A chain is joined one by one, so that the nodes are in the order of their hosts.
+        // The nodes of a chain join one at a time, so that the chain follows the order of the hosts.
         int batch = chain ? 1 : JOINING_MAX;
         for (int from = 1; from < count; from += batch) {
             int to = Math.min(from + batch, count);
@@ -118,7 +118,7 @@ class GroupCrew extends Crew<GroupHost> {
         return source().call(host -> host.send(file));
     }
 
-    /** Nodes keep the file of a transfer open for late members, so deleting it would not free its memory. */
+    /** Nodes keep the file of a transfer open for late members, so deleting the file frees its memory only after cancellation. */
     @Override
     void endTransfer() {
         source().run(GroupHost::cancel);

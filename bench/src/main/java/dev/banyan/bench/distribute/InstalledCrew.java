@@ -16,7 +16,7 @@ import java.util.stream.IntStream;
 
 /** Standalone nodes as {@code banyan init} and {@code banyan join} set them up: with TLS, signatures and default settings. */
 final class InstalledCrew extends Crew<InstalledCrew.InstalledHost> {
-    /** Keeps the CPU time of the nodes' start out of the transfer. */
+    /** A pause before the transfer, so that the CPU load of the nodes' start-up does not affect the measurement. */
     private static final Duration SETTLE = Duration.ofSeconds(5);
 
     /** The hosts of a site share an address, so each has its own ports. */
@@ -52,7 +52,7 @@ final class InstalledCrew extends Crew<InstalledCrew.InstalledHost> {
         List<String> labels =
                 network.site(host).map(site -> "site=" + site).stream().toList();
         Shell.run(launcher(host, network.on(host)).enrolCommand(command, address, labels));
-        // The worker is already on the host, so its node needs no runner.
+        // The worker is already in the host's namespace, so the command that starts its node needs no prefix.
         NodeLauncher local = launcher(host, List.of());
         hosts.add(startWorker(host, () -> new InstalledHost(local)));
     }

@@ -31,10 +31,10 @@ import java.util.stream.IntStream;
 
 /** Distributes a file on networks with unequal links. Every transfer has new processes and a network of its own. */
 public final class NetworksBench {
-    /** Banyan has failed if it needs this multiple of the bound, and {@link Worker#TIMEOUT} on top. */
-    private static final int BANYAN_LIMIT = 10;
+    /** Banyan's time limit is this multiple of the lower bound, plus {@link Worker#TIMEOUT}. */
+    private static final int BANYAN_LIMIT_FACTOR = 10;
 
-    /** Keeps the CPU time of the processes' start out of the transfer. */
+    /** A pause before the transfer, so that the CPU load of the processes' start-up does not affect the measurement. */
     private static final Duration SETTLE = Duration.ofSeconds(2);
 
     private final NetworksOptions options;
@@ -133,7 +133,7 @@ public final class NetworksBench {
 
     /** A peer gets at least the time that Banyan took, so that a stopped peer is known to be slower. */
     private double limitSeconds(Tool tool, double boundSeconds, Map<Tool, Result> results) {
-        double banyanLimit = BANYAN_LIMIT * boundSeconds + Worker.TIMEOUT.toSeconds();
+        double banyanLimit = BANYAN_LIMIT_FACTOR * boundSeconds + Worker.TIMEOUT.toSeconds();
         if (!tool.isPeer()) {
             return banyanLimit;
         }

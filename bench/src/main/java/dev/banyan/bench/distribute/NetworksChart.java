@@ -33,7 +33,7 @@ public final class NetworksChart {
     private static final int BASELINE = 12;
     private static final int GAP = 8;
 
-    /** The lines that name a network. */
+    /** The number of text rows in a network's caption. */
     private static final int CAPTION_ROWS = 3;
 
     private static final String BOUND_STYLE = "stroke=\"#1f2328\" stroke-width=\"1.5\" stroke-dasharray=\"3 2\"";
@@ -92,7 +92,7 @@ public final class NetworksChart {
         text(BARS_LEFT + GAP, secondRow, MUTED, "Lower bound, from the link rates");
     }
 
-    /** Returns the top of the next group. */
+    /** Draws a network's group of bars, and returns the y coordinate of the next group. */
     private int draw(Network network, int top) {
         line(MARGIN, top, WIDTH - MARGIN, top, "stroke=\"#d0d7de\"");
         int firstRow = top + GAP + 2;
@@ -196,7 +196,7 @@ public final class NetworksChart {
         return mega(network.fileBytes()) + " MB to " + (network.hosts().size() - 1) + " recipients";
     }
 
-    /** Returns millions, with at most three significant digits. */
+    /** Formats a value in millions, with at most three significant digits. */
     private static String mega(long value) {
         return BigDecimal.valueOf(value, 6)
                 .round(new MathContext(3))

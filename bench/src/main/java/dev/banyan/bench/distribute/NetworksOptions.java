@@ -126,7 +126,7 @@ public record NetworksOptions(
             return Contestants.label(this);
         }
 
-        /** Returns whether it is another tool than Banyan. */
+        /** Returns whether this tool is not a build of Banyan. */
         public boolean isPeer() {
             return this == ARIA2 || this == STAR;
         }

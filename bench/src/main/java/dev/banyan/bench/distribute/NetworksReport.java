@@ -20,15 +20,15 @@ import org.jspecify.annotations.Nullable;
  * The results of {@code bench distribute networks}.
  *
  * @param concurrent whether the tools ran at the same time
- * @param summary by tool
+ * @param summary the figures across all networks, by tool label
  */
 public record NetworksReport(
         boolean concurrent, List<Network> networks, Map<String, Overall> summary, Machine machine) {
     /**
      * One network.
      *
-     * @param hosts the source first
-     * @param results by tool
+     * @param hosts one entry per host, starting with the source
+     * @param results the transfers, by tool label
      */
     public record Network(
             String name,
@@ -56,12 +56,12 @@ public record NetworksReport(
      * One transfer.
      *
      * @param seconds until the last awaited recipient had the file, or until the transfer was stopped
-     * @param over whether it was stopped at its time limit
+     * @param over whether the transfer was stopped at its time limit
      * @param sourceCopies the IP bytes that the source sent, divided by the file size; one copy is about 1.04
      * @param duplicateShare the share of the received payload that the recipients already had; null if unknown
-     * @param hosts the source first
+     * @param hosts one entry per host, starting with the source
      * @param cpuBusyShare the share of the whole machine's CPU time that was in use, 0 to 1
-     * @param routerStallMillis the longest time for which the emulated network forwarded nothing; about 1 if it always had a CPU
+     * @param routerStallMillis the longest time for which the emulated network forwarded nothing; about 1 if the router always had a CPU
      * @param routerOverrunPackets packets that the emulated network lost unintentionally
      */
     @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -87,7 +87,7 @@ public record NetworksReport(
     /**
      * One host in a transfer. Copies are IP bytes divided by the file size.
      *
-     * @param seconds until it had the file; null for the source, and if it did not finish
+     * @param seconds until the host had the file; null for the source, and for a host that did not finish
      */
     @JsonInclude(JsonInclude.Include.NON_NULL)
     public record HostResult(@Nullable Double seconds, double sentCopies, double receivedCopies) {}
@@ -96,7 +96,7 @@ public record NetworksReport(
      * One tool on all networks. A stopped transfer counts with the time at which it was stopped.
      *
      * @param overCount the number of stopped transfers
-     * @param worstRatioTo by other tool, the largest ratio of this tool's time to that tool's on one network; empty for peers
+     * @param worstRatioTo for each tool listed after this one, the largest ratio of this tool's time to that tool's; empty for peers
      */
     @JsonInclude(JsonInclude.Include.NON_NULL)
     public record Overall(

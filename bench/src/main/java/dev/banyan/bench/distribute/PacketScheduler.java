@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param <P> a packet
  */
 final class PacketScheduler<P> {
-    /** A queue holds the host's longest round trip, which lets one TCP connection fill the link, but at least this much. */
+    /** The minimum queue capacity. Otherwise a queue holds the host's longest round trip, so one TCP connection can fill the link. */
     private static final long QUEUE_NANOS_MIN = 50_000_000;
 
     /** Room for TCP's initial window on the slowest links. */
@@ -34,7 +34,7 @@ final class PacketScheduler<P> {
     private final List<Link> uplinks = new ArrayList<>();
     private final List<Link> downlinks = new ArrayList<>();
 
-    /** Bounded by the rates, the delays and the queues. */
+    /** Bounded by the rates, the delays and the queue capacities. */
     private final Queue<InFlight<P>> inFlight = new PriorityQueue<>(Comparator.comparingLong(InFlight::dueNanos));
 
     /** @param loss the probability that a packet is lost */

@@ -37,7 +37,7 @@ final class PushGroup implements BuildGroup {
         this.hosts = hosts;
         this.members = members;
         pulled = harness.scratch().resolve("pulled");
-        // Hosts share their ports on loopback and within a site.
+        // On loopback and within a site, hosts share an address, so their ports must differ.
         List<Integer> ports = Stream.generate(Loopback::freePort)
                 .distinct()
                 .limit(members + 2L)

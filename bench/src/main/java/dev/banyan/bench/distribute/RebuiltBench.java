@@ -24,7 +24,7 @@ import java.util.OptionalLong;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** Measures the second build of an application. Every run has new processes, whose only warm-up is the first build. */
+/** Measures the delivery of an application's second build. Every run has new processes, whose only warm-up is the first build. */
 public final class RebuiltBench {
     private static final int DIGITS = 3;
 
@@ -82,9 +82,9 @@ public final class RebuiltBench {
             watcher.doing(done, total, method.label());
             try (Harness harness = new Harness()) {
                 Run run = switch (method) {
-                    case SEND_AUTO, SEND_NEVER, PRELOAD_AUTO, PRELOAD_NEVER -> banyan(embedded(method, harness));
+                    case SEND_AUTO, SEND_NEVER, PRELOAD_AUTO, PRELOAD_NEVER -> measureBanyan(embedded(method, harness));
                     case PUSH_AUTO, PUSH_NEVER ->
-                        banyan(new PushGroup(method.patches(), options.members(), hosts, harness));
+                        measureBanyan(new PushGroup(method.patches(), options.members(), hosts, harness));
                     case PULL -> pull(harness);
                     case RSYNC -> rsync(harness);
                 };
@@ -113,7 +113,7 @@ public final class RebuiltBench {
         return crew;
     }
 
-    private Run banyan(BuildGroup crew) {
+    private Run measureBanyan(BuildGroup crew) {
         crew.deliver(first);
         crew.verify(first);
         List<Long> before = crossSiteBytes(crew);
@@ -136,7 +136,7 @@ public final class RebuiltBench {
                         : Summary.round((double) entered.getAsLong() / patch.bytes(), DIGITS));
     }
 
-    /** Returns the file data that has entered each site so far; empty without sites. */
+    /** Returns the bytes of file data that have entered each site so far; empty without sites. */
     private List<Long> crossSiteBytes(BuildGroup crew) {
         Map<String, Long> bySite = new LinkedHashMap<>();
         IntStream.rangeClosed(0, options.members())
@@ -145,7 +145,7 @@ public final class RebuiltBench {
         return List.copyOf(bySite.values());
     }
 
-    /** A plain TCP copy of the layer for each member, which is the least that a pull from a registry costs. */
+    /** Times a plain TCP copy of the layer to each member, which is a lower bound for a pull from a registry. */
     private Run pull(Harness harness) throws IOException {
         Crew<?> crew = Contestant.STAR.start(new Crew.Testbed(hosts, harness), options.members());
         long startBytes = receivedBytes();

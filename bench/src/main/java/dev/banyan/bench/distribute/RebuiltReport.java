@@ -24,10 +24,11 @@ public record RebuiltReport(
         List<Row> results,
         Machine machine) {
     /**
-     * The second build with one contestant. All but {@code seconds} is from the median run.
+     * One contestant's delivery of the second build. All figures except {@code seconds} are from the median run.
      *
-     * @param bytesPerMember received on all links but the source's, with headers and control traffic, divided by the members behind them; null on loopback
-     * @param patch null for other systems than Banyan
+     * @param bytesPerMember the bytes received on all links except the source's, including headers and control traffic,
+     *     divided by the number of members behind those links; null on loopback
+     * @param patch null for systems other than Banyan
      * @param patchCopiesIntoSite the most file data that entered one site, divided by the size of the patch; null without sites or without a patch
      */
     @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -39,9 +40,9 @@ public record RebuiltReport(
             @Nullable Double patchCopiesIntoSite) {}
 
     /**
-     * The source's report.
+     * The patch for one build, and its savings, as reported by the source.
      *
-     * @param bytes the size of the patch; 0 if it made none
+     * @param bytes the size of the patch; 0 if the source made no patch
      */
     public record Patch(long bytes, Savings savings) {}
 

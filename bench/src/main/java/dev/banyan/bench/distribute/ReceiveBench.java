@@ -11,10 +11,10 @@ import java.util.List;
 
 /**
  * Measures the CPU time of a process that receives, stores and forwards a file. A chain of three Banyan nodes alternates with a
- * chain of plain sockets, and the processes last for all rounds.
+ * chain of plain sockets, and all rounds use the same processes.
  */
 public final class ReceiveBench {
-    /** The measured relay, and then its child. */
+    /** The recipients in a chain: the measured relay and its child. */
     private static final int RECEIVERS = 2;
 
     /** A turn takes only a fraction of a second, so many are needed to show that JIT compilation has settled. */

@@ -53,7 +53,7 @@ final class Router {
 
     /**
      * @param sentBytes IP bytes by host, since the start
-     * @param receivedBytes likewise
+     * @param receivedBytes IP bytes by host, since the start
      * @param stallNanosMax the longest time between two batches with packets in flight, since the previous reading
      * @param overrunPackets packets that the router did not read in time, since the start
      */
@@ -106,7 +106,7 @@ final class Router {
         return counters;
     }
 
-    /** The router has the only UDP socket of its namespace, and the last column counts the drops. */
+    /** The router has the only UDP socket of its namespace, so the last number in {@code /proc/net/udp} is its drop count. */
     private static long overrunPackets() throws IOException {
         String sockets = Files.readString(Path.of("/proc/net/udp")).strip();
         return Long.parseLong(sockets.substring(sockets.lastIndexOf(' ') + 1));
@@ -119,7 +119,7 @@ final class Router {
             stallNanosMax = Math.max(stallNanosMax, nowNanos - previousBatchNanos);
         }
         previousBatchNanos = nowNanos;
-        // Delivery comes first, so that the same batch reads the acknowledgements that it causes.
+        // Delivery comes first, so that this batch can also read the acknowledgements of the delivered packets.
         for (byte[] packet = scheduler.poll(nowNanos); packet != null; packet = scheduler.poll(nowNanos)) {
             packet[DESTINATION_MAC_LAST] = packet[DESTINATION_LAST];
             completeChecksum(ByteBuffer.wrap(packet));
@@ -143,7 +143,7 @@ final class Router {
         return lastOfAddress > 0 && lastOfAddress <= endpoints.size();
     }
 
-    /** The sender's kernel leaves the checksum (RFC 1071) to a network card. Assumes no IP options or fragments. */
+    /** Computes the checksum (RFC 1071), which the sender's kernel offloads to a network card. Assumes no IP options or fragments. */
     private static void completeChecksum(ByteBuffer packet) {
         int protocol = packet.get(PROTOCOL);
         int field = protocol == TCP ? TCP_CHECKSUM : UDP_CHECKSUM;

@@ -23,7 +23,7 @@ final class ShapedNetwork implements BenchHosts {
     private final Worker<Router> router;
 
     /**
-     * Adds the tunnels to an unlimited network, and starts the router in the harness.
+     * Adds the tunnels to a network without rate limits, and starts the router in the harness.
      *
      * @throws BenchException if the kernel lacks VXLAN or CUBIC
      */
@@ -55,8 +55,8 @@ final class ShapedNetwork implements BenchHosts {
     }
 
     /**
-     * Without segmentation offload, the router sees single packets. The route selects CUBIC, because a namespace's default must be among
-     * the machine's allowed algorithms.
+     * The script disables segmentation offload, so that the router sees single packets. It selects CUBIC on the route and not as the
+     * namespace's default, because a default must be among the machine's allowed congestion control algorithms.
      */
     private static String tunnelScript(int host, String routerAddress) {
         return String.format(Locale.ROOT, """

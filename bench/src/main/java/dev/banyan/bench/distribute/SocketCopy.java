@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One host of a plain copy over TCP. A recipient writes one connection to a file, and can forward and hash the data as it arrives. */
+/** One host of a plain copy over TCP. A recipient writes the incoming data to a file, and can forward and hash it on arrival. */
 public final class SocketCopy implements Crew.Recipient {
     private static final Logger LOG = LoggerFactory.getLogger(SocketCopy.class);
     private static final HexFormat HEX = HexFormat.of();

@@ -39,7 +39,7 @@ final class StandaloneGroup implements Distributor {
     private final List<StandaloneNode> nodes = new ArrayList<>();
     private String fileName = "";
 
-    /** Starts nodes with the default ports and settings, which requires a network namespace for each. */
+    /** Starts nodes with the default ports and settings, which requires a network namespace for each node. */
     StandaloneGroup(List<Installation> installations, BenchHosts network, Harness harness) {
         this(installations, network, harness, Ports.DEFAULT, host -> Map.of());
     }
@@ -47,7 +47,7 @@ final class StandaloneGroup implements Distributor {
     /**
      * Starts one node of each installation, and waits until they form one tree.
      *
-     * @param moreSettings by host, with their full keys
+     * @param moreSettings returns a host's additional settings, with fully qualified keys
      */
     StandaloneGroup(
             List<Installation> installations,
@@ -93,7 +93,7 @@ final class StandaloneGroup implements Distributor {
         return settings;
     }
 
-    /** Returns 0 until all nodes listen. */
+    /** Returns the size of the root's tree, or 0 until all nodes listen on their admin ports. */
     private int treeSize() throws IOException {
         for (StandaloneNode node : nodes) {
             node.process().requireAlive();
@@ -146,7 +146,7 @@ final class StandaloneGroup implements Distributor {
     JsonNode runOnSource(String... arguments) {
         String printed =
                 Shell.run(Crew.TRANSFER_TIMEOUT, nodes.get(0).launcher().command(List.of(arguments), "--json"));
-        // The output also has the command's notes.
+        // Skip the informational messages that are mixed with the JSON line.
         return JsonTrees.parse(
                 printed.lines().filter(line -> line.startsWith("{")).findFirst().orElse(printed));
     }

@@ -32,7 +32,10 @@ final class SwarmHost implements Crew.Recipient, Worker.WithChildren {
     /** The system's interpreter, for which distributions package the bindings. */
     private static final String PYTHON = "/usr/bin/python3";
 
-    /** Takes the torrent, its role and the mark. It uses only TCP, because uTP is much slower on fast links. */
+    /**
+     * A Python client whose arguments are the torrent, {@code seed} or {@code fetch}, and {@link #MARK}.
+     * It uses only TCP, because uTP is much slower on fast links.
+     */
     private static final String LIBTORRENT_CLIENT = """
             import sys, time, libtorrent as lt
             torrent, role, mark = sys.argv[1:]

@@ -56,7 +56,7 @@ final class TimedTransfer {
     /**
      * Runs the transfer until all awaited recipients have the file, or until the limit.
      *
-     * @param limitSeconds may change during the transfer
+     * @param limitSeconds supplies the time limit, which may change during the transfer
      * @throws BenchException if a process fails, or a complete copy differs from the file
      */
     NetworksReport.Result run(Path file, DoubleSupplier limitSeconds) {

@@ -20,12 +20,12 @@ final class Tracker implements AutoCloseable {
     private static final int PEER_BYTES = 6;
     private static final int BAD_REQUEST = 400;
     private static final int OK = 200;
-    /** Longer than any measurement: each peer announces once. */
+    /** The announce interval. It is longer than any measurement, so each peer announces only once. */
     private static final int INTERVAL_SECONDS = 3600;
 
     private final HttpServer server;
     private final Set<ByteBuffer> peers = new LinkedHashSet<>();
-    private final CountDownLatch first = new CountDownLatch(1);
+    private final CountDownLatch firstAnnouncement = new CountDownLatch(1);
 
     Tracker(String host) throws IOException {
         server = HttpServer.create(new InetSocketAddress(host, 0), 0);
@@ -38,9 +38,9 @@ final class Tracker implements AutoCloseable {
         return "http://" + address.getAddress().getHostAddress() + ":" + address.getPort() + "/announce";
     }
 
-    /** Returns whether a peer announces in time. */
+    /** Waits for the first announcement, and returns false on timeout. */
     boolean awaitFirst(long seconds) throws InterruptedException {
-        return first.await(seconds, TimeUnit.SECONDS);
+        return firstAnnouncement.await(seconds, TimeUnit.SECONDS);
     }
 
     private void announce(HttpExchange exchange) throws IOException {
@@ -53,7 +53,7 @@ final class Tracker implements AutoCloseable {
         try (OutputStream out = exchange.getResponseBody()) {
             out.write(response);
         }
-        first.countDown();
+        firstAnnouncement.countDown();
     }
 
     @SuppressWarnings("ByteBufferBackingArray") // each buffer has an array of its own

@@ -19,16 +19,16 @@ import java.util.stream.Stream;
  */
 record Capacity(long memoryBytes, long diskBytes, long openFiles) {
     private static final long MIB = 1 << 20;
-    /** Classes, compiled code and stacks. */
+    /** The memory of a JVM without nodes: classes, compiled code and stacks. */
     private static final long JVM_BYTES = 200 * MIB;
 
     private static final long NODE_BYTES = 4 * MIB;
-    /** The default of {@code banyan.bulk.hot-bytes}: the most of a file that a node caches. */
+    /** The default of {@code banyan.bulk.hot-bytes}: the maximum number of bytes of a file that a node caches. */
     private static final long CACHE_BYTES = 32 * MIB;
 
     private static final long DISK_MARGIN_BYTES = 256 * MIB;
     private static final int JVM_FILES = 300;
-    /** Tree, bulk and mail links during a transfer, and the node's files. */
+    /** File descriptors per node: its tree, bulk and mail links during a transfer, and its files. */
     private static final int NODE_FILES = 60;
     /** The sockets of an Artery association. */
     private static final int CORE_PEER_FILES = 4;
@@ -57,7 +57,7 @@ record Capacity(long memoryBytes, long diskBytes, long openFiles) {
         return NODE_BYTES + Math.min(fileBytes, CACHE_BYTES);
     }
 
-    /** Returns a JVM whose heap is sized for several nodes. The maximum also limits its direct memory. */
+    /** Returns a JVM whose heap is sized for several nodes. The maximum heap size also limits direct memory. */
     static Jvm sharedJvm(int nodes, long fileBytes) {
         // Each enlargement of the heap takes a full collection, which pauses all nodes of the JVM.
         long initialBytes = 32 * MIB + nodes * NODE_BYTES / 2;
@@ -66,7 +66,7 @@ record Capacity(long memoryBytes, long diskBytes, long openFiles) {
     }
 
     /**
-     * Returns what this machine has free.
+     * Returns the free resources of this machine.
      *
      * @throws BenchException if the directory cannot be used
      */
@@ -86,7 +86,7 @@ record Capacity(long memoryBytes, long diskBytes, long openFiles) {
     }
 
     private static long availableMemoryBytes() {
-        // On other systems than Linux, only the total is known.
+        // On systems other than Linux, only the total memory is known.
         return ProcessUsage.procField(Path.of("/proc/meminfo"), "MemAvailable:")
                 .map(kibibytes -> 1024 * kibibytes)
                 .orElse(Long.MAX_VALUE);

@@ -43,10 +43,10 @@ record DeployPhase(Fleet fleet, RunDirectory directory, long bytes) {
                         .resolve(FILE)));
         double asked = fleet.now();
         DeploymentReport report = report();
-        findings.state(Format.bytes(bytes) + " current at all " + findings.counted("recipients", recipients.size())
+        findings.addLine(Format.bytes(bytes) + " current at all " + findings.counted("recipients", recipients.size())
                 + " recipients in " + findings.seconds("deploySeconds", end - start) + ", in "
                 + findings.counted("waves", report.wave()) + " waves of " + report.waveSizes());
-        findings.state(
+        findings.addLine(
                 "the status of " + findings.counted("reported", report.count(DeploymentStatus.MemberState.CURRENT))
                         + " current members in " + findings.seconds("statusSeconds", fleet.now() - asked));
     }

@@ -12,7 +12,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.ToIntFunction;
 
-/** Gives every node a durable name, and lets half of them miss all messages. A plain topic flows throughout. */
+/** Gives every node a durable name, and kills half of the nodes while messages are stored. A non-durable topic runs throughout. */
 final class DurablePhase {
     private final Fleet fleet;
     private final Layout layout;
@@ -30,7 +30,7 @@ final class DurablePhase {
         awaitStores();
         double start = fleet.now();
         fleet.awaitAll("name", FleetMember::subscribeDurable);
-        findings.state(findings.counted("names", all.size()) + " durable names ready in "
+        findings.addLine(findings.counted("names", all.size()) + " durable names ready in "
                 + findings.seconds("namesSeconds", fleet.now() - start));
 
         fleet.awaitAll("listen", FleetMember::subscribeTicks);
@@ -48,15 +48,15 @@ final class DurablePhase {
                 .mapToLong(node -> Objects.requireNonNull(progress.get(node)).longestPauseMillis())
                 .max()
                 .orElse(0);
-        findings.state(findings.counted("plainMessages", ticks) + " plain messages meanwhile at all " + staying.size()
+        findings.addLine(findings.counted("plainMessages", ticks) + " plain messages meanwhile at all " + staying.size()
                 + " nodes that stayed; the longest pause was "
                 + findings.seconds("plainPauseSeconds", pauseMillis / 1e3));
         fleet.sum(ProcessUsage::residentBytes)
-                .ifPresent(
-                        bytes -> findings.state(Format.bytes(findings.counted("residentBytes", bytes)) + " resident"));
+                .ifPresent(bytes ->
+                        findings.addLine(Format.bytes(findings.counted("residentBytes", bytes)) + " resident"));
     }
 
-    /** A new name fails on a node that has never heard of a store, and one tree does not imply that the state has spread. */
+    /** A node can create a durable name only once it knows a store, which it may learn some time after the tree has formed. */
     private void awaitStores() {
         List<String> stores = layout.stores();
         fleet.await("all nodes to know the stores", snapshot -> {
@@ -78,7 +78,7 @@ final class DurablePhase {
         int copies = layout.stores().size();
         Duration timeout = fleet.timeout();
         fleet.runOnSource("store", source -> source.store(copies, timeout));
-        findings.state(findings.counted("messages", MessageCheck.MESSAGES) + " messages stored in "
+        findings.addLine(findings.counted("messages", MessageCheck.MESSAGES) + " messages stored in "
                 + findings.seconds("storeSeconds", fleet.now() - start) + " while "
                 + findings.counted("away", Layout.nodesOf(away).size()) + " nodes were killed");
         await("the live messages", staying, FleetMember.Progress::stored, MessageCheck.MESSAGES);
@@ -88,7 +88,7 @@ final class DurablePhase {
         double joined = fleet.awaitOneTree();
         fleet.awaitAll("name", FleetMember::subscribeDurable);
         double end = await("the missed messages", fleet.nodes(), FleetMember.Progress::stored, MessageCheck.MESSAGES);
-        findings.state("they rejoined in " + findings.seconds("rejoinSeconds", joined - start)
+        findings.addLine("they rejoined in " + findings.seconds("rejoinSeconds", joined - start)
                 + ", resumed their names at once, and had all messages "
                 + findings.seconds("catchUpSeconds", end - joined) + " later");
     }

@@ -9,10 +9,10 @@ import java.util.Optional;
 
 /** The phases with faults. Each ends with the whole fleet in one tree, or throws a {@link BenchException}. */
 final class FaultPhases {
-    /** Until the kill, the transfer is limited to a rate at which it would take this long. */
+    /** Until the kill, the rate is limited so that the whole transfer would take this long. */
     private static final int THROTTLED_SECONDS = 60;
     /** The nodes are killed once the recipients have verified this fraction of all bytes. */
-    private static final double UNDER_WAY = 0.05;
+    private static final double KILL_AT_FRACTION = 0.05;
 
     private final Fleet fleet;
     private final Layout layout;
@@ -34,7 +34,7 @@ final class FaultPhases {
         double allBytes = (double) options.fileBytes() * fleet.recipients().size();
         fleet.await("the transfer to be under way", snapshot -> {
             double done = findings.measured("doneAtKill", delivery.sending().verifiedBytes() / allBytes);
-            if (done < UNDER_WAY) {
+            if (done < KILL_AT_FRACTION) {
                 return Optional.of(Format.percent(done) + " verified");
             }
             String actual = snapshot.position(layout.source()).root();
@@ -45,16 +45,16 @@ final class FaultPhases {
         if (findings.counted("unfinishedAtKill", delivery.lacking().size()) == 0) {
             throw new BenchException("the transfer had ended before the kill; use a larger --size");
         }
-        findings.state(
+        findings.addLine(
                 "killed " + findings.counted("killed", Layout.nodesOf(victims).size()) + " nodes, including the root "
                         + root + ", while " + delivery.lacking().size() + " survivors lacked the file");
         fleet.runOnSource("unlimit", source -> source.node.unlimit());
-        findings.state("all survivors had the file "
+        findings.addLine("all survivors had the file "
                 + findings.seconds("finishSeconds", delivery.awaitCopies() - killedAt) + " after the kill");
-        findings.state("one tree of the survivors at most "
+        findings.addLine("one tree of the survivors at most "
                 + findings.seconds("treeSeconds", fleet.awaitOneTree() - killedAt) + " after the kill");
         delivery.verify(findings, true);
-        findings.state("the killed nodes rejoined " + findings.seconds("rejoinSeconds", rejoin(victims))
+        findings.addLine("the killed nodes rejoined " + findings.seconds("rejoinSeconds", rejoin(victims))
                 + " after their launch");
     }
 
@@ -62,15 +62,15 @@ final class FaultPhases {
         List<Layout.Jvm> core = layout.of(Layout.Kind.SEEDS);
         fleet.kill(core);
         double killedAt = fleet.now();
-        findings.state("one tree " + findings.seconds("treeSeconds", fleet.awaitOneTree() - killedAt)
+        findings.addLine("one tree " + findings.seconds("treeSeconds", fleet.awaitOneTree() - killedAt)
                 + " after all core nodes were killed");
         new FileDelivery(fleet, directory, Phase.CORE, options.fileBytes(), 0).verify(findings, false);
         List<Layout.Jvm> edges = layout.of(Layout.Kind.QUARTER).subList(0, 1);
         fleet.kill(edges);
-        findings.state(Format.count(
+        findings.addLine(Format.count(
                         findings.counted("restarted", Layout.nodesOf(edges).size()), "edge node", "edge nodes")
                 + " restarted and rejoined without a core node in " + findings.seconds("rejoinSeconds", rejoin(edges)));
-        findings.state("the core nodes rejoined " + findings.seconds("coreRejoinSeconds", rejoin(core))
+        findings.addLine("the core nodes rejoined " + findings.seconds("coreRejoinSeconds", rejoin(core))
                 + " after their launch");
     }
 
@@ -90,17 +90,17 @@ final class FaultPhases {
             double split = fleet.await(
                     "one tree on each side",
                     snapshot -> snapshot.lackOfOneTree(first).or(() -> snapshot.lackOfOneTree(second)));
-            findings.state("two trees of " + first.size() + " and " + second.size() + " nodes "
+            findings.addLine("two trees of " + first.size() + " and " + second.size() + " nodes "
                     + findings.seconds("splitSeconds", split - cutAt) + " after the cut");
             fleet.rest("partitioned", options.partition().minusMillis(Math.round(1e3 * (split - cutAt))));
         } finally {
             network.reconnect(1);
         }
         double healedAt = fleet.now();
-        findings.state("one tree " + findings.seconds("healSeconds", fleet.awaitOneTree() - healedAt)
+        findings.addLine("one tree " + findings.seconds("healSeconds", fleet.awaitOneTree() - healedAt)
                 + " after a partition of " + findings.seconds("partitionSeconds", healedAt - cutAt) + " ended");
         fleet.awaitMemberList();
-        findings.state(
+        findings.addLine(
                 "the source listed all members after " + findings.seconds("memberListSeconds", fleet.now() - healedAt));
     }
 }

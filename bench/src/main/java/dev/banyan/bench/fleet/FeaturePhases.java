@@ -36,11 +36,11 @@ final class FeaturePhases {
         double cpuBefore = fleet.cpuSeconds();
         fleet.start(fleet.layout().jvms());
         String tree = findings.seconds("treeSeconds", fleet.awaitOneTree() - launchedAt);
-        findings.state("one tree of " + fleet.nodes().size() + " nodes " + tree + " after the launch, with the root "
+        findings.addLine("one tree of " + fleet.nodes().size() + " nodes " + tree + " after the launch, with the root "
                 + fleet.latest().position(fleet.layout().source()).root() + "; "
                 + findings.seconds("cpuSeconds", fleet.cpuSeconds() - cpuBefore) + " of CPU time");
         fleet.awaitMemberList();
-        findings.state("the source listed all members after "
+        findings.addLine("the source listed all members after "
                 + findings.seconds("memberListSeconds", fleet.now() - launchedAt));
     }
 
@@ -48,7 +48,7 @@ final class FeaturePhases {
         List<String> nodes = fleet.nodes();
         double start = fleet.now();
         NodeHandle.Members members = fleet.askSource("members", source -> source.node.members());
-        findings.state(findings.counted("listed", members.names().size()) + " members listed in "
+        findings.addLine(findings.counted("listed", members.names().size()) + " members listed in "
                 + findings.seconds("membersSeconds", fleet.now() - start) + ", "
                 + findings.counted("roundTrips", members.roundTrips()) + " with a round-trip time");
         String difference = Snapshot.difference(nodes, members.names());
@@ -57,9 +57,9 @@ final class FeaturePhases {
         }
         start = fleet.now();
         List<String> surveyed = fleet.askSource("survey", source -> source.node.survey());
-        findings.state(findings.counted("surveyed", surveyed.size()) + " members surveyed in "
+        findings.addLine(findings.counted("surveyed", surveyed.size()) + " members surveyed in "
                 + findings.seconds("surveySeconds", fleet.now() - start));
-        // A survey has a deadline, and may name the members that missed it as silent.
+        // Members that miss a survey's deadline are reported as silent, so one incomplete survey is not a failure.
         if (findings.counted("silent", Snapshot.without(nodes, surveyed).size()) > 0) {
             repeatSurvey(nodes, findings);
         }
@@ -70,7 +70,7 @@ final class FeaturePhases {
             fleet.rest("waiting to repeat the survey", SURVEY_PAUSE);
             String difference = Snapshot.difference(nodes, fleet.askSource("survey", source -> source.node.survey()));
             if (difference.isEmpty()) {
-                findings.state("survey " + findings.counted("surveys", attempt) + " was the first that reached all");
+                findings.addLine("survey " + findings.counted("surveys", attempt) + " was the first that reached all");
                 return;
             }
             if (attempt == SURVEYS_MAX) {
@@ -103,11 +103,11 @@ final class FeaturePhases {
                             + lackOfMessages(fleet.sample(), subscribers).orElse("all have all messages"),
                     e);
         }
-        findings.state("receipt of message " + receipt.number() + " from "
+        findings.addLine("receipt of message " + receipt.number() + " from "
                 + findings.counted("acknowledged", receipt.members()) + " members in "
                 + findings.seconds("receiptSeconds", fleet.now() - start));
         double end = fleet.await("the messages", snapshot -> lackOfMessages(snapshot, subscribers));
-        findings.state(findings.counted("messages", MessageCheck.MESSAGES) + " messages in order at all "
+        findings.addLine(findings.counted("messages", MessageCheck.MESSAGES) + " messages in order at all "
                 + subscribers.size() + " subscribers in " + findings.seconds("topicSeconds", end - start));
         if (receipt.number() != MessageCheck.MESSAGES
                 || receipt.members() < subscribers.size()
@@ -117,7 +117,7 @@ final class FeaturePhases {
         }
     }
 
-    /** @throws BenchException if a subscriber has lost, repeated or reordered a message */
+    /** Describes the subscribers that still lack messages, if any. Throws if one has lost, repeated or reordered a message. */
     static Optional<String> lackOfMessages(Snapshot snapshot, List<String> subscribers) {
         List<String> behind = new ArrayList<>();
         for (String subscriber : subscribers) {
@@ -135,7 +135,7 @@ final class FeaturePhases {
 
     void state(Findings findings) {
         replicate("first");
-        findings.state("a changed value at all " + fleet.nodes().size() + " nodes in "
+        findings.addLine("a changed value at all " + fleet.nodes().size() + " nodes in "
                 + findings.seconds("stateSeconds", replicate("second")));
     }
 
@@ -162,10 +162,10 @@ final class FeaturePhases {
         fleet.rest("measuring", options.idle());
         double cores = findings.measured("cpuCores", (fleet.cpuSeconds() - cpuBefore) / (fleet.now() - start));
         int nodes = fleet.nodes().size();
-        findings.state(Format.decimal(cores, 2) + " CPU cores for all JVMs, " + Format.decimal(100 * cores / nodes, 3)
+        findings.addLine(Format.decimal(cores, 2) + " CPU cores for all JVMs, " + Format.decimal(100 * cores / nodes, 3)
                 + " % of a core per node");
         fleet.sum(ProcessUsage::residentBytes)
-                .ifPresent(bytes -> findings.state(Format.bytes(findings.counted("residentBytes", bytes))
+                .ifPresent(bytes -> findings.addLine(Format.bytes(findings.counted("residentBytes", bytes))
                         + " resident, " + Format.bytes(bytes / nodes) + " per node"));
         sockets(findings);
         fleet.awaitOneTree();
@@ -178,7 +178,7 @@ final class FeaturePhases {
         long total = findings.counted(
                 "sockets",
                 samples.stream().mapToLong(sample -> sample.sockets().open()).sum());
-        findings.state(
+        findings.addLine(
                 "sockets per node: median " + Format.decimal(findings.measured("socketsMedian", open.median()), 1)
                         + ", maximum " + findings.counted("socketsMax", (long) open.max()) + "; " + total + " in total"
                         + fleet.sum(ProcessUsage::sockets)

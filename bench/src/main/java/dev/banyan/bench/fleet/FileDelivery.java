@@ -20,7 +20,7 @@ final class FileDelivery {
     private double arrivedAt = Double.POSITIVE_INFINITY;
 
     /**
-     * Writes a file whose name and content are those of the phase, and starts to send it.
+     * Writes a file whose name and content are derived from the phase, and starts to send it.
      *
      * @param limitBitsPerSecond 0 for no limit
      */
@@ -39,7 +39,7 @@ final class FileDelivery {
         return fleet.askSource("sending", source -> source.node.sending());
     }
 
-    /** Returns the running recipients that lack the file. A node gives a file its name only once it is verified. */
+    /** Returns the running recipients that lack the file. A file appears under its final name only after verification. */
     List<String> lacking() {
         return fleet.recipients().stream()
                 .filter(node -> !Files.exists(copyAt(node)))
@@ -72,7 +72,7 @@ final class FileDelivery {
         });
         NodeHandle.Sending result = sending();
         recipients.forEach(node -> RandomFile.requireIdentical(original, copyAt(node)));
-        findings.state(Format.bytes(bytes) + " verified at all " + findings.counted("recipients", recipients.size())
+        findings.addLine(Format.bytes(bytes) + " verified at all " + findings.counted("recipients", recipients.size())
                 + " recipients in " + seconds + "; the source sent "
                 + Format.decimal(findings.measured("sourceCopies", (double) result.bytesSent() / bytes), 2)
                 + " copies");
@@ -86,7 +86,7 @@ final class FileDelivery {
             if (!afterFault) {
                 throw new BenchException("all recipients have the file, but " + difference);
             }
-            findings.state(difference);
+            findings.addLine(difference);
         }
     }
 

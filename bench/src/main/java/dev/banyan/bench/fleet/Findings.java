@@ -33,7 +33,7 @@ final class Findings {
     }
 
     /** Adds a line to the text report. */
-    void state(String statement) {
+    void addLine(String statement) {
         statements.add(statement);
     }
 

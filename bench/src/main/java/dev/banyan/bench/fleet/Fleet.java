@@ -25,9 +25,9 @@ import java.util.function.Function;
 /** A running fleet, as the phases use it: requests, samples, and waits with a timeout. Not thread-safe. */
 final class Fleet {
     private static final Duration TICK = Duration.ofSeconds(1);
-    /** Short steps are timed more exactly by a few early polls. */
+    /** The first polling interval. It is shorter than a tick, so that short steps are timed more precisely. */
     private static final Duration FIRST_POLL = Duration.ofMillis(125);
-    /** A status request costs a standalone node far more than a sample costs an embedded one. */
+    /** Polling slows down as JVMs are added, because a status request is expensive for a standalone node. */
     private static final int JVMS_POLLED_PER_TICK = 10;
 
     private final Layout layout;
@@ -38,7 +38,7 @@ final class Fleet {
     private final Timeline timeline = new Timeline();
     private Snapshot latest = Snapshot.of(List.of());
 
-    /** @param progress receives what the fleet is waiting for */
+    /** @param progress receives descriptions of what the fleet is waiting for */
     Fleet(Layout layout, Processes processes, Duration timeout, Watcher watcher, Consumer<String> progress) {
         this.layout = layout;
         this.processes = processes;
@@ -74,7 +74,7 @@ final class Fleet {
         processes.requireNotEnded();
     }
 
-    /** Sums a figure over all JVMs, given their pids; empty if the system does not provide it. */
+    /** Sums a figure, which the function reads for a pid, over all JVMs; empty if the system does not provide the figure. */
     Optional<Long> sum(Function<Long, Optional<? extends Number>> figure) {
         return pids().stream()
                 .flatMap(pid -> figure.apply(pid).stream())
@@ -101,7 +101,7 @@ final class Fleet {
         return latest;
     }
 
-    /** Starts those of the JVMs that do not run, without waiting for them. */
+    /** Starts each of these JVMs that is not running, without waiting for its nodes. */
     void start(List<Layout.Jvm> jvms) {
         Set<Layout.Jvm> running = processes.running().keySet();
         List<String> started = new ArrayList<>();
@@ -130,7 +130,7 @@ final class Fleet {
         return latest;
     }
 
-    /** Runs a query on all running nodes at once, and returns the results by node name. Error messages name it by {@code what}. */
+    /** Runs a query on all running nodes at once, and returns the results by node name. {@code what} names the query in errors. */
     <R> Map<String, R> askAll(String what, Worker.Query<FleetMember, R> query) {
         return merged(askJvms(what, nodes -> nodes.query(query)));
     }
@@ -162,7 +162,7 @@ final class Fleet {
     <R> R askSource(String what, Worker.Query<FleetMember, R> query) {
         String source = layout.source();
         Processes.Running process = Objects.requireNonNull(processes.running().get(layout.sourceJvm()));
-        // The node's own timeout should expire first, because its message says more.
+        // The node's own timeout should expire first, because its error message is more specific.
         double deadline = now() + timeout.plus(TICK.multipliedBy(2)).toMillis() / 1e3;
         return response(source + ": " + what, process.submit(nodes -> query.apply(nodes.member(source))), deadline);
     }
@@ -219,7 +219,7 @@ final class Fleet {
         }
     }
 
-    /** Waits until the running nodes form one tree, and returns the time. */
+    /** Waits until the running nodes form one tree, and returns the seconds since the start of the run. */
     double awaitOneTree() {
         List<String> nodes = nodes();
         return await("one tree", snapshot -> snapshot.lackOfOneTree(nodes));

@@ -61,7 +61,7 @@ public final class FleetBench {
         }
     }
 
-    /** Nodes keep their addresses, so a fleet that is to be partitioned runs in the namespaces from the start. */
+    /** Creates namespaces if the fleet will be partitioned. Nodes cannot change their addresses, so they start there. */
     private Optional<HostNetwork> network() {
         if (!options.phases().contains(Phase.PARTITION)) {
             return Optional.empty();
@@ -93,22 +93,22 @@ public final class FleetBench {
         FleetReport.Status status = FleetReport.Status.SKIPPED;
         String reason = skipped.get(phase);
         if (reason == null) {
-            boolean whole = false;
+            boolean wasOneTree = false;
             try {
                 show("starting");
                 if (phase != Phase.TREE) {
                     // After a failed phase, JVMs may be missing.
                     fleet.start(layout.jvms());
                     fleet.awaitOneTree();
-                    whole = true;
+                    wasOneTree = true;
                 }
                 steps(phase, fleet, directory, network).accept(findings);
                 status = FleetReport.Status.PASSED;
             } catch (BenchException e) {
                 fleet.requireNotInterrupted();
                 status = FleetReport.Status.FAILED;
-                reason = (whole || phase == Phase.TREE ? "" : "before the phase: ") + e.getMessage();
-                if (!whole) {
+                reason = (wasOneTree || phase == Phase.TREE ? "" : "before the phase: ") + e.getMessage();
+                if (!wasOneTree) {
                     options.phases().forEach(later -> skipped.putIfAbsent(later, "the fleet is not one tree"));
                 }
             }

@@ -15,7 +15,7 @@ final class FleetMember {
     /** The durable topic. */
     static final String STORED = "fleet.stored";
 
-    /** The plain topic. */
+    /** The plain (non-durable) topic, whose messages are called ticks. */
     private static final String TICKS = "fleet.ticks";
 
     private static final Duration TICK = Duration.ofMillis(200);
@@ -23,14 +23,14 @@ final class FleetMember {
     /**
      * The messages that the node has received in the phase {@code durable}.
      *
-     * @param longestPauseMillis between two plain messages
+     * @param longestPauseMillis the longest time between two ticks
      */
     record Progress(int stored, int ticks, long longestPauseMillis, String violation) {}
 
     final String name;
     final NodeHandle node;
 
-    /** The subscription of the phase {@code topic}. The other two belong to the phase {@code durable}. */
+    /** Checks the messages of the phase {@code topic}. The next two checks belong to the phase {@code durable}. */
     final MessageCheck messages = new MessageCheck();
 
     private final MessageCheck stored = new MessageCheck(MessageCheck.MESSAGES, true);
@@ -63,7 +63,7 @@ final class FleetMember {
                 messages.violation());
     }
 
-    /** Creates or resumes the durable name, unless it is in use. The result completes when it is ready. */
+    /** Creates or resumes the durable name, unless already subscribed. The result completes when the subscription is ready. */
     CompletableFuture<?> subscribeDurable() {
         if (durableReady == null) {
             durableReady = node.subscribe(STORED, Optional.of(NodeHandle.CHANNEL), stored);

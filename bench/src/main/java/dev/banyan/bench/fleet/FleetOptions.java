@@ -130,7 +130,7 @@ public record FleetOptions(
         @Option(names = "--keep", description = "Keep the nodes' files and logs after the run.")
         boolean keep)
         implements BenchOptions {
-    /** A smaller file has too few chunks to be interrupted reliably. */
+    /** A smaller file has too few chunks for its transfer to be interrupted reliably. */
     private static final long KILL_BYTES_MIN = 1 << 20;
 
     private static final int SMALL_FLEET_NODES = 250;
@@ -169,7 +169,7 @@ public record FleetOptions(
         Require.workingDirectory(directory);
         Require.writable("--html", html);
         Require.between("--nodes", 4, 5000, nodeCount);
-        // The quarter that is killed and the source are not seeds.
+        // Neither the source nor the quarter of the nodes that the phase kill stops may be seeds.
         Require.between("--core-nodes", 1, Math.min(20, nodeCount - Nodes.quarterOf(nodeCount) - 1), coreNodes);
         Require.between("--nodes-per-jvm", 1, 1000, nodesPerJvm);
         requireTime("--timeout", Duration.ofSeconds(1), timeout);
@@ -197,7 +197,7 @@ public record FleetOptions(
         return new Nodes(nodeCount, coreNodes, role == Role.edge, nodesPerJvm, tls);
     }
 
-    /** A large fleet saturates the machine, and its nodes stay starved for up to 80 s afterwards. */
+    /** The wait before the idle measurement. A large fleet's nodes stay short of CPU for up to 80 s after the preceding phases. */
     Duration settle() {
         return givenSettle != null ? givenSettle : Duration.ofSeconds(nodeCount > SMALL_FLEET_NODES ? 120 : 60);
     }

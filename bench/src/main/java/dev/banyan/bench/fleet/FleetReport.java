@@ -52,8 +52,8 @@ public record FleetReport(
      * The result of one phase.
      *
      * @param figures the measurements, which a failed phase may lack
-     * @param findings the same in sentences
-     * @param reason why it failed or was skipped; null if it passed
+     * @param findings the measurements as sentences
+     * @param reason why the phase failed or was skipped; null if it passed
      */
     public record Result(
             Phase phase,

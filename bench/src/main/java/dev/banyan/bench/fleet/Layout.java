@@ -7,8 +7,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * The assignment of nodes to JVMs. Faults kill whole JVMs, so the seeds and the quarter that is killed have JVMs of
- * their own.
+ * The assignment of nodes to JVMs. Faults kill whole JVMs, so the seeds have separate JVMs, and so does
+ * the quarter of the nodes that is killed.
  */
 record Layout(List<Jvm> jvms) {
     private static final int STORES_MAX = 2;
@@ -31,7 +31,7 @@ record Layout(List<Jvm> jvms) {
      */
     record Jvm(String name, Kind kind, int side, List<String> nodes) {}
 
-    /** @param halved whether {@link #half} is needed, which can take a further JVM */
+    /** @param halved whether {@link #half} is needed, which may require an additional JVM */
     static Layout of(FleetOptions.Nodes nodes, boolean halved) {
         List<String> seeds = names(SEED_PREFIX, nodes.seeds());
         List<String> others = names(nodes.edges() ? "edge-" : "node-", nodes.count() - nodes.seeds());
@@ -65,7 +65,7 @@ record Layout(List<Jvm> jvms) {
         return jvms.stream().filter(jvm -> jvm.kind() == kind).toList();
     }
 
-    /** Returns the JVMs of half of the nodes, or of as many as there are besides the seeds and the source. */
+    /** Returns the JVMs of half of the nodes, or of all nodes except the seeds and the source if those are fewer. */
     List<Jvm> half() {
         return Stream.concat(of(Kind.QUARTER).stream(), of(Kind.SECOND_QUARTER).stream())
                 .toList();

@@ -79,7 +79,7 @@ final class NodeConfigs {
         return host + ":" + port;
     }
 
-    /** Returns a node's settings by their full keys. */
+    /** Returns a node's settings, with fully qualified keys. */
     Map<String, Object> of(String node) {
         return Objects.requireNonNull(byNode.get(node), node);
     }

@@ -5,8 +5,8 @@ import dev.banyan.bench.harness.NodeHandle;
 /**
  * The state of one node at one moment.
  *
- * @param messages the number of topic messages that it has received in order
- * @param violation the first violation of their order; empty if there is none
+ * @param messages the number of topic messages that the node has received in order
+ * @param violation a description of the first lost, repeated or reordered message; empty if there is none
  */
 record NodeSample(
         String name, NodeHandle.Position position, NodeHandle.Sockets sockets, int messages, String violation) {}

@@ -44,7 +44,7 @@ final class Processes {
         }
     }
 
-    /** @param executor calls to the admin API block, so each process has a thread */
+    /** @param executor a thread for this process alone, because admin API calls are blocking */
     private record Standalone(ChildProcess process, NodeSet nodes, Executor executor) implements Running {
         @Override
         public <R> CompletableFuture<R> submit(Worker.Query<NodeSet, R> query) {
@@ -106,7 +106,7 @@ final class Processes {
         return new Standalone(harness.adopt(node.process()), nodes, Parallel.serial("fleet-admin-client"));
     }
 
-    /** Sends SIGKILL to those of the JVMs that run, and waits until they have ended. */
+    /** Sends SIGKILL to each of these JVMs that is running, and waits until they have ended. */
     void kill(List<Layout.Jvm> jvms) {
         harness.kill(jvms.stream()
                 .flatMap(jvm -> Stream.ofNullable(running.remove(jvm)))

@@ -33,10 +33,10 @@ record Snapshot(Map<String, NodeSample> nodes) {
     }
 
     /**
-     * Checks that the given nodes form one tree: all are attached, they agree on one of them as the root, and its roster
-     * has all others and nobody else.
+     * Checks that the given nodes form one tree: all are attached, they agree on one of them as the root, and the root's roster
+     * lists exactly the other nodes.
      *
-     * @return what is still lacking; empty if they do
+     * @return what is still lacking; empty if the nodes form one tree
      */
     Optional<String> lackOfOneTree(List<String> members) {
         Map<String, Long> trees = trees(members);
@@ -74,7 +74,7 @@ record Snapshot(Map<String, NodeSample> nodes) {
         return names.stream().filter(name -> !excluded.contains(name)).toList();
     }
 
-    /** Describes how many of some nodes have reached a goal, and lists those that lag; empty if none does. */
+    /** Describes how many of {@code total} nodes have reached a goal, and lists the lagging nodes; empty if none lags. */
     static Optional<String> shortfall(int total, String goal, String label, List<String> lagging) {
         return lagging.isEmpty()
                 ? Optional.empty()

@@ -57,7 +57,7 @@ final class Timeline {
                 sample -> socketPeaks.merge(sample.name(), sample.sockets().peak(), Math::max));
     }
 
-    /** Returns the one of these nodes that had the most sockets at one time; empty if none was sampled. */
+    /** Returns the node, among these, with the highest peak of open sockets; empty if none was sampled. */
     Optional<FleetReport.Peak> socketPeak(List<String> nodes) {
         return nodes.stream()
                 .filter(socketPeaks::containsKey)

@@ -2,8 +2,8 @@
  * {@code bench fleet}: runs up to thousands of real nodes on one machine, uses each feature across them, and injects
  * faults.
  *
- * <p>Flows in: the size of the fleet and the phases to run. Flows out: a verdict and figures for each phase. Must not
- * be here: settings that tune the nodes for the benchmark.
+ * <p>A run reports a verdict and figures for each {@link Phase}. The nodes' settings must not be tuned for the benchmark. The
+ * <i>source</i> is the node that sends, publishes and deploys. The <i>seeds</i> are the core nodes through which the others join.
  */
 @NullMarked
 package dev.banyan.bench.fleet;

@@ -29,8 +29,8 @@ public final class AdminClient {
     public static final String HOST_OPTION = "-Djdk.httpclient.allowRestrictedHeaders=host";
 
     /**
-     * The JVM option that retires idle connections before a node closes them, after 12 s. A POST that coincides with
-     * the close would fail without reaching the node. In seconds; the JDK can exceed it by 3 s.
+     * The JVM option that makes the client close idle connections after 5 s, which the JDK can exceed by 3 s. A node closes them
+     * after 12 s, and a POST that coincided with that would fail without reaching the node.
      */
     public static final String KEEP_ALIVE_OPTION = "-Djdk.httpclient.keepalive.timeout=5";
 
@@ -64,7 +64,7 @@ public final class AdminClient {
         return new AdminClient(node, true, address);
     }
 
-    /** Reads the files that the node writes when it starts, and returns whether they exist. Requests need their content. */
+    /** Reads the admin address and token that the node writes at start-up; returns false if missing. Must precede any request. */
     public boolean readCredentials() throws IOException {
         try {
             if (!forwarded) {
@@ -105,7 +105,7 @@ public final class AdminClient {
         }
     }
 
-    /** Gets a document, like {@link #text}. */
+    /** Sends a GET request as {@link #text} does, and parses the response as JSON. */
     public JsonNode json(String path) {
         return JsonTrees.parse(text(path, null));
     }

@@ -17,7 +17,7 @@ public final class Await {
 
     private Await() {}
 
-    /** Like {@link #result(CompletionStage, String, Duration)}, for a call to an embedded node. */
+    /** Like {@link #result(CompletionStage, String, Duration)}, with a timeout of 90 s, which suits calls to an embedded node. */
     public static <T> T result(CompletionStage<T> stage, String what) {
         return result(stage, what, DEFAULT_TIMEOUT);
     }
@@ -59,7 +59,7 @@ public final class Await {
     /**
      * Polls a value until it meets a condition, and returns it.
      *
-     * @param problem makes the message of the {@link BenchException} for a timeout from the last value
+     * @param problem on timeout, turns the last value into the message of the {@link BenchException}
      */
     public static <T> T value(
             Duration timeout,

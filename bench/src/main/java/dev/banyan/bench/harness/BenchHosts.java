@@ -8,7 +8,7 @@ public interface BenchHosts {
     /** Returns the IP address at which the other hosts reach a host. */
     String address(int host);
 
-    /** Returns the runner of a host. */
+    /** Returns a host's runner: the command prefix that executes a command on that host. */
     List<String> on(int host);
 
     /** Returns the bytes that a host has sent so far, with all headers; 0 if they are not counted. */

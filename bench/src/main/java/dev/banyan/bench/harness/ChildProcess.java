@@ -15,9 +15,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** A process that a benchmark has started. Closing it kills it and its descendants. Thread-safe. */
+/** A process that a benchmark has started. {@link #close} kills the process and its descendants. Thread-safe. */
 public final class ChildProcess implements AutoCloseable {
-    /** The shell executes the program, which keeps its pid. A background job kills it when standard input ends. */
+    /** A script that execs the program under the shell's pid. A background job kills that pid when standard input is closed. */
     private static final String UNTIL_PIPE_ENDS =
             "exec 3<&0; { cat <&3 && kill -9 $$; } 2>/dev/null & exec \"$@\" 3<&- </dev/null";
 
@@ -91,7 +91,7 @@ public final class ChildProcess implements AutoCloseable {
         return process.exitValue();
     }
 
-    /** Returns the CPU time of all its threads; empty if it has exited or the system does not report it. */
+    /** Returns the CPU time of all threads; empty if the process has exited or the system does not report CPU times. */
     public Optional<Duration> cpuTime() {
         return process.info().totalCpuDuration();
     }
@@ -113,7 +113,7 @@ public final class ChildProcess implements AutoCloseable {
         return process.getInputStream();
     }
 
-    /** Returns the {@link LogExcerpt} of its log; empty if it has none. */
+    /** Returns the {@link LogExcerpt} of the process's log; empty if there is no log. */
     public String logExcerpt() {
         return log == null ? "" : LogExcerpt.of(log.toPath());
     }
@@ -191,7 +191,7 @@ public final class ChildProcess implements AutoCloseable {
         signal("CONT");
     }
 
-    /** Sends SIGTERM, and returns whether the process received it and exited in time. */
+    /** Sends SIGTERM, and returns whether the process received the signal and exited in time. */
     public boolean terminate(Duration timeout) {
         // Process.destroy would close the pipe that keeps a tethered process alive.
         return process.toHandle().destroy() && awaitExit(timeout);

@@ -5,7 +5,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The labels and availability of the enum constants that name contestants. */
+/** Converts between contestants' enum constants and their labels, and checks whether a contestant is built. */
 public final class Contestants {
     private Contestants() {}
 

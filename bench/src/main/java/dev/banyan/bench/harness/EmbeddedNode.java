@@ -58,7 +58,7 @@ public final class EmbeddedNode implements NodeHandle, AutoCloseable {
     private @Nullable GroupMember group;
     private @Nullable Transfer transfer;
 
-    /** Starts a node with settings by their full keys. */
+    /** Starts a node with these settings, whose keys are fully qualified. */
     public EmbeddedNode(String name, Map<String, Object> settings) {
         OverlaySettings all = OverlaySettings.load().withName(name);
         for (Map.Entry<String, Object> setting : settings.entrySet()) {
@@ -67,7 +67,7 @@ public final class EmbeddedNode implements NodeHandle, AutoCloseable {
         node = OverlayNode.start(all.config());
     }
 
-    /** Registers a listener for the cause if the node stops itself. */
+    /** Registers a listener that receives the cause if the node stops because of a failure. */
     public void onFailure(Consumer<Throwable> listener) {
         node.ended().exceptionally(failure -> {
             listener.accept(failure);
@@ -114,7 +114,7 @@ public final class EmbeddedNode implements NodeHandle, AutoCloseable {
                 parents);
     }
 
-    /** Subscribes to the {@link #topic}, and waits until the subscription is ready. Its end is written to the worker's log. */
+    /** Subscribes to the {@link #topic}, and waits until the subscription is ready. The worker logs when the subscription ends. */
     public void listen(SubscribeOptions options, Consumer<Delivery<byte[]>> listener) {
         Subscription subscription = topic().listen(options, listener);
         subscription
@@ -266,7 +266,7 @@ public final class EmbeddedNode implements NodeHandle, AutoCloseable {
         return member().state(CHANNEL, TopicCodec.text());
     }
 
-    /** Waits without a timeout: the benchmark has one for the whole request. */
+    /** Waits indefinitely, because the benchmark applies a timeout to the whole request. */
     private static <T> T await(CompletionStage<T> stage) {
         return stage.toCompletableFuture().join();
     }

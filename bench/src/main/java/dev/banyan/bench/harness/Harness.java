@@ -21,7 +21,7 @@ public final class Harness implements AutoCloseable {
             "--add-opens=java.base/sun.nio.ch=ALL-UNNAMED",
             "--add-opens=java.base/java.nio=ALL-UNNAMED");
 
-    /** By default, the JVM writes its warnings to standard output, which carries the responses. */
+    /** By default, the JVM writes its warnings to standard output, which carries a worker's responses. */
     private static final List<String> WARNINGS_TO_LOG = List.of("-Xlog:disable", "-Xlog:all=warning:stderr");
 
     /** A system property that retains the logs for debugging. */
@@ -68,12 +68,12 @@ public final class Harness implements AutoCloseable {
         return logs;
     }
 
-    /** Returns the directory for data. If it is temporary, it is on a memory file system where there is one. */
+    /** Returns the directory for data. A temporary directory is on a memory file system, if the machine has one. */
     public Path scratch() {
         return scratch;
     }
 
-    /** Starts a worker with the class path of this JVM, without waiting for its target. The name must be unique. */
+    /** Starts a worker with the class path of this JVM, without waiting for the factory to create its target. The name must be unique. */
     public <T> Worker<T> startWorker(String name, Jvm jvm, Worker.Factory<T> factory) {
         List<String> options = Stream.of(addOpens, WARNINGS_TO_LOG, jvm.options())
                 .flatMap(List::stream)
@@ -95,7 +95,7 @@ public final class Harness implements AutoCloseable {
         return node;
     }
 
-    /** Starts any other program. */
+    /** Starts a program that is neither a worker nor a node. */
     public ChildProcess start(String name, List<String> command) {
         return adopt(ChildProcess.start(name, ChildProcess.tethered(command), log(name)));
     }

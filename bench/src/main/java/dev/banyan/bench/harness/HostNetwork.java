@@ -11,21 +11,21 @@ import java.util.function.IntFunction;
 import java.util.stream.Stream;
 
 /**
- * Hosts on one virtual switch. Each is a network namespace whose link can have a rate limit in both directions ({@code tc tbf})
+ * Hosts on one virtual switch. Each host is a network namespace whose link can have a rate limit in both directions ({@code tc tbf})
  * and a delay ({@code tc netem}). The namespaces are removed by {@link #close}, when this JVM exits, or else by the next run.
  */
 public final class HostNetwork implements BenchHosts, AutoCloseable {
     private static final String PREFIX = "banyan-bench-";
     /** The longest time for which a packet is queued; further packets are dropped, as in a switch. */
-    private static final String QUEUE = "100ms";
+    private static final String QUEUE_TIME_MAX = "100ms";
     /** The size of the token bucket, which compensates for a late timer. */
     private static final Duration BURST = Duration.ofMillis(2);
-    /** Holds one segmentation-offload packet. With a smaller bucket, the kernel splits packets, at five times the CPU cost. */
+    /** The minimum bucket size: one segmentation-offload packet. With less, the kernel splits packets, at five times the CPU cost. */
     private static final long BURST_BYTES_MIN = 80 * 1024;
 
     /**
-     * Reno is the same on every machine. On such short paths it behaves like CUBIC, which a namespace may not be allowed to select.
-     * BBR, the default of some machines, occasionally underestimates a link threefold for the rest of a connection.
+     * Selects Reno, which is the same on every machine. On such short paths it behaves like CUBIC, which a namespace may not be
+     * allowed to select. BBR, the default of some machines, occasionally underestimates a link threefold for the rest of a connection.
      */
     private static final String CONGESTION_CONTROL = "echo reno >/proc/sys/net/ipv4/tcp_congestion_control";
 
@@ -135,14 +135,14 @@ public final class HostNetwork implements BenchHosts, AutoCloseable {
         Shell.run("ip", "-n", switchNamespace, "link", "set", port(host), "master", "br0");
     }
 
-    /** Gives the switch an address, from which a command {@linkplain #onSwitch on it} reaches all hosts, and returns it. */
+    /** Assigns an IP address to the switch and returns it. A command {@linkplain #onSwitch on the switch} can then reach all hosts. */
     public String addressSwitch() {
         Shell.run("ip", "-n", switchNamespace, "address", "add", SWITCH_ADDRESS + "/16", "dev", "br0");
         Shell.run("ip", "-n", switchNamespace, "link", "set", "lo", "up");
         return SWITCH_ADDRESS;
     }
 
-    /** Returns the runner for the switch. Its command gets a mount namespace of its own. */
+    /** Returns the runner for the switch. A command run with it gets a separate mount namespace. */
     public List<String> onSwitch() {
         return List.of("ip", "netns", "exec", switchNamespace);
     }
@@ -168,7 +168,15 @@ public final class HostNetwork implements BenchHosts, AutoCloseable {
     static List<List<String>> queues(BitRate rate, Duration delay) {
         long burst = Math.max(BURST_BYTES_MIN, rate.bitsPerSecond() / 8 * BURST.toMillis() / 1000);
         List<String> limit = List.of(
-                "handle", "2:", "tbf", "rate", rate.toString(), "burst", Long.toString(burst), "latency", QUEUE);
+                "handle",
+                "2:",
+                "tbf",
+                "rate",
+                rate.toString(),
+                "burst",
+                Long.toString(burst),
+                "latency",
+                QUEUE_TIME_MAX);
         if (delay.isZero()) {
             return List.of(concat(List.of("root"), limit));
         }
@@ -235,7 +243,7 @@ public final class HostNetwork implements BenchHosts, AutoCloseable {
         try {
             Shell.run("ip", "netns", "delete", namespace);
         } catch (BenchException e) {
-            // It was never created, or a concurrent run has deleted it. Otherwise the next run tries again.
+            // The namespace was never created, or a concurrent run has deleted it. Otherwise the next run tries again.
         }
     }
 

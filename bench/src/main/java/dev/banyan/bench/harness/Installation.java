@@ -13,7 +13,7 @@ import java.util.List;
 public record Installation(List<String> command) {
     private static final String MAIN = "dev.banyan.server.Main";
 
-    /** The launcher's collector. With the JVM's own choice, memory use would depend on the size of the machine. */
+    /** The garbage collector that the launcher selects. With the JVM's own choice, memory use would depend on the size of the machine. */
     private static final String COLLECTOR = "-XX:+UseSerialGC";
 
     private static final Duration FIRST_USE_TIMEOUT = Duration.ofMinutes(15);
@@ -29,7 +29,7 @@ public record Installation(List<String> command) {
     /**
      * Returns the build in a directory: a checkout or package with its launcher, or just the jars in {@code lib}.
      *
-     * @throws BenchException if it has neither, or does not run
+     * @throws BenchException if the directory has neither, or the build does not run
      */
     public static Installation in(Path directory) {
         Path launcher = directory.toAbsolutePath().resolve("banyan");

@@ -8,7 +8,7 @@ public record Jvm(List<String> options, List<String> runner) {
     /** Disables the optimizing compiler in a process that is not measured, to leave the CPUs to those that are. */
     public static final String C1_ONLY = "-XX:TieredStopAtLevel=1";
 
-    /** Netty's default of one buffer in 128 takes 2 to 3 % of a relay's CPU time. */
+    /** Netty's default leak detection samples one buffer in 128, which takes 2 to 3 % of a relay's CPU time. */
     private static final String FEW_LEAK_SAMPLES = "-Dio.netty.leakDetection.samplingInterval=4096";
 
     /** Returns a JVM with only the given options, as an application has. */
@@ -36,7 +36,7 @@ public record Jvm(List<String> options, List<String> runner) {
         return tuned(fromLauncher("banyan.bench.heap"));
     }
 
-    /** Returns this JVM on another host. The runner must exec its command, so that the worker keeps the pid. */
+    /** Returns a copy that runs on another host. The runner must exec its command, so that the worker keeps the pid. */
     public Jvm on(List<String> hostRunner) {
         return new Jvm(options, hostRunner);
     }

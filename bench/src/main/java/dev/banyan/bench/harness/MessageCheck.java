@@ -20,7 +20,7 @@ public final class MessageCheck {
         this(MESSAGES, false);
     }
 
-    /** @param faults whether nodes are killed, which can interrupt a subscription without a loss */
+    /** @param faults whether the test kills nodes; if so, an interruption that loses no message is not a violation */
     public MessageCheck(int expected, boolean faults) {
         this.faults = faults;
         this.expected = expected;

@@ -19,8 +19,8 @@ public interface NodeHandle {
     /**
      * A node's position in the tree.
      *
-     * @param root empty while it knows none
-     * @param descendants the number of members below it
+     * @param root the root's name; empty while the node knows no root
+     * @param descendants the number of members below the node
      * @param roster on a root, the names of its descendants if they are known; otherwise null
      */
     record Position(
@@ -47,14 +47,14 @@ public interface NodeHandle {
     /**
      * The state of the latest transfer, as its source reports it.
      *
-     * @param missing once it is done, the recipients that lack the file, each with the reason
+     * @param missing once the transfer is done, the recipients that lack the file, each with the reason
      */
     record Sending(boolean done, int verified, long verifiedBytes, long bytesSent, Map<String, String> missing) {}
 
     /**
      * The receipt of the last message.
      *
-     * @param members the number of subscribers that have it
+     * @param members the number of subscribers that have the message
      * @param departed the members that were not waited for
      */
     record Acknowledged(long number, int members, List<String> departed) {}
@@ -70,7 +70,7 @@ public interface NodeHandle {
 
     Members members();
 
-    /** Returns the names of the members, without querying them if that is possible. */
+    /** Returns the names of the members, if possible without contacting the members. */
     List<String> names();
 
     /** Returns the names of the members that responded to a survey. */
@@ -87,7 +87,7 @@ public interface NodeHandle {
     /** Subscribes to new messages, or resumes a durable name. The future completes when the subscription is ready. */
     CompletableFuture<?> subscribe(String topic, Optional<String> durableName, MessageCheck check);
 
-    /** Publishes the messages of {@link MessageCheck} with these numbers, and waits for their stored copies, if any. */
+    /** Publishes the messages of {@link MessageCheck} with these numbers, and waits until {@code copies} stores (0 or more) have each. */
     void publish(String topic, IntStream numbers, int copies, Duration timeout);
 
     /** Publishes the messages of {@link MessageCheck}, and waits until all subscribers have acknowledged them. */

@@ -28,7 +28,7 @@ public record NodeLauncher(String name, Installation installation, List<String> 
         return directory.resolve("received");
     }
 
-    /** Writes the configuration file with the node's name, its state directory and settings by their full keys. Returns this. */
+    /** Writes the configuration file with the node's name, its state directory and these fully qualified settings. Returns this. */
     public NodeLauncher configure(Map<String, Object> settings) {
         Map<String, Object> all = new TreeMap<>(settings);
         all.put("banyan.name", name);
@@ -55,7 +55,7 @@ public record NodeLauncher(String name, Installation installation, List<String> 
         return banyan(command, "--name", name, "--directory", directory, "--address", linkAddress, options);
     }
 
-    /** Returns a command, such as {@code status}, that connects to this node. The arguments are {@link Shell#words}. */
+    /** Returns a command, such as {@code status}, that connects to this node. {@link Shell#words} converts the arguments. */
     public List<String> command(Object... arguments) {
         return banyan(Shell.words(arguments), "--node", config());
     }

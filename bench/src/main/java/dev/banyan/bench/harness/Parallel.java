@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
 
 /** Runs blocking work on daemon threads. */
 public final class Parallel {
-    /** Every step of a run has a shorter timeout of its own. */
+    /** A last resort, because every step of a run has a shorter timeout. */
     private static final Duration TIMEOUT = Duration.ofMinutes(20);
 
     private static final Logger LOG = LoggerFactory.getLogger(Parallel.class);
@@ -32,7 +32,7 @@ public final class Parallel {
         void run(T item) throws IOException;
     }
 
-    /** Starts a thread that logs an I/O error and then ends. */
+    /** Runs a task on a new daemon thread. An I/O error is logged and ends the thread. */
     public static Thread daemon(String name, Task task) {
         Thread thread = newThread(name, () -> {
             try {
@@ -72,9 +72,9 @@ public final class Parallel {
     }
 
     /**
-     * Runs an action for all items at once, and waits for them.
+     * Runs an action for all items at once, and waits for all actions to end.
      *
-     * @throws BenchException if one fails
+     * @throws BenchException if an action fails
      */
     public static <T> void forEach(List<T> items, Action<T> action) {
         String name = Thread.currentThread().getName();
@@ -84,7 +84,7 @@ public final class Parallel {
     /**
      * Waits for tasks.
      *
-     * @throws BenchException if one fails
+     * @throws BenchException if a task fails
      */
     public static void join(List<CompletableFuture<Void>> tasks) {
         tasks.forEach(task -> Await.result(task, "a step of the run", TIMEOUT));

@@ -12,12 +12,12 @@ import java.util.stream.Stream;
 
 /**
  * Hands out the ports that nodes keep across restarts. Nothing else may take the port of a node that is down. The ports
- * therefore lie outside the ephemeral range, and in blocks that this object reserves against concurrent runs by
- * listening on their first port until it is closed. Not thread-safe.
+ * therefore lie outside the ephemeral range, and are taken from reserved blocks. Until this object is closed, it
+ * listens on the first port of each such block, which makes concurrent runs skip the block. Not thread-safe.
  */
 public final class Ports implements AutoCloseable {
     private static final Path EPHEMERAL_RANGE = Path.of("/proc/sys/net/ipv4/ip_local_port_range");
-    /** The default of Linux, and of every new network namespace. It includes the range of macOS. */
+    /** The start of the default ephemeral range of Linux and of every new network namespace. The range of macOS starts higher. */
     private static final int DEFAULT_EPHEMERAL_FIRST = 32_768;
 
     /** Well-known services, including Banyan's example configurations, use lower ports. */

@@ -12,14 +12,14 @@ import java.util.stream.Stream;
 public final class ProcessUsage {
     private ProcessUsage() {}
 
-    /** Returns the CPU time of all its threads; zero if it has ended. */
+    /** Returns the CPU time of all threads of a process; zero if the process has ended. */
     public static Duration cpu(long pid) {
         return ProcessHandle.of(pid)
                 .flatMap(process -> process.info().totalCpuDuration())
                 .orElse(Duration.ZERO);
     }
 
-    /** Returns the number of its open sockets; empty if it has ended or the system has no {@code /proc}. */
+    /** Returns the number of open sockets of a process; empty if the process has ended or the system has no {@code /proc}. */
     public static Optional<Integer> sockets(long pid) {
         try (Stream<Path> descriptors = Files.list(Path.of("/proc", Long.toString(pid), "fd"))) {
             return Optional.of((int) descriptors.filter(ProcessUsage::isSocket).count());
@@ -28,13 +28,13 @@ public final class ProcessUsage {
         }
     }
 
-    /** Returns its resident memory; empty if it has ended or the system has no {@code /proc}. */
+    /** Returns the resident memory of a process; empty if the process has ended or the system has no {@code /proc}. */
     public static Optional<Long> residentBytes(long pid) {
         return procField(Path.of("/proc", Long.toString(pid), "status"), "VmRSS:")
                 .map(kibibytes -> 1024 * kibibytes);
     }
 
-    /** Returns the number in the line of a {@code /proc} file that starts with a label; empty if there is no such file or line. */
+    /** Returns the number that follows a label at the start of a line in a {@code /proc} file; empty if there is no such file or line. */
     public static Optional<Long> procField(Path file, String label) {
         try (Stream<String> lines = Files.lines(file)) {
             return lines.filter(line -> line.startsWith(label))

@@ -13,7 +13,7 @@ public final class Programs {
     /** Debian's directory for servers, which is not on every user's PATH. */
     private static final String SERVERS = "/usr/sbin";
 
-    private static final int NEWER_JVM_SINCE = 24;
+    private static final int NATIVE_ACCESS_WARNINGS_SINCE = 24;
 
     private Programs() {}
 
@@ -25,7 +25,7 @@ public final class Programs {
     /** Returns the command that runs a main class on this JDK, without warnings about native access. */
     public static List<String> java(List<String> options, String classPath, String mainClass) {
         List<String> command = new ArrayList<>(List.of(ofJdk("java").toString()));
-        if (Runtime.version().feature() >= NEWER_JVM_SINCE) {
+        if (Runtime.version().feature() >= NATIVE_ACCESS_WARNINGS_SINCE) {
             command.addAll(List.of("--sun-misc-unsafe-memory-access=allow", "--enable-native-access=ALL-UNNAMED"));
         }
         command.addAll(options);

@@ -3,11 +3,11 @@ package dev.banyan.bench.harness;
 import java.io.Serializable;
 
 /**
- * A worker's result, with its clocks at the moment it was produced.
+ * A worker's result, with the worker's clocks at the moment the result was produced.
  *
  * @param atNanos {@link System#nanoTime}, which all processes of a machine share
  * @param cpuNanos the worker's total CPU time, including its JIT compiler, garbage collector and child processes
- * @param compileNanos its total JIT compilation time; a method is counted only when its compilation ends
+ * @param compileNanos the worker's total JIT compilation time; a method is counted only when its compilation ends
  */
 public record Reading<R>(R value, long atNanos, long cpuNanos, long compileNanos) implements Serializable {
     public double secondsSince(Reading<?> earlier) {

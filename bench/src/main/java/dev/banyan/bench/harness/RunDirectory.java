@@ -14,13 +14,13 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The working directory of a run. A shell process removes it, and the run's network namespaces, when its standard input
- * ends. That happens on {@link #close}, and also when this JVM is killed. Thread-safe.
+ * The working directory of a run. A shell process removes the directory and the run's network namespaces when the shell's
+ * standard input ends. That happens on {@link #close}, and also when this JVM is killed. Thread-safe.
  */
 public final class RunDirectory implements AutoCloseable {
     /**
      * Arguments: the directory, or "" to keep it; then the namespaces. Each input line lists the processes that may
-     * still write to the directory. They end by themselves when this JVM does, and are given 10 s for it.
+     * still write to the directory. They end by themselves when this JVM does, and the script waits up to 10 s for them.
      */
     private static final String CLEAN_UP = """
             trap '' HUP INT TERM
@@ -46,8 +46,8 @@ public final class RunDirectory implements AutoCloseable {
     /**
      * Creates the directory.
      *
-     * @param benchmark part of its name
-     * @throws BenchException if it cannot be created
+     * @param benchmark the benchmark's name, which becomes part of the directory's name
+     * @throws BenchException if the directory cannot be created
      */
     public RunDirectory(Path parent, String benchmark, boolean keep, List<String> namespaces) {
         this(parent, benchmark, keep, namespaces, "; specify another with --dir");
@@ -64,7 +64,7 @@ public final class RunDirectory implements AutoCloseable {
             root = Files.createTempDirectory(parent, "banyan-" + benchmark + "-")
                     .toRealPath();
             List<String> command = new ArrayList<>();
-            // In a session of its own, it survives a SIGKILL of the whole process group.
+            // In a separate session, the cleaner survives a SIGKILL of the whole process group.
             Programs.find("setsid").ifPresent(setsid -> command.add(setsid.toString()));
             command.addAll(List.of("sh", "-c", CLEAN_UP, "sh", keep ? "" : root.toString()));
             command.addAll(namespaces);

@@ -23,7 +23,7 @@ public final class Shell {
     }
 
     /**
-     * Runs the command with these {@link #words} to its end. One that takes longer than a minute is killed.
+     * Runs the command made of these {@link #words}, and waits for it to exit. It is killed after one minute.
      *
      * @return its standard output and error
      * @throws BenchException with its output, if it cannot be run or fails

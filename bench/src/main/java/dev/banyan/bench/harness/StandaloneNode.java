@@ -93,7 +93,7 @@ public final class StandaloneNode implements NodeHandle {
         }
     }
 
-    /** Counts all sockets of the process. The peak is that of the calls to this method. */
+    /** Counts all sockets of the process. The peak is the highest count that any call of this method has seen. */
     @Override
     public Sockets sockets() {
         int open = ProcessUsage.sockets(process.pid()).orElse(0);
@@ -140,7 +140,8 @@ public final class StandaloneNode implements NodeHandle {
 
     @Override
     public CompletableFuture<?> subscribe(String topic, Optional<String> durableName, MessageCheck check) {
-        // The messages of a test fit the window of a durable name, so none is acknowledged.
+        // No acknowledgements are needed: a durable name's window of unacknowledged messages holds all messages of a
+        // test.
         LineStream lines = client().topics()
                 .subscribe(
                         topic, durableName.map(name -> Map.of("durable", name)).orElse(Map.of("from", "latest")));

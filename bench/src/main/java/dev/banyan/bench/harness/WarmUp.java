@@ -10,7 +10,7 @@ public final class WarmUp {
 
     private static final Duration STEP = Duration.ofSeconds(2);
 
-    /** One quiet step is not enough: a large method takes seconds to compile, and is counted only at the end. */
+    /** One quiet step is not enough: a large method takes seconds to compile, and that time is counted only when the compilation ends. */
     private static final int SETTLED_STEPS = 3;
 
     private WarmUp() {}

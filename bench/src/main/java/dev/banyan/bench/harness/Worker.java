@@ -16,7 +16,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A child JVM that runs lambdas on its target, one at a time and in the order of submission. Thread-safe.
+ * A child JVM that holds one object, its target, and runs lambdas on it, one at a time and in the order of submission. Thread-safe.
  *
  * <p>A lambda may capture and return only what {@link Wire} can encode: serializable values, records and paths. It must
  * therefore use local variables rather than fields. The blocking methods throw a {@link BenchException} if the lambda
@@ -60,7 +60,7 @@ public final class Worker<T> {
     private final ChildProcess process;
     private final Queue<CompletableFuture<Reading<?>>> pending = new ConcurrentLinkedQueue<>();
 
-    /** A large request fills the pipe, and must not block its caller while the JVM starts. */
+    /** Writes the requests, because a large one can fill the pipe, and would then block the caller while the JVM starts. */
     private final Executor writer = Parallel.serial("requests");
 
     private volatile boolean exited;
@@ -144,7 +144,7 @@ public final class Worker<T> {
                 process.stdin().write((line + "\n").getBytes(StandardCharsets.US_ASCII));
                 process.stdin().flush();
             } catch (IOException e) {
-                // The worker has exited, and the reader fails its requests.
+                // The worker has exited, and readResponses fails the pending requests.
             }
         });
     }

@@ -29,7 +29,7 @@ public final class WorkerMain {
         System.setOut(System.err);
         LogLevel.warn.apply();
         BlockingQueue<String> requests = new LinkedBlockingQueue<>();
-        // On its own thread, so that the worker also ends while a request blocks.
+        // A separate thread reads the input, so that the worker halts at its end even while a request blocks.
         Parallel.daemon("requests", () -> {
             try {
                 new BufferedReader(new InputStreamReader(System.in, StandardCharsets.US_ASCII))

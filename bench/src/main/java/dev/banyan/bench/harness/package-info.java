@@ -3,7 +3,7 @@
  *
  * <dl>
  *   <dt>Harness
- *   <dd>The owner of a run's processes and directories. They are removed however the benchmark ends.
+ *   <dd>The owner of a run's processes and directories. It removes them regardless of how the benchmark ends.
  *   <dt>Worker
  *   <dd>A child JVM that holds one object, its target. The benchmark sends it lambdas to run on the target.
  *   <dt>Standalone node
@@ -16,7 +16,7 @@
  *   <dd>A system that a benchmark measures. Its processes are its crew, and one measurement of it is a turn.
  * </dl>
  *
- * <p>Must not be here: the logic of a single benchmark.
+ * <p>Logic that is specific to one benchmark does not belong here.
  */
 @NullMarked
 package dev.banyan.bench.harness;

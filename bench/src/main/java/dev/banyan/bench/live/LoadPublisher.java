@@ -57,7 +57,7 @@ public final class LoadPublisher {
         });
     }
 
-    /** Returns the number of messages that all floods have published. */
+    /** Returns the number of messages that all calls of {@link #flood} have published. */
     public long published() {
         return published;
     }

@@ -7,23 +7,23 @@ import java.util.BitSet;
  * later one. Not thread-safe.
  */
 public final class SequenceCheck {
-    /** The most numbers that are tracked after a missing one. Beyond that, the missing number counts as lost. */
+    /** How many numbers are tracked after a missing one. Once a number beyond this window arrives, the missing number counts as lost. */
     private static final int WINDOW_NUMBERS = 1 << 24;
 
-    /** The low-water mark: all smaller numbers have arrived or count as lost. */
-    private long complete;
+    /** All smaller numbers have arrived or count as lost. */
+    private long lowWaterMark;
 
     private long next;
     private long received;
     private long repeated;
     private long reordered;
     private long givenUp;
-    /** Bit i is set if the number {@code complete + i} has arrived. */
+    /** Bit i is set if the number {@code lowWaterMark + i} has arrived. */
     private BitSet ahead = new BitSet();
 
     /** Creates a check that expects the given number first. Smaller numbers count as repeated. */
     public SequenceCheck(long first) {
-        complete = first;
+        lowWaterMark = first;
         next = first;
     }
 
@@ -33,8 +33,8 @@ public final class SequenceCheck {
      * @return whether the number is new
      */
     public boolean accept(long number) {
-        if (number == next && complete == next) {
-            complete++;
+        if (number == next && lowWaterMark == next) {
+            lowWaterMark++;
             next++;
             received++;
             return true;
@@ -43,14 +43,14 @@ public final class SequenceCheck {
     }
 
     private boolean acceptUnexpected(long number) {
-        if (number < complete || (number < next && ahead.get((int) (number - complete)))) {
+        if (number < lowWaterMark || (number < next && ahead.get((int) (number - lowWaterMark)))) {
             repeated++;
             return false;
         }
-        if (number - complete >= WINDOW_NUMBERS) {
+        if (number - lowWaterMark >= WINDOW_NUMBERS) {
             giveUpBelow(number - WINDOW_NUMBERS + 1);
         }
-        ahead.set((int) (number - complete));
+        ahead.set((int) (number - lowWaterMark));
         received++;
         if (number < next) {
             reordered++;
@@ -61,19 +61,19 @@ public final class SequenceCheck {
     }
 
     private void giveUpBelow(long begin) {
-        long passed = begin - complete;
+        long passed = begin - lowWaterMark;
         int arrived = ahead.get(0, (int) Math.min(passed, ahead.length())).cardinality();
         givenUp += passed - arrived;
         ahead = ahead.get((int) Math.min(passed, ahead.length()), ahead.length());
-        complete = begin;
-        next = Math.max(next, complete);
+        lowWaterMark = begin;
+        next = Math.max(next, lowWaterMark);
     }
 
     private void shift(int count) {
         if (count > 0) {
-            complete += count;
+            lowWaterMark += count;
             ahead = ahead.get(count, Math.max(count, ahead.length()));
-            next = Math.max(next, complete);
+            next = Math.max(next, lowWaterMark);
         }
     }
 
@@ -89,7 +89,7 @@ public final class SequenceCheck {
 
     /** Returns the number of missing messages, given the last published number plus one. */
     public long lost(long end) {
-        long missing = givenUp + Math.max(0, end - complete) - ahead.cardinality();
+        long missing = givenUp + Math.max(0, end - lowWaterMark) - ahead.cardinality();
         return Math.max(0, missing);
     }
 

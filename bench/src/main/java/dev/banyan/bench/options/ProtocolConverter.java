@@ -5,7 +5,7 @@ import java.util.Iterator;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/** Reads a protocol by the name it has in settings. */
+/** Parses the name of a tree-builder protocol, as written in the settings. */
 public final class ProtocolConverter implements ITypeConverter<BuilderProtocol> {
     /** The names, for help and completion. */
     public static final class Names implements Iterable<String> {

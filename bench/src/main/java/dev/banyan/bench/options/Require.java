@@ -50,7 +50,7 @@ public final class Require {
         }
     }
 
-    /** Checks an optional report file before the run, which is too long to find the mistake at its end. */
+    /** Checks that an optional report file is writable, so that a wrong path is found before a long run and not after it. */
     public static void writable(String option, @Nullable Path file) {
         if (file != null
                 && (Files.isDirectory(file)

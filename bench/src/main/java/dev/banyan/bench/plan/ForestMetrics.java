@@ -13,10 +13,10 @@ import org.jspecify.annotations.Nullable;
  * @param maxChildren the most children that any member has, over all stripes
  * @param maxInteriorStripes the most stripes in which any member but the source has children
  * @param maxDelayMillis the longest delay from the source in any stripe
- * @param meanDelayToCompactTree the mean delay over all stripes and members, divided by that of the Compact Tree whose
- *     fan-out is the limit; null if all delays are zero
+ * @param meanDelayToCompactTree the mean delay over all stripes and members, divided by that of the
+ *     {@linkplain dev.banyan.tree.forest.CompactTree Compact Tree} whose fan-out is {@code limit}; null if all delays are zero
  * @param backups the fraction of the edges below the first level that have a backup parent
- * @param afterLeaves null if no member left
+ * @param afterLeaves the figures after some members have left; null if no member left
  */
 public record ForestMetrics(
         int members,

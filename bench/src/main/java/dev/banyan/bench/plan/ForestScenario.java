@@ -45,7 +45,7 @@ public record ForestScenario(
     /**
      * Plans the forest and measures it.
      *
-     * @throws IllegalArgumentException if the limit cannot reach all in all stripes
+     * @throws IllegalArgumentException if the limit on children is too low to reach all members in every stripe
      */
     public ForestMetrics run() {
         ForestRoster roster = ForestRoster.uniform(topology.size(), source, limit);

@@ -23,7 +23,7 @@ final class Deliveries {
     /**
      * The result of one packet.
      *
-     * @param share the fraction that received it, among the members that ran throughout its flight, with the source
+     * @param share the fraction of members that received the packet, among those (including the source) that ran throughout its flight
      */
     record Delivery(long sentNanos, double share) {}
 

@@ -4,7 +4,7 @@ import java.math.BigDecimal;
 
 /**
  * The effects of the faults. The source sends two packets per second, which are forwarded once, without replay. The
- * delivery of a packet is the fraction that received it, among the members that ran throughout its flight.
+ * delivery of a packet is the fraction of members that received it, among those that ran throughout its flight.
  *
  * @param ended members that crashed or stopped responding
  * @param deliveryMeanInFaults over the packets sent in a fault window: the 10 s of a churn round, the 10 s after a

@@ -55,7 +55,7 @@ final class Faults {
         this.silenceNanos = linkDead.plus(SILENCE_MARGIN).toNanos();
         this.deliveries = new Deliveries(group, world);
         this.recoveries = new Recoveries(group);
-        // The joins use the seed itself, and the faults must be independent of them.
+        // The join times are drawn from the unmodified seed, so the faults need a different one.
         this.random = new SplittableRandom(plan.seed() ^ 0x6661756cL);
     }
 

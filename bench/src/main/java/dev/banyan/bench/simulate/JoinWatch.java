@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 
-/** Records the join time of each member, and counts the parent changes after the joins. */
+/** Records the join time of each member, and counts the parent changes after each member's first attachment. */
 final class JoinWatch {
     private static final double MILLI_NANOS = 1e6;
 

@@ -8,7 +8,7 @@ import java.math.BigDecimal;
  * pairs of a source and a reached member whose direct delay is not zero.
  *
  * @param degreeMean mesh links per member
- * @param pairsReached the fraction of such pairs that packets reach; below 1 while routes are stale
+ * @param pairsReached the fraction of (source, other member) pairs in which the packet arrives; below 1 while routes are stale
  * @param stressMean the mean over the sources of {@link PathMetrics#stressMean}
  * @param stressMaxMean the mean over the sources of the copies on the most stressed link
  * @param stressMax the copies on the most stressed link of any source's tree

@@ -12,7 +12,7 @@ import java.util.TreeMap;
 
 /**
  * Narada's published forwarding, for comparison (Chu et al. 2000). It is reverse path forwarding: a member forwards a
- * packet that comes from its next hop towards the source, to the neighbours whose next hop it is.
+ * packet only if it came from the member's next hop towards the source, and only to neighbours whose next hop is this member.
  */
 final class MeshPaths implements DataPaths {
     private record Arrival(MeshView from, MeshView at) {
@@ -42,7 +42,7 @@ final class MeshPaths implements DataPaths {
      * {@inheritDoc}
      *
      * <p>While routes are stale, a member may receive copies that are not on its reverse path. It forwards none of
-     * them. They come last in the list, so that they determine its delay only if it receives no other copy.
+     * them. These copies come last in the list, so they determine a member's delay only if it receives no other copy.
      */
     @Override
     public List<Copy> copies(int source) {

@@ -9,7 +9,7 @@ import java.util.TreeSet;
 /** Suggests names for a misspelt one. */
 final class NearNames {
     private static final int SUGGESTIONS_MAX = 3;
-    /** Below this, names have little more in common than a country. */
+    /** Below this similarity, two location names share little more than their country. */
     private static final double SIMILARITY_MIN = 0.4;
 
     private NearNames() {}

@@ -41,7 +41,7 @@ final class NicePaths implements DataPaths {
         return copies;
     }
 
-    /** @param from the member itself if it is the source */
+    /** @param from the member that sent the packet; equal to {@code member} at the source */
     private List<Copy> forwarded(int member, int from) {
         List<Copy> copies = new ArrayList<>();
         for (ClusterRoster cluster : clusters.getOrDefault(member, List.of())) {

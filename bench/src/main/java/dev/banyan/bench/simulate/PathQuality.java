@@ -63,12 +63,12 @@ final class PathQuality {
         return (int) Arrays.stream(delayNanos).filter(d -> d != NEVER).count();
     }
 
-    /** Over all reached but the source; 0 if there are none. */
+    /** Over all reached members except the source; 0 if there are none. */
     double meanDelayNanos() {
         return receivers().mapToLong(m -> delayNanos[m]).average().orElse(0);
     }
 
-    /** Over all reached but the source; 0 if there are none. */
+    /** Over all reached members except the source; 0 if there are none. */
     long maxDelayNanos() {
         return receivers().mapToLong(m -> delayNanos[m]).max().orElse(0);
     }
@@ -83,8 +83,8 @@ final class PathQuality {
 
     PathMetrics figures() {
         Percentiles stretch = Rounded.percentiles(stretches());
-        Percentiles degree = positive(copiesSent);
-        Percentiles stress = routers == null ? degree : positive(copiesOnLink);
+        Percentiles degree = percentilesOfNonZero(copiesSent);
+        Percentiles stress = routers == null ? degree : percentilesOfNonZero(copiesOnLink);
         BigDecimal hopsMean = routers == null
                 ? null
                 : Rounded.of(receivers().mapToLong(m -> hops[m]).average().orElse(0));
@@ -104,7 +104,7 @@ final class PathQuality {
         return IntStream.range(0, delayNanos.length).filter(m -> m != source && isReached(m));
     }
 
-    private static Percentiles positive(int[] counts) {
+    private static Percentiles percentilesOfNonZero(int[] counts) {
         return Rounded.percentiles(
                 Arrays.stream(counts).filter(c -> c > 0).asDoubleStream().toArray());
     }

@@ -7,8 +7,8 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The violations that were found in every check. Members keep moving, so some violation always exists, but none should
- * last.
+ * The violations that were found in every check. Members keep changing their clusters or links, so a check usually
+ * finds some violation, but no violation should persist.
  */
 final class PersistentViolations {
     private @Nullable Set<String> persistent;

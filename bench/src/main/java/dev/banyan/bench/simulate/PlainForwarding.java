@@ -9,10 +9,10 @@ import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The results of a protocol's published forwarding over the builders' current state; empty if it has none.
+ * The results of a protocol's published forwarding over the builders' current state; empty if the protocol has none.
  *
- * @param nice from the group's source; null with another protocol than NICE
- * @param mesh from every member; null with another protocol than Narada
+ * @param nice the paths from the group's source; null unless the protocol is NICE
+ * @param mesh the paths from every member; null unless the protocol is Narada
  */
 @SuppressWarnings("ArrayRecordComponent") // an internal carrier that is never compared; a copy would be wasted
 record PlainForwarding(@Nullable PathMetrics nice, @Nullable MeshMetrics mesh, double[] stretches) {

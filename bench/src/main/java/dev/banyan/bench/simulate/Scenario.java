@@ -36,7 +36,7 @@ public enum Scenario {
         return crashFraction;
     }
 
-    /** Returns the virtual time of the faults and the recovery. */
+    /** Returns the virtual duration of the faults and the recovery. */
     public Duration faultTime() {
         return faultTime;
     }

@@ -21,9 +21,9 @@ import org.jspecify.annotations.Nullable;
  * @param joinMillisP50 from a member's start until its first parent link was open
  * @param parentChangesPerMember the mean number of parent changes after the first attachment
  * @param coordinateErrorP50 the relative error of round-trip times predicted from coordinates: the median over the
- *     members of the median of each one's last samples; 0 if none was predicted
- * @param secondsToFinalQuality from the end of the joins until the mean delay stays within 1/0.95 of its last value
- *     before the faults, at the resolution of the samples; null if it does not
+ *     members of the median of each member's last samples; 0 if none was predicted
+ * @param secondsToFinalQuality from the end of the joins until the mean delay stays at most 1/0.95 times its last value
+ *     before the faults, at the resolution of the samples; null if that never happens
  * @param plainNice NICE's published forwarding over the same clusters; null with another protocol
  * @param mesh Narada's published forwarding over the same mesh; null with another protocol
  * @param faults null without faults

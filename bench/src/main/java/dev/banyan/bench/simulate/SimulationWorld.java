@@ -21,9 +21,9 @@ public record SimulationWorld(Topology topology, int source, int filledPairs, Li
     }
 
     /**
-     * World cities, drawn by the seed; delays by great circle.
+     * Places the members in world cities, chosen by the seed. Delays follow from great-circle distances.
      *
-     * @param source the city of the source; without it member 0 is the source
+     * @param source the city of the source; if empty, member 0 is the source
      * @throws IllegalArgumentException if no member is in that city
      */
     public static SimulationWorld ofCities(SimulationPlan plan, Optional<String> source) {
@@ -35,8 +35,8 @@ public record SimulationWorld(Topology topology, int source, int filledPairs, Li
     /**
      * A generated transit-stub graph of routers, the same for any number of members.
      *
-     * @param routers as {@link TransitStub#of} takes them
-     * @param source the router of the source; without it member 0 is the source
+     * @param routers the number of routers; see {@link TransitStub#of}
+     * @param source the router of the source; if empty, member 0 is the source
      * @throws IllegalArgumentException if no member is at that router, or for a wrong number of routers
      */
     public static SimulationWorld ofTransitStub(SimulationPlan plan, int routers, Optional<String> source) {
@@ -49,7 +49,7 @@ public record SimulationWorld(Topology topology, int source, int filledPairs, Li
     }
 
     /**
-     * The locations of a matrix, in its order.
+     * Places the members at the locations of a latency matrix, in the matrix's order.
      *
      * @param file the name of the matrix, for {@link #options}
      * @param source the location of the source; by default, {@link SourceChoice#median}

@@ -31,10 +31,10 @@ public final class SiteScenario {
     /**
      * One region or site. Copies are bytes divided by the size of the file.
      *
-     * @param treeEntries links of the group's tree that enter it, each of which carries one copy of a topic
-     * @param copies that entered it
-     * @param minimum 0 if the source is in it, otherwise 1
-     * @param unicast if the source sent every member its own copy
+     * @param treeEntries links of the group's tree that enter the site, each of which carries one copy of a topic
+     * @param copies the copies of the file that entered the site
+     * @param minimum the fewest copies that must enter: 0 if the source is in the site, otherwise 1
+     * @param unicast the copies that would enter if the source sent every member its own copy
      */
     public record Row(String name, int members, int treeEntries, double copies, int minimum, int unicast) {}
 
@@ -42,7 +42,7 @@ public final class SiteScenario {
      * The result.
      *
      * @param verified the recipients that have the file
-     * @param crossings the copies that crossed between sites in total, with their {@code minimum} and those of {@code unicast}
+     * @param crossings the copies that crossed between sites in total; {@code minimum} and {@code unicast} are totals of {@link Row}
      * @param seconds the virtual time of the transfer
      */
     public record Report(

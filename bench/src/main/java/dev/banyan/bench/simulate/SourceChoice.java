@@ -13,7 +13,7 @@ public final class SourceChoice {
     /**
      * Returns the first member at a location.
      *
-     * @throws IllegalArgumentException with similar names, if there is none
+     * @throws IllegalArgumentException if no member is there; the message suggests similar location names
      */
     public static int at(Topology topology, String place) {
         List<String> places =
@@ -30,7 +30,7 @@ public final class SourceChoice {
         return member;
     }
 
-    /** Returns the member with the median mean delay to the others; the upper median if their number is even. */
+    /** Returns the member with the median mean delay to the others; the upper median for an even number of members. */
     public static int median(DelayFunction delays, int members) {
         long[] sums = new long[members];
         for (int member = 0; member < members; member++) {

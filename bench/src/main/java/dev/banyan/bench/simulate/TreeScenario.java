@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
 public final class TreeScenario {
     private static final long SECOND_NANOS = 1_000_000_000L;
     private static final double MILLI_NANOS = 1e6;
-    /** The time in which the invariants of a quiet group must hold once, in heartbeats of the builder. */
+    /** After the run, the invariants must hold at least once within this many builder heartbeats plus as many seconds. */
     private static final int SETTLE_BEATS = 30;
 
     private final SimulationPlan plan;

@@ -1,6 +1,9 @@
 /**
  * The scenarios of {@code banyan simulate}: a group runs on a simulated network in virtual time. The results depend
- * only on the plan and the world, so nothing here may use a clock, the console or the host.
+ * only on the {@link SimulationPlan} and the {@link SimulationWorld}, so nothing here may use a clock, the console or the host.
+ *
+ * <p><i>Stretch</i> is the delay along the tree divided by the direct delay. <i>Stress</i> is the number of copies of a packet on a
+ * physical link. A protocol's <i>published</i> or <i>plain forwarding</i> is the forwarding that its paper describes.
  */
 @NullMarked
 package dev.banyan.bench.simulate;

@@ -5,14 +5,14 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/** Limits the unacknowledged messages of a publisher, equally for all systems that store them. One thread. */
+/** Limits the unacknowledged messages of a publisher, equally for all systems that store messages. Not thread-safe. */
 public final class AckWindow {
     private static final int MESSAGES_MAX = 1000;
     private static final long TIMEOUT_SECONDS = 30;
 
     private final Queue<CompletableFuture<?>> pending = new ArrayDeque<>();
 
-    /** Adds an acknowledgement, and waits until there is room for another. Throws if an earlier one has failed. */
+    /** Adds a pending acknowledgement, and waits until there is room for another. Throws if an earlier one has failed. */
     public void add(CompletableFuture<?> acknowledgement) throws Exception {
         pending.add(acknowledgement);
         while (pending.size() >= MESSAGES_MAX

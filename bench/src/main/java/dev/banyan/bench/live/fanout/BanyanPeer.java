@@ -17,7 +17,7 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** A core node that publishes, or an edge node that subscribes. The tree forms itself. */
+/** A core node that publishes, or an edge node that subscribes. Banyan chooses the shape of the tree. */
 public class BanyanPeer implements Peer {
 
     private @Nullable EmbeddedNode node;
@@ -52,7 +52,8 @@ public class BanyanPeer implements Peer {
             publisher = new LoadPublisher(publisher(own.topic()));
             publisher.awaitSubscribers(all.size() - 1);
         } else {
-            // As with JGroups, the library's receiving thread calls the receiver, which detects gaps itself.
+            // As with JGroups, the library's receiving thread calls the Receiver. That detects gaps itself, so they are
+            // ignored here.
             Await.result(
                     own.topic()
                             .onMessageInEventLoop(SubscribeOptions.latest(), this::received, gap -> {})

@@ -43,7 +43,7 @@ public enum Contestant {
         return Contestants.label(this);
     }
 
-    /** Returns whether it is a third-party system. */
+    /** Returns whether this contestant is a third-party system. */
     public boolean rival() {
         return rival;
     }
@@ -71,7 +71,7 @@ public enum Contestant {
         return peerClass;
     }
 
-    /** Returns why it cannot run, and the remedy; empty if it can. */
+    /** Returns why this contestant cannot run, and the remedy; empty if it can. */
     Optional<String> obstacle() {
         return Contestants.missingClass(peerClass)
                 .or(() -> Optional.ofNullable(program)

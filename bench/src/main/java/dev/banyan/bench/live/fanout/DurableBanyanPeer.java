@@ -10,14 +10,14 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** As {@link BanyanPeer}, but the publisher's node stores each message, and acknowledges it after the sync. */
+/** As {@link BanyanPeer}, but the publisher's node stores each message, and acknowledges it once it is synced to disk. */
 public final class DurableBanyanPeer extends BanyanPeer {
     private final AckWindow window = new AckWindow();
     private @Nullable Publisher<byte[]> stored;
 
     @Override
     Map<String, Object> settings(Setup own) {
-        // The window limits the publisher, so the buffer must hold all of it.
+        // Only the AckWindow should limit the publisher, so the publish buffer must hold a full window of messages.
         return own.publishes()
                 ? Map.of(
                         "banyan.state-directory",

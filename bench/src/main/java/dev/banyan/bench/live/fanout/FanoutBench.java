@@ -74,7 +74,7 @@ public final class FanoutBench {
         return FanoutReport.of(options, turns, failures);
     }
 
-    /** Returns whether the last turns have all failed. A failed turn is null. */
+    /** Returns whether the last {@link #FAILURES_IN_A_ROW_MAX} turns have all failed. A failed turn is null. */
     static boolean isGivenUp(List<@Nullable FanoutTurn> turns) {
         int count = turns.size();
         return count >= FAILURES_IN_A_ROW_MAX

@@ -24,12 +24,12 @@ import org.jspecify.annotations.Nullable;
 
 /** The workers of one contestant: a publisher and its subscribers. */
 final class FanoutCrew implements AutoCloseable {
-    /** Keeps a system that cannot sustain the rate of the warm-up from dropping messages. */
+    /** The publisher's maximum lead in the warm-up. It prevents losses in a system that cannot sustain the warm-up rate. */
     private static final int WARM_UP_AHEAD_MAX = 1000;
 
     /**
-     * Some contestants retain what a slow subscriber has not confirmed. With a smaller young generation, the latencies
-     * reflect only how often the subscribers collect garbage.
+     * The heap is large because some contestants retain the messages that a slow subscriber has not confirmed.
+     * With a smaller young generation, the latencies would reflect only how often the subscribers collect garbage.
      */
     private static final Jvm TUNED = Jvm.tuned("-Xms192m", "-Xmn128m", "-Xmx768m");
 
@@ -187,7 +187,7 @@ final class FanoutCrew implements AutoCloseable {
                 anomalies.stream().mapToLong(Tally.Anomalies::reordered).sum());
     }
 
-    /** Includes the servers that the workers have started. */
+    /** Returns the resident memory of the workers and of the servers that they have started. */
     private long residentBytes() {
         return all.stream()
                 .flatMap(worker -> ProcessHandle.of(worker.process().pid()).stream())

@@ -157,7 +157,7 @@ public record FanoutOptions(
         Require.between("--rate", 0, RATE_MAX, rate);
         Require.between("--warm-up-rate", 0, RATE_MAX, warmUpRate);
         if (aheadMax != null) {
-            // A subscriber can track only so many sequence numbers beyond a missing one.
+            // A subscriber can track at most 2^24 sequence numbers beyond a missing one.
             Require.between("--window", 0, 1 << 24, aheadMax);
         }
         Require.between("--rounds", 1, Integer.MAX_VALUE, rounds);

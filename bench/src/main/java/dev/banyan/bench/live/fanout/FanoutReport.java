@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * @param tuned whether the JVMs had the options and the class archive of {@code banyan node}
  * @param linkBitsPerSecond the bandwidth of each process; 0 on the loopback interface
  * @param contestants by name, in the order of their turns
- * @param banyan null unless both Banyan and another system were measured
+ * @param banyan Banyan's figures relative to the other systems; null unless both Banyan and another system were measured
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record FanoutReport(
@@ -53,7 +53,7 @@ public record FanoutReport(
 
     /**
      * The {@linkplain FanoutTurn figures} of one contestant over all turns. Summaries are null if no turn succeeded, and
-     * latencies also if the pace is not {@linkplain Pace#timed timed}.
+     * latencies are also null if the pace is not {@linkplain Pace#timed timed}.
      *
      * @param messagesPerSecond at the slowest subscriber
      * @param failures why turns failed, or why the contestant was skipped
@@ -91,7 +91,7 @@ public record FanoutReport(
             @Nullable Double p99ToBestRival,
             @Nullable Double p99ToTcpTree) {}
 
-    /** @param turns for each contestant that ran, one per round; null for a failed turn */
+    /** @param turns the turns of each contestant that ran, one per round; null for a failed turn */
     static FanoutReport of(
             FanoutOptions options,
             Map<Contestant, List<@Nullable FanoutTurn>> turns,

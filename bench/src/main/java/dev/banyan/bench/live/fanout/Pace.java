@@ -7,7 +7,7 @@ package dev.banyan.bench.live.fanout;
  * @param aheadMax the most messages by which the publisher may lead the slowest subscriber; 0 for no limit
  */
 public record Pace(long perSecond, int aheadMax) {
-    /** Returns whether latency is measured. Without any limit, it would show only the size of the system's buffers. */
+    /** Returns whether latency is measured. With neither limit, latency would show only the size of the system's buffers. */
     public boolean timed() {
         return perSecond > 0 || aheadMax > 0;
     }

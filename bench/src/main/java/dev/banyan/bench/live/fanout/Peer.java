@@ -16,9 +16,9 @@ public interface Peer extends AutoCloseable {
      * @param index 0 for the publisher; the subscribers follow
      * @param fanOut the most children of a member, if the system has a tree
      * @param sizeBytes the size of each message
-     * @param directory for this member's files
+     * @param directory the directory for this member's files
      * @param host the IP address of this member
-     * @param port a free port for the publisher, which all members know before it has started
+     * @param port a free port for the publisher, which all members know before the publisher has started
      * @param tlsSettings Banyan's settings for this member's certificate; empty without TLS
      */
     record Setup(
@@ -52,14 +52,14 @@ public interface Peer extends AutoCloseable {
     /**
      * Starts the member.
      *
-     * @param publisher the result of the publisher's call, which comes first; a missing node for the publisher itself, and for all
+     * @param publisher the contact details that the publisher's {@code open} returned; Jackson's missing node for the publisher and for all
      *     members of a system whose members start together
      * @return the contact details that the other members need
      */
     JsonNode open(Setup setup, JsonNode publisher, Receiver receiver) throws Exception;
 
     /**
-     * Connects the member once all are open. When all calls have returned, new messages reach every subscriber.
+     * Connects the member once all members are open. When all calls have returned, new messages reach every subscriber.
      *
      * @param all the results of {@link #open}, by index
      */
@@ -76,7 +76,7 @@ public interface Peer extends AutoCloseable {
         return 0;
     }
 
-    /** Returns whether the member polls busily. It is then closed during the turns of other contestants. */
+    /** Returns whether the member busy-polls. Such a member is closed during the turns of other contestants. */
     default boolean busyWhenIdle() {
         return false;
     }

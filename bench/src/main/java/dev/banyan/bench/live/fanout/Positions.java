@@ -36,7 +36,7 @@ final class Positions {
         }
     }
 
-    /** Sets the position of a subscriber, counted from 0, to its highest received number plus one. */
+    /** Sets the position of the subscriber with this zero-based index to its highest received message number plus one. */
     void reached(int subscriber, long next) {
         LONG.setRelease(memory, subscriber * LINE_BYTES, next);
     }

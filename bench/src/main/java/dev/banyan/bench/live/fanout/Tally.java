@@ -9,8 +9,8 @@ import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 
 /**
- * The counters of one subscriber. Thread-safe. The receiving thread yields to other callers, which the unfair lock would
- * otherwise starve.
+ * The counters of one subscriber. Thread-safe. The receiving thread yields while other threads wait for the lock,
+ * because the lock is unfair and they would otherwise starve.
  */
 final class Tally implements Peer.Receiver {
     private final Latencies latencies = new Latencies();
@@ -32,7 +32,7 @@ final class Tally implements Peer.Receiver {
      *
      * @param received the messages since the turn began
      * @param next the highest received number plus one
-     * @param latencies those of the window, {@linkplain Latencies#encoded encoded}
+     * @param latencies the latencies of the measurement window, {@linkplain Latencies#encoded encoded}
      * @param begun whether any message has ever arrived
      * @param firstAtNanos the {@link System#nanoTime} of the first arrival
      */
@@ -65,7 +65,7 @@ final class Tally implements Peer.Receiver {
     private synchronized void count(ByteBuffer buffer, int offset) {
         long number = MessageLayout.number(buffer, offset);
         if (number < firstNumber) {
-            return; // of an earlier turn
+            return; // a message of an earlier turn
         }
         if (!begun) {
             begun = true;
@@ -77,7 +77,7 @@ final class Tally implements Peer.Receiver {
         progress.accept(sequence.next());
     }
 
-    /** Begins the window. */
+    /** Begins the measurement window. */
     State begin(boolean withLatencies) {
         return locked(() -> {
             timed = withLatencies;
@@ -86,7 +86,7 @@ final class Tally implements Peer.Receiver {
         });
     }
 
-    /** Ends the window. */
+    /** Ends the measurement window. */
     State end() {
         return locked(() -> {
             timed = false;

@@ -3,7 +3,7 @@ package dev.banyan.bench.live.fanout;
 import java.util.List;
 import java.util.Map;
 
-/** As {@link BanyanPeer}, with certificates. The subscribers restrict the publishers of another topic. */
+/** As {@link BanyanPeer}, with certificates. The subscribers restrict only an unused topic, so the measured messages need no signatures. */
 public class TlsBanyanPeer extends BanyanPeer {
     /** Returns the pattern of the topics that only the publisher may use. */
     String restricted() {

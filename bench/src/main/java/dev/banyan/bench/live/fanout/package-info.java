@@ -1,7 +1,8 @@
 /**
  * {@code bench fanout}: throughput, latency and CPU time of one publisher and many subscribers, with Banyan and with other systems.
  *
- * <p>Must not be here: systems that need libraries of their own. The Maven profile {@code peers} builds those.
+ * <p>A <i>turn</i> is one warm-up and one measurement window of a contestant; a <i>round</i> is one turn of each contestant.
+ * Systems that need additional libraries are not in this package; the Maven profile {@code peers} builds them.
  */
 @NullMarked
 package dev.banyan.bench.live.fanout;

@@ -12,7 +12,7 @@ public final class FetchBench {
     private FetchBench() {}
 
     /**
-     * Measures the cases whose programs are installed, and reports the others to the watcher.
+     * Measures the cases whose programs are installed, and reports the skipped cases to the watcher.
      *
      * @throws BenchException if a command fails, a copy differs from its original, or no case can run
      */
@@ -20,12 +20,12 @@ public final class FetchBench {
         Rounds rounds = new Rounds(options.rounds(), watcher);
         try {
             Installation installation = Installation.current();
-            for (FetchBenchOptions.Case one : options.cases()) {
-                if (one.missingPrograms().isEmpty()) {
-                    measure(one, options, installation, rounds);
+            for (FetchBenchOptions.Case benchCase : options.cases()) {
+                if (benchCase.missingPrograms().isEmpty()) {
+                    measure(benchCase, options, installation, rounds);
                 } else {
-                    watcher.note(
-                            "skipping the case '" + one + "': install " + String.join(", ", one.missingPrograms()));
+                    watcher.note("skipping the case '" + benchCase + "': install "
+                            + String.join(", ", benchCase.missingPrograms()));
                 }
             }
         } catch (IOException e) {
@@ -34,7 +34,7 @@ public final class FetchBench {
         if (rounds.rows().isEmpty()) {
             throw new BenchException("no case can run; install "
                     + options.cases().stream()
-                            .flatMap(one -> one.missingPrograms().stream())
+                            .flatMap(benchCase -> benchCase.missingPrograms().stream())
                             .distinct()
                             .collect(Collectors.joining(", ")));
         }
@@ -42,17 +42,17 @@ public final class FetchBench {
     }
 
     private static void measure(
-            FetchBenchOptions.Case one, FetchBenchOptions options, Installation installation, Rounds rounds)
+            FetchBenchOptions.Case benchCase, FetchBenchOptions options, Installation installation, Rounds rounds)
             throws IOException {
         try (Testbed testbed = new Testbed(installation)) {
-            switch (one) {
+            switch (benchCase) {
                 case GET -> new GetCases(testbed, rounds, options.sizeBytes()).unlimited();
                 case RANGES -> new GetCases(testbed, rounds, options.sizeBytes() / 2).limited();
                 case SEND -> new SendCase(testbed, rounds, options.sizeBytes()).run(false);
                 case IMAGE -> new ImageCase(testbed, rounds, options.layers()).run();
             }
         }
-        if (one == FetchBenchOptions.Case.SEND) {
+        if (benchCase == FetchBenchOptions.Case.SEND) {
             try (Testbed testbed = new Testbed(installation)) {
                 new SendCase(testbed, rounds, options.sizeBytes()).run(true);
             }

@@ -32,7 +32,7 @@ final class GetCases {
         this.output = testbed.path("output");
     }
 
-    /** One node, first from the origin and then from its cache. */
+    /** Measures one node that gets the file first from the origin, and then from its cache. */
     void unlimited() throws IOException {
         startOrigin(0);
         StandaloneNode node = node(0);
@@ -54,7 +54,7 @@ final class GetCases {
         });
     }
 
-    /** An origin that limits each connection: one node against curl, then several nodes together. */
+    /** With an origin that limits each connection's rate, compares one node with curl, and then runs several nodes together. */
     void limited() throws IOException {
         startOrigin(CONNECTION_BYTES_PER_SECOND);
         List<StandaloneNode> nodes = new ArrayList<>();
@@ -95,7 +95,7 @@ final class GetCases {
         }
     }
 
-    /** The cache holds one file, which bounds the memory that the benchmark needs. */
+    /** Starts a node whose cache holds only one file, which bounds the memory that the benchmark needs. */
     private StandaloneNode node(int index) {
         return testbed.node("node-" + index, Map.of("banyan.origin.limit", bytes + bytes / 2));
     }

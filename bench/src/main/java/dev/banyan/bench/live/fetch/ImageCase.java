@@ -62,7 +62,8 @@ record ImageCase(Testbed testbed, Rounds rounds, int layers) {
     }
 
     private double pull(int port, String image) throws IOException {
-        // skopeo writes this format with six parallel requests, and would skip the blobs of an earlier pull.
+        // skopeo writes this format with six parallel requests. Use a new directory, because skopeo skips blobs that
+        // exist.
         Path layout = Files.createTempDirectory(testbed.path(""), "pulled");
         return Rounds.time(
                 "skopeo",
@@ -78,7 +79,7 @@ record ImageCase(Testbed testbed, Rounds rounds, int layers) {
         return "docker://127.0.0.1:" + port + "/" + image;
     }
 
-    /** Pushes an image whose layers no other seed has, and returns its name. */
+    /** Pushes an image whose layers are unique to this random seed, and returns the image's name. */
     private String push(int port, int seed) throws IOException {
         String name = "image-" + seed;
 

@@ -42,7 +42,7 @@ record SendCase(Testbed testbed, Rounds rounds, long bytes) {
             rounds.record(name + " (CPU s)", testbed.cpuSeconds() - before, "plain socket copy with SHA-256", baseline);
             Path copy = received.resolve("file-" + round);
             Rounds.time("cmp", file, copy);
-            // The member keeps the file open for late members, so deleting it would not free its memory.
+            // Truncate the copy: the member keeps it open for late members, so deleting it would not free its memory.
             Files.write(copy, new byte[0]);
         });
     }

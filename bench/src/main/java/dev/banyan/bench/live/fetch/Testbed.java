@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** The standalone nodes, servers and files of one case. Closing it removes them all. */
+/** The standalone nodes, servers and files of one case. {@link #close} stops the processes and deletes the files. */
 final class Testbed implements AutoCloseable {
     private static final Duration START_TIMEOUT = Duration.ofMinutes(2);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
@@ -46,7 +46,7 @@ final class Testbed implements AutoCloseable {
         return path("file");
     }
 
-    /** Starts a node, and waits until it is in the tree of the others. */
+    /** Starts a node, and waits until it has joined the tree of the earlier nodes. */
     StandaloneNode node(String name, Map<String, Object> moreSettings) {
         Map<String, Object> settings = new TreeMap<>(moreSettings);
         settings.putAll(Map.of("banyan.seed-nodes", seeds, "banyan.origin.proxy", "none", "banyan.admin.port", 0));

@@ -1,4 +1,4 @@
-/** {@code bench fetch}: downloads, sends and image pulls on loopback, with the real commands, each next to its baseline. */
+/** {@code bench fetch}: downloads, sends and image pulls on loopback, with the real commands, each compared with a baseline. */
 @NullMarked
 package dev.banyan.bench.live.fetch;
 

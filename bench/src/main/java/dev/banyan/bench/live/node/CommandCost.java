@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
 /**
  * The mean cost of a command.
  *
- * @param wallMillis from its start to its end
+ * @param wallMillis from the command's start to its exit
  * @param cpuMillis including its child processes
  */
 public record CommandCost(double wallMillis, double cpuMillis) {

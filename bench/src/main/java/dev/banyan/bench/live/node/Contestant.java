@@ -7,7 +7,7 @@ import java.util.Optional;
 public enum Contestant {
     /** A core node as {@code banyan node} runs it, with its admin API. */
     BANYAN(""),
-    /** The same as an edge node. Its seed is one more process, a core node that is not measured. */
+    /** Like {@link #BANYAN}, but an edge node. Its seed is an additional core node, which is not measured. */
     EDGE(""),
     /** A Banyan node in an application that does nothing else. */
     EMBEDDED("dev.banyan.bench.live.node.EmbeddedMain"),
@@ -32,7 +32,7 @@ public enum Contestant {
         return mainClass;
     }
 
-    /** Returns why it cannot run, and the remedy; empty if it can. */
+    /** Returns why this contestant cannot run, and the remedy; empty if it can. */
     Optional<String> obstacle() {
         return mainClass.isEmpty() ? Optional.empty() : Contestants.missingClass(mainClass);
     }

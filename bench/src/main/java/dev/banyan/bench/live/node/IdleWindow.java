@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
  * The activity of an idle process during a measurement window.
  *
  * @param seconds the length of the window
- * @param threads by the operating system's thread ID
+ * @param threads each thread's activity, by the operating system's thread ID
  */
 record IdleWindow(double seconds, Map<Long, ThreadWork> threads) {
     private static final int SHOWN_THREADS = 12;

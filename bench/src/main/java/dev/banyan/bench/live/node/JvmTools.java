@@ -38,17 +38,17 @@ public final class JvmTools {
         });
     }
 
-    /** Classes that are loaded. Empty without a {@code jcmd}. */
+    /** Returns the number of loaded classes. Empty without a {@code jcmd}. */
     Optional<Long> loadedClasses(long pid) {
         return runJcmd(pid, "PerfCounter.print").map(output -> sum(CLASSES, output) - sum(UNLOADED, output));
     }
 
-    /** Loaded classes of Pekko Remote and Pekko Cluster. Empty without a {@code jcmd}. */
+    /** Returns the number of loaded classes of Pekko Remote and Pekko Cluster. Empty without a {@code jcmd}. */
     Optional<Long> clusterClasses(long pid) {
         return runJcmd(pid, "VM.class_hierarchy").map(JvmTools::countClusterClasses);
     }
 
-    /** @throws BenchException if the text is not a class hierarchy, in which no class could be found */
+    /** @throws BenchException if the text is not a class hierarchy, which would otherwise give a false count of 0 */
     static long countClusterClasses(String hierarchy) {
         if (!hierarchy.contains("java.lang.Object")) {
             throw new BenchException("jcmd reported no class hierarchy: " + hierarchy.strip());

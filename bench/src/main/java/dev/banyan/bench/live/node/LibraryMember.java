@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 
-/** The protocol of a member that is a main class: it takes its name and perhaps a seed, and prints its address once it has joined. */
+/** Support for members that run as a main class. Each takes a name and an optional seed, and prints its address after joining. */
 public final class LibraryMember {
     private static final String JOINED = "member at ";
 

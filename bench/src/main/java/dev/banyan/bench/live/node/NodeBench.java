@@ -70,7 +70,7 @@ public final class NodeBench {
         }
     }
 
-    /** A command that fails is skipped, so that the figures of the members remain. */
+    /** A command that fails is skipped, so that the members' figures are still reported. */
     private void measureCommands(NodeTurn turn) throws IOException {
         for (Map.Entry<String, List<String>> command : turn.commands().entrySet()) {
             try {

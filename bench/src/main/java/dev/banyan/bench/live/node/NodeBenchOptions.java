@@ -66,13 +66,13 @@ public record NodeBenchOptions(
                 description = "Systems to measure, in this order (default: ${DEFAULT-VALUE}).")
         List<String> contestantLabels)
         implements BenchOptions {
-    /** The start of one node; nodes start one at a time. */
+    /** The estimated start time of one node; nodes start one at a time. */
     private static final double START_SECONDS = 5;
 
-    /** The four diagnostic commands that read the memory use of one JVM. */
+    /** The estimated time of the four diagnostic commands that read the memory use of one JVM. */
     private static final double MEMORY_SECONDS = 2;
 
-    /** One run of {@code banyan status}. */
+    /** The estimated time of one run of {@code banyan status}. */
     private static final double COMMAND_SECONDS = 1.5;
 
     public NodeBenchOptions {

@@ -8,8 +8,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The footprint of one contestant's members. A figure is null if the contestant failed, or if the system or JVM does not report it.
  *
- * @param firstStartSeconds from the start of the first process until it was a member; null for edge nodes, which all join
- * @param startSeconds the same for the processes that joined; null if there are none
+ * @param firstStartSeconds from the start of the first process until it was a member; null for edge nodes, which join a running core node
+ * @param startSeconds the same for the processes that joined an existing member; null if there are none
  * @param startCpuSeconds the CPU time of a process until it was a member
  * @param idleCpuPercent in percent of one CPU
  * @param wakeUpsPerSecond voluntary context switches of all threads of an idle member

@@ -134,15 +134,15 @@ final class NodeTurn implements AutoCloseable {
 
     private NodeCosts figures(List<IdleWindow> idle) {
         List<Long> pids = members.stream().map(Member::pid).toList();
-        // Before jcmd makes the members work.
+        // Read this first, because running jcmd increases the members' memory use.
         List<Long> resident = pids.stream()
                 .flatMap(pid -> ProcessUsage.residentBytes(pid).stream())
                 .toList();
         long last = pids.get(pids.size() - 1);
-        boolean founded = contestant != Contestant.EDGE;
+        boolean firstFoundedCluster = contestant != Contestant.EDGE;
         return new NodeCosts(
-                founded ? Summary.round(members.get(0).startSeconds(), DIGITS) : null,
-                summary(members.subList(founded ? 1 : 0, members.size()).stream()
+                firstFoundedCluster ? Summary.round(members.get(0).startSeconds(), DIGITS) : null,
+                summary(members.subList(firstFoundedCluster ? 1 : 0, members.size()).stream()
                         .map(Member::startSeconds)
                         .toList()),
                 summary(members.stream()

@@ -11,7 +11,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * The counters of a process's threads, read from {@code /proc} without disturbing it.
+ * The counters of a process's threads, read from {@code /proc} without disturbing the process.
  *
  * @param atNanos the {@link System#nanoTime} of the reading
  * @param threads by the operating system's thread ID
@@ -31,7 +31,7 @@ record ProcessWork(long atNanos, Map<Long, ThreadWork> threads) {
                 read(thread).ifPresent(work -> threads.put(Long.valueOf(String.valueOf(thread.getFileName())), work));
             }
         } catch (IOException | UncheckedIOException e) {
-            return Optional.empty(); // it has ended
+            return Optional.empty(); // the process has ended
         }
         return Optional.of(new ProcessWork(System.nanoTime(), threads));
     }
@@ -43,7 +43,7 @@ record ProcessWork(long atNanos, Map<Long, ThreadWork> threads) {
             return ProcessUsage.procField(thread.resolve("status"), WAKE_UPS)
                     .map(wakeUps -> new ThreadWork(cpuNanos, wakeUps));
         } catch (IOException e) {
-            return Optional.empty(); // it has ended
+            return Optional.empty(); // the thread has ended
         }
     }
 

@@ -33,7 +33,7 @@ public final class OverloadBench {
         this.watcher = watcher;
     }
 
-    /** Runs all phases, or throws a {@link BenchException}. An exit of the publisher is a result. */
+    /** Runs all phases, or throws a {@link BenchException}. If the publisher exits, that is reported as a result, not thrown. */
     public OverloadReport run() {
         try (Harness harness = new Harness()) {
             int children = options.children();
@@ -46,11 +46,11 @@ public final class OverloadBench {
             List<Worker<Subscribers>> subscriberJvms = startChildren(
                     harness, publisher.call(host -> host.node.overlay().controlAddress()));
             publisher.run(host -> host.flood(children, sizeBytes));
-            return report(survives(publisher, subscriberJvms));
+            return report(runPhases(publisher, subscriberJvms));
         }
     }
 
-    /** Fills one JVM after the other, because nodes time out if too many start at once. */
+    /** Starts the children in one JVM at a time, because nodes time out if too many start at once. */
     private List<Worker<Subscribers>> startChildren(Harness harness, String seed) {
         List<Worker<Subscribers>> subscriberJvms = new ArrayList<>();
         int jvms = Math.min(SUBSCRIBER_JVMS, options.children());
@@ -73,8 +73,9 @@ public final class OverloadBench {
         THAWED
     }
 
+    /** Returns whether the publisher survived all phases. */
     @SuppressWarnings("EnumOrdinal") // the steps run in declaration order
-    private boolean survives(Worker<OverloadedNode> publisher, List<Worker<Subscribers>> subscriberJvms) {
+    private boolean runPhases(Worker<OverloadedNode> publisher, List<Worker<Subscribers>> subscriberJvms) {
         try {
             for (Step step : Step.values()) {
                 watcher.doing(

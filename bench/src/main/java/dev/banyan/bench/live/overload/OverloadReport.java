@@ -31,7 +31,7 @@ public record OverloadReport(
      * One phase.
      *
      * @param name the behaviour of the children
-     * @param childrenLeft the children that were still attached at its end
+     * @param childrenLeft the children that were still attached at the end of the phase
      */
     public record Phase(
             String name,

@@ -12,14 +12,14 @@ import java.util.stream.IntStream;
 /** Many subscribing nodes in one worker, whose listeners can be slowed down. */
 final class Subscribers {
     /**
-     * The nodes that start at once. Every membership change costs work on all nodes, so single starts take longest. If all
-     * start at once, they time out.
+     * The number of nodes that start at once. Every membership change costs work on all nodes, so starting them one by one
+     * is slowest. If all nodes start at once, they time out.
      */
     private static final int BATCH = 10;
 
     private volatile long delayNanos;
 
-    /** Starts nodes that join through a control address, and subscribes on each. */
+    /** Starts nodes that join through a control address, and subscribes to the topic on each node. */
     void start(String prefix, int count, String seed, SlowPolicy policy) {
         Map<String, Object> settings = Map.of(
                 "banyan.seed-nodes",

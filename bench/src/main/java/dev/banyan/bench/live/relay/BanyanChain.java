@@ -17,8 +17,8 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A chain of nodes. Their fan-outs allow only one tree: the source is the root with one child, the relay adopts all others,
- * and the leaves adopt none. The relay does not subscribe.
+ * A chain of nodes. Their fan-outs allow only one tree: the source is the root with one child, the relay,
+ * whose children are all the leaves. The relay does not subscribe.
  */
 final class BanyanChain {
     private static final Duration TREE_TIMEOUT = Duration.ofSeconds(60);
@@ -43,7 +43,7 @@ final class BanyanChain {
         Worker<ChainNode> source = join(SOURCE, UNMEASURED, 1);
         seeds = List.of(source.<String>call(host -> host.node.overlay().controlAddress()));
         Worker<ChainNode> relay = join("relay", MEASURED, fanOut);
-        awaitChildren(relay, 0); // first, so that no leaf takes the source's only slot
+        awaitChildren(relay, 0); // attach the relay first, so that no leaf takes the source's only child slot
         List<Worker<ChainNode>> leaves = IntStream.range(0, fanOut)
                 .mapToObj(i -> join("leaf-" + i, UNMEASURED, 0))
                 .toList();

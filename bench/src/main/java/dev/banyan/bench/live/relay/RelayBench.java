@@ -14,14 +14,14 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Measures the CPU cost of a relay. The contestants alternate, and their processes last for all rounds and cells. Each turn is
- * therefore compared with turns at about the same time, and none with a cold JVM.
+ * Measures the CPU cost of a relay. The contestants alternate, and keep their processes for all rounds and cells. The turns
+ * that are compared therefore run at about the same time, and never on a cold JVM.
  */
 public final class RelayBench {
 
     /** The longest wait for JIT compilation before the first cell. A Banyan node can need all of it. */
     private static final Duration FIRST_WARM_UP_MAX = Duration.ofSeconds(100);
-    /** The same before each later cell. */
+    /** The longest wait for JIT compilation before each later cell. */
     private static final Duration NEXT_WARM_UP_MAX = Duration.ofSeconds(14);
     /** The load before each window, during which the buffers fill and the rate settles. */
     private static final Duration WARM_UP = Duration.ofMillis(700);

@@ -77,7 +77,7 @@ public record RelayOptions(
     private static final List<String> CONTESTANTS = List.of(BANYAN, BANYAN_TLS, NIO, NETTY);
     private static final double TURN_OVERHEAD_SECONDS = 0.8;
 
-    /** The mean over the contestants; Banyan's nodes take most of it. */
+    /** The estimated first warm-up, averaged over the contestants; Banyan's nodes take by far the longest. */
     private static final double FIRST_WARM_UP_SECONDS = 45;
 
     private static final double NEXT_WARM_UP_SECONDS = 8;

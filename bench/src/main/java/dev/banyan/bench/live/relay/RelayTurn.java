@@ -8,7 +8,7 @@ import java.util.List;
  * The figures of one contestant in one window.
  *
  * @param cpuSecondsPerGb the CPU time of the relay's process, per GB of messages that it received
- * @param megabytesPerSecond the rate at which it received them
+ * @param megabytesPerSecond the rate at which the relay received messages
  */
 record RelayTurn(double cpuSecondsPerGb, double megabytesPerSecond) {
     private static final double BYTES_PER_GB = 1e9;
@@ -16,7 +16,7 @@ record RelayTurn(double cpuSecondsPerGb, double megabytesPerSecond) {
 
     /**
      * Computes the figures from the readings at both ends of the window. The source sends throughout, so the windows of the
-     * processes need not coincide. The relay's input is taken to be the mean of its leaves'.
+     * processes need not coincide. The relay's input rate is taken to be the mean of the rates at its leaves.
      *
      * @throws BenchException if the leaves received nothing
      */

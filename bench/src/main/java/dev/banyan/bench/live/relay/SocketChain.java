@@ -17,7 +17,7 @@ final class SocketChain {
         /** Returns the loopback port for the source. */
         int port() throws IOException;
 
-        /** Adds the child on a loopback port. No data may be flowing. */
+        /** Connects to a child that listens on this loopback port. Must not be called while data is flowing. */
         void connect(int port) throws Exception;
     }
 

@@ -9,7 +9,7 @@ import java.nio.channels.SocketChannel;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes messages to a socket as fast as it accepts them. Small messages are batched, so the relay gets large reads, which
+ * Writes messages to a socket as fast as the socket accepts them. Small messages are batched, so the relay gets large reads, which
  * is the cheapest case for a minimal relay.
  */
 final class SocketSource implements Chain.Source, AutoCloseable {

@@ -8,7 +8,7 @@ import java.util.concurrent.TimeUnit;
 /** The arrival times of the messages of one run at one subscriber. Thread-safe. */
 final class Arrivals {
     private static final int INITIAL_CAPACITY = 1 << 16;
-    /** About ten minutes at the default rate. Later messages are counted, but their times are not recorded. */
+    /** About 14 minutes of messages at the default rate. Later messages are counted, but their times are not recorded. */
     private static final int CAPACITY_MAX = 1 << 24;
 
     private long first;
@@ -32,8 +32,8 @@ final class Arrivals {
     /**
      * A receipt, which claims that all members have a message.
      *
-     * @param atNanos when the publisher received it
-     * @param departed the members that it exempts from the claim
+     * @param atNanos when the publisher received the receipt
+     * @param departed the members that are exempt from the claim
      */
     record Confirmed(long number, long atNanos, List<String> departed) {
         Confirmed {
@@ -60,7 +60,7 @@ final class Arrivals {
 
     synchronized void arrived(long number, long nowNanos) {
         if (number < first) {
-            return; // of an earlier run
+            return; // a message of an earlier run
         }
         if (armed) {
             longestNanos = Math.max(longestNanos, nowNanos - lastNanos);
@@ -75,11 +75,12 @@ final class Arrivals {
         }
     }
 
+    /** Counts a gap that the subscription has reported. */
     synchronized void missing() {
         gaps++;
     }
 
-    /** Stops measuring stalls, so that the end of the messages does not count as one. */
+    /** Stops measuring stalls, so that the silence after the last message does not count as a stall. */
     synchronized void disarm(long nowNanos) {
         if (armed) {
             longestNanos = Math.max(longestNanos, nowNanos - lastNanos);
@@ -105,7 +106,7 @@ final class Arrivals {
 
     /**
      * Counts the false receipts. A receipt is false if its message never arrived, or if the listener was idle between the receipt
-     * and the message. A listener drains its node without pausing, so the node cannot have had the message.
+     * and the message. A listener pauses only when its node has nothing to deliver, so the node did not yet have the message.
      *
      * @param pauseNanos the longest idle time that is attributed to CPU contention
      */
@@ -128,7 +129,7 @@ final class Arrivals {
     private boolean isFalse(Confirmed receipt, long pauseNanos) {
         long index = receipt.number() - first;
         if (index < 0 || index >= CAPACITY_MAX) {
-            return false; // not of this run, or not known
+            return false; // the message is from an earlier run, or its arrival time was not recorded
         }
         long arrivedNanos = index < nanos.length ? nanos[(int) index] : 0;
         if (arrivedNanos == 0) {

@@ -5,11 +5,11 @@ import java.util.Locale;
 
 /** A fault of a relay. */
 public enum Fault {
-    /** Its process is killed: its connections are reset. */
+    /** The relay's process is killed, so its connections are reset. */
     KILL(Duration.ofSeconds(3)),
-    /** Its process is stopped: its connections stay open and silent. */
+    /** The relay's process is stopped with SIGSTOP, so its connections stay open and silent. */
     FREEZE(Duration.ofSeconds(6)),
-    /** All its TCP connections are torn down at once; it keeps running and reconnects. */
+    /** All TCP connections of the relay are closed at once; the relay keeps running and reconnects. */
     CUT(Duration.ofSeconds(5));
 
     private final Duration observation;

@@ -28,14 +28,14 @@ public final class RepairBench {
 
     /** With eight nodes on two CPUs, JIT compilation settles after 140 s. */
     private static final Duration FIRST_WARM_UP_MAX = Duration.ofSeconds(150);
-    /** Later runs have only one new process. */
+    /** Later runs need less warm-up, because at most one process is new. */
     private static final Duration WARM_UP_MAX = Duration.ofSeconds(20);
 
     private static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(60);
 
     /** A subscriber keeps up if it lags by no more than this. */
     private static final Duration LAG_MAX = Duration.ofMillis(500);
-    /** The wait for the first counted message, which is one second's worth of messages ahead of the subscribers. */
+    /** The wait for the first counted message, which is published about one second after the subscribers have caught up. */
     private static final Duration RUN_START_DELAY = Duration.ofMillis(1500);
 
     private static final Duration BEFORE_FAULT = Duration.ofMillis(200);
@@ -50,7 +50,7 @@ public final class RepairBench {
 
     private static final int RECEIPT_EVERY = 20;
 
-    /** A pause that a listener may make on a machine with more processes than CPUs. */
+    /** The longest pause of a listener that is attributed to CPU contention; see {@link Arrivals#falselyConfirmed}. */
     private static final long PAUSE_NANOS = Duration.ofMillis(100).toNanos();
 
     /** The results of {@link Arrivals#falselyConfirmed} and {@link Arrivals#aheadMillis}. */
@@ -158,8 +158,8 @@ public final class RepairBench {
     }
 
     /**
-     * Returns a number that all subscribers have reached. A new process can be so slow that the publisher stops waiting for it,
-     * and the messages that it misses then must not count against the repair.
+     * Returns a message number that all subscribers have reached. A new process can be so slow that the publisher stops waiting for it,
+     * and the messages that the process misses as a result must not count against the repair.
      */
     private long awaitCaughtUp(Worker<RepairNode> publisher) {
         return Await.<Long>value(

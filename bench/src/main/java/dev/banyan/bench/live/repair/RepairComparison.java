@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param core the runs with core nodes
  * @param edge the runs with edge nodes as subscribers; null unless they were asked for
- * @param edgeToCore the median longest stall of edge nodes over that of core nodes; null without edge nodes, or if core nodes did not stall
+ * @param edgeToCore the median longest stall of edge nodes divided by that of core nodes; null without edge nodes, or if core nodes did not stall
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record RepairComparison(

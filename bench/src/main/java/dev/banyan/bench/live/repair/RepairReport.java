@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.function.ToLongFunction;
 
 /**
- * The results of {@code bench repair} for one role. Counts are summed over subscribers and runs.
+ * The results of {@code bench repair} for one role, core or edge. Counts are summed over subscribers and runs.
  *
  * @param falseReceipts see {@link Arrivals#falselyConfirmed}; an idle time of up to 100 ms is tolerated
  * @param receiptsAheadMillis the longest time by which a receipt preceded its message at a listener; this is no defect,
@@ -43,7 +43,7 @@ public record RepairReport(
      * One run.
      *
      * @param orphans the number of the victim's children at the time of the fault
-     * @param noticedMillis from the fault until the last orphan had detected it
+     * @param noticedMillis from the fault until the last orphan had detected the fault
      * @param attachedMillis from the fault until the last orphan had a new parent
      */
     public record Run(

@@ -8,7 +8,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
 /**
- * A node's recovery times, from its journal. They are 0 if it did not lose its parent.
+ * A node's recovery times, from its journal. They are 0 if the node did not lose its parent.
  *
  * @param noticedMillis from the fault until it knew that its parent was lost
  * @param attachedMillis from the fault until it had its new parent

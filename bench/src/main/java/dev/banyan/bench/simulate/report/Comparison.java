@@ -13,7 +13,7 @@ import java.util.TreeMap;
 
 /** Compares runs with an earlier output of {@code banyan simulate --json}, matched by protocol and size. */
 public final class Comparison {
-    /** The protocol of files that have no such field. */
+    /** The protocol that is assumed if an earlier run has no {@code protocol} field. */
     private static final String NICE = "nice";
 
     private final TreeMap<String, Map<String, JsonNode>> earlier = new TreeMap<>();
@@ -37,7 +37,7 @@ public final class Comparison {
     }
 
     /**
-     * Parses the earlier JSON output of one run or of a sweep.
+     * Parses the earlier JSON output of one run or of a sweep (runs with several sizes or protocols).
      *
      * @throws IllegalArgumentException with the reason, if it is neither
      */

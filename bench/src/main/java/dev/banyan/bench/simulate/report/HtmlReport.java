@@ -156,7 +156,7 @@ public final class HtmlReport {
         return points;
     }
 
-    /** In the order of their first runs. */
+    /** Returns the protocols, in the order of their first runs. */
     private List<String> protocols() {
         return runs.stream().map(run -> run.figures().protocol()).distinct().toList();
     }

@@ -61,7 +61,7 @@ public final class Plot {
         this.yMin = y.logarithmic() ? Double.POSITIVE_INFINITY : 0;
     }
 
-    /** Adds a curve, if it has points; colours follow the order. */
+    /** Adds a curve, unless it has no points. Colours are assigned in the order of addition. */
     public Plot curve(String name, List<Point> points) {
         if (points.isEmpty()) {
             return this;

@@ -3,7 +3,7 @@ package dev.banyan.bench.simulate.report;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** An HTML page of plots, in one file that needs no other. */
+/** A self-contained HTML page of plots. */
 public final class PlotPage {
     static final String END = "</html>\n";
 

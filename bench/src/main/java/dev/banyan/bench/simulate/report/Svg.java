@@ -5,7 +5,7 @@ import java.math.MathContext;
 import java.util.Locale;
 import java.util.stream.Stream;
 
-/** An SVG chart under construction. The style sheet of {@link PlotPage} gives it its colours. */
+/** An SVG chart under construction. The style sheet of {@link PlotPage} defines the colours. */
 final class Svg {
     private static final MathContext DIGITS = new MathContext(4);
 
