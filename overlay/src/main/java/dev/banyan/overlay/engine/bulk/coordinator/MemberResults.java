@@ -46,7 +46,9 @@ final class MemberResults {
     /** A lower bound of the times in {@link #reportedUntil}. */
     private long nextExpiryNanos = TreeProtocol.NEVER;
 
+    /** Whether the table has an entry for every recipient in the roster. */
     private boolean rosterCovered;
+
     private boolean coverageUnsent;
     private boolean settledUnsent;
     private boolean refusalPending;

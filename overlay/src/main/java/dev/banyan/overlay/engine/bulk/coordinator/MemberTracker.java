@@ -26,8 +26,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the roster on the root, and applies its changes to all transfers. The roster determines which members are
- * recipients, which of them have gone, and whether the source is still in the group.
+ * Keeps the roster, the root's list of the members in the group's tree, and applies its changes to all transfers. The roster
+ * determines which members are a transfer's recipients, which of them have gone, and whether the source is still in the group.
  */
 final class MemberTracker {
     final CacheHolders holders = new CacheHolders();
@@ -158,9 +158,7 @@ final class MemberTracker {
         return member != null && node.isDialable() && member.member().slots() > 0;
     }
 
-    /**
-     * Whether this node is the root and has loaded the roster, and the member is absent from the roster (it has left or died).
-     */
+    /** Whether this node is the root and has loaded the roster, and the member is absent from the roster (it has left or died). */
     boolean isEvicted(NodeId member) {
         NavigableMap<NodeId, RosterMember> all = members;
         return all != null && rosterLoaded && !all.containsKey(member);

@@ -102,6 +102,7 @@ final class NeighbourMessages {
             }
         }
 
+        /** Returns the fault of an invalid announcement, as text to append to "announced by NODE"; empty if it is valid. */
         private Optional<String> validate(TransferMessage.Announce message) {
             TransferHeader header = message.header();
             Optional<InlineContent> content = message.content();

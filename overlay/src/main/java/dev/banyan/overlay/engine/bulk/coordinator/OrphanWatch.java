@@ -17,7 +17,8 @@ import java.util.function.Predicate;
  * connection to each other. The root then makes a plan whose source is a stand-in, which is normally the recipient with
  * the most bytes.
  *
- * <p>A supply is ended instead if it stays stalled, so that another holder of the version can start a new supply.
+ * <p>A supply (a requested transfer of a stored directory version) is ended if it stays stalled, so that another member that
+ * stores the version can start a new supply.
  */
 final class OrphanWatch {
     /**

@@ -11,8 +11,8 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * The wire form of a {@link Route}. A message lists each peer once, and its routes refer to peers by their index in
- * that list.
+ * The wire form of a {@link Route}, one member's part of a transfer's plan. A message lists each peer once, and its routes
+ * refer to peers by their index in that list.
  *
  * @param seated whether the plan includes the member
  * @param recipient whether the member belongs to the transfer's selection; false in any other transfer

@@ -5,7 +5,7 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Reassembles a {@link StripePlan} that arrives in several messages, each with a range of consecutive seats. */
+/** Reassembles a {@link StripePlan} that arrives in several messages, each with a range of consecutive seats (members' entries). */
 final class PlanParts {
     final StripePlan.Version version;
     private final StripePlan.@Nullable Seat[] seats;

@@ -16,7 +16,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * Creates, forwards and follows the plans of transfers on one node.
+ * Creates, forwards and follows the plans of transfers on one node. A plan tells each member from which peers it receives chunks.
  *
  * <p>The root computes a plan from its roster. Every member forwards the plan, in parts, to all tree neighbours, and
  * follows the newest plan. A plan is only a hint: if a part is lost or invalid, the previous plan, if any, stays in

@@ -28,6 +28,7 @@ public record ResultEntry(NodeId node, long version, MemberState state) {
         }
     }
 
+    /** Whether the member itself has reported this entry. */
     public boolean ownReport() {
         return version > 0;
     }

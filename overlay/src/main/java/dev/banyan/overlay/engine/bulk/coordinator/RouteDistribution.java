@@ -18,7 +18,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Distributes a plan as one route per member, instead of sending the whole plan to every member. {@link Planning}
+ * Sends each member only its route, its own part of a transfer's plan, instead of the whole plan. {@link Planning}
  * decides which plans are distributed this way. The root of the group's tree sends the routes down the tree; each
  * member follows its own route and forwards those of its descendants. All members learn the version of the plan. A
  * member that takes part in the transfer but has no route of that version asks the root for its route.
@@ -80,7 +80,6 @@ final class RouteDistribution {
         neighbourhood.flood(summary, from);
     }
 
-    /** Sends a new neighbour the version of the plan. */
     void sendPlan(TransferRecord transfer, NodeId peer) {
         Routes newest = transfer.routes.newest;
         if (newest != null) {

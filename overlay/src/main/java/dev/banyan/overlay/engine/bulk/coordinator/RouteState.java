@@ -12,7 +12,7 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** The state of a plan that is distributed as routes, on one node. */
+/** One node's state for a transfer whose plan is distributed as one route per member; see {@link RouteDistribution}. */
 final class RouteState {
     private static final Backoff RETRY = Backoff.of(Duration.ofMillis(500), Duration.ofSeconds(16));
     private static final int PULL_PEER_ATTEMPTS = 4;

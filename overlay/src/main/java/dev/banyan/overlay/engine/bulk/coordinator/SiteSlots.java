@@ -10,7 +10,8 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * Shares the cross-site limit among the members of a site.
+ * Shares a site's limit on the bandwidth to other sites among the site's members, by time division. A <em>slot</em> is a period
+ * in which one transfer on one member may use the whole limit, in one direction.
  *
  * <p>Members request slots from the root of the tree, which books them in its {@link SlotLedger}. A response may never
  * arrive, for example because the root has failed. The member then books its own slots at a fraction of the limit.

@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Books consecutive slots on each link. A <em>link</em> here is the bandwidth between one site and all others, in one direction.
+ * Books the time slots of {@link SiteSlots} on each <em>link</em>: the bandwidth between one site and all others, in one direction.
  * The ledger does not record who holds a slot, only the time until which each link is booked, as in the generic cell
  * rate algorithm. A member that fails therefore leaves nothing to clean up.
  */

@@ -31,11 +31,10 @@ import java.util.function.Consumer;
  * <p>Results go to the child whose subtree contains the source, and otherwise to the parent. Each announcement states
  * whether the source is in the subtree of the neighbour that sent it. The path is therefore correct as soon as the tree
  * is correct, and there is no count-to-infinity problem. From its roster, the root adds results for members that have
- * not
- * reported and for members that have departed. Results may arrive in any order, because {@link ResultEntry#supersedes}
+ * not reported and for members that have departed. Results may arrive in any order, because {@link ResultEntry#supersedes}
  * decides which of two results for a member is kept.
  *
- * <p>The root also computes plans and grants leases. Parameters named {@code key} are cache keys.
+ * <p>The root also computes plans, and grants leases to download content for the group. Parameters named {@code key} are cache keys.
  */
 public final class TransferCoordinator {
     /** The reason why a bulk link has closed. */
@@ -599,8 +598,7 @@ public final class TransferCoordinator {
 
     /**
      * Whether the member may be in the current plan of the transfer. If the plan is distributed as routes, this node
-     * cannot know, and the result
-     * is true for every member. False for an unknown transfer.
+     * cannot know, and the result is true for every member. False for an unknown transfer.
      */
     public boolean isPlanned(TransferId id, NodeId member) {
         TransferRecord transfer = transfers.get(id);

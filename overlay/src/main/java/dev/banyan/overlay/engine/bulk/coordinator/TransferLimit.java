@@ -9,9 +9,7 @@ package dev.banyan.overlay.engine.bulk.coordinator;
 public record TransferLimit(long version, long bitsPerSecond) {
     public static final TransferLimit NONE = new TransferLimit(0, 0);
 
-    /**
-     * Throws {@link IllegalArgumentException} if a component is negative, which is possible in a message from a peer.
-     */
+    /** Throws {@link IllegalArgumentException} if a component is negative, which is possible in a message from a peer. */
     public TransferLimit {
         if (version < 0 || bitsPerSecond < 0) {
             throw new IllegalArgumentException(

@@ -240,7 +240,7 @@ public sealed interface TransferMessage {
 
     /**
      * Asks the root about members that have not finished the transfer, and from which the source has received no result
-     * for at least {@link CoordinatorSettings#lostPatience}. If such a member is not in the root's member list, the
+     * for at least {@link CoordinatorSettings#lostPatience}. If such a member is not in the root's roster, the
      * root reports it to the source as gone after a timeout.
      */
     record Missed(TransferId id, List<NodeId> members) implements TransferMessage {
@@ -303,6 +303,7 @@ public sealed interface TransferMessage {
      * Grants a member the lease to download content for the group, or denies it (see {@code mayDownloadParts}). A grant
      * travels down the reverse path of the member's {@link ClaimFetch} or {@link ContentKept}.
      *
+     * @param grant the epoch of the lease
      * @param mayDownloadParts present only for a bundle that no member has cached. True permits the member to download
      *     the parts. False denies the lease; the message then goes to all members, so that they request the parts
      *     separately
@@ -358,7 +359,7 @@ public sealed interface TransferMessage {
      * Queries the caches of all members. Those that have the content send {@link ContentKept}.
      *
      * @param lookup the lookup's sequence number, which is echoed in the response, {@link CachesSearched}
-     * @param authorized as in the {@link ClaimFetch}
+     * @param authorized present if members may also supply the content from outside their caches
      */
     record ContentSought(String key, long lookup, Optional<Boolean> authorized) implements TransferMessage {
 

@@ -183,7 +183,6 @@ final class TransferRecord {
     /** The time since which this node has had nothing more to receive, and only offers or forwards the transfer. */
     private long idleNanos = TreeProtocol.NEVER;
 
-    /** A tree neighbour that has announced the transfer. */
     private static final class Partner {
         final LinkRole role;
         boolean sourceBelow;

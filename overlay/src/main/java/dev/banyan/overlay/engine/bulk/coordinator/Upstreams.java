@@ -9,8 +9,8 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /**
- * Decides from which peers this node receives a transfer, and which peers it dials. An unreachable parent is
- * <em>lost</em>, and is replaced by a backup.
+ * Decides, from a transfer's plan, from which peers (upstreams) this node receives the chunks, and which peers it dials. A planned
+ * parent that is unreachable is <em>lost</em>, and is replaced by a backup from the plan.
  */
 final class Upstreams {
     private final Neighbourhood neighbourhood;

@@ -2,7 +2,7 @@ package dev.banyan.overlay.engine.bulk.disk;
 
 import io.netty.buffer.ByteBuf;
 
-/** The original at the source, or a member's copy, from which chunks are read. Blocking and thread-safe. */
+/** A file from which a transfer's chunks are read: the source's original, or a recipient's copy. Blocking and thread-safe. */
 public interface ChunkFile {
     /**
      * Appends {@code length} bytes from {@code position} of the file to {@code into}, whose capacity must suffice.

@@ -2,7 +2,7 @@ package dev.banyan.overlay.engine.bulk.disk;
 
 import java.io.IOException;
 
-/** Decides whether the file of one transfer may be committed. Called on the disk pool, and may block. */
+/** Decides whether a transfer's received file may be committed (given its final path). Called on the disk pool, and may block. */
 public interface CommitGuard {
     CommitGuard ALWAYS = new CommitGuard() {
         @Override

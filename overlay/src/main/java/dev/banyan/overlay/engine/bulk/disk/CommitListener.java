@@ -2,7 +2,7 @@ package dev.banyan.overlay.engine.bulk.disk;
 
 import java.nio.file.Path;
 
-/** A callback that runs on the disk pool before received content is committed. It may block. */
+/** A callback that runs on the disk pool before received content is committed, that is, given its final path. It may block. */
 @FunctionalInterface
 public interface CommitListener {
     CommitListener NONE = (target, current, wasThere) -> {};

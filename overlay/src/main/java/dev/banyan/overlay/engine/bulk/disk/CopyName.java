@@ -9,9 +9,9 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * The paths of a partial copy. The paths are derived from a <em>key</em>, a string that identifies the file across
- * transfers (see {@link #keys}), so that the next transfer of the file finds the copy. The paths also depend on a number,
- * because several copies may be in progress at once.
+ * The paths of a partial copy, the temporary files of an unfinished transfer. The paths are derived from a <em>key</em>, a string that
+ * identifies the file across transfers (see {@link #keys}), so that the next transfer of the file finds the copy. The paths also
+ * depend on a number, because several copies may be in progress at once.
  *
  * @param part the temporary file that holds the received chunks
  * @param state the {@link ResumeFile}
@@ -35,7 +35,7 @@ record CopyName(Path part, Path state, Path tree, boolean wasThere) {
                 : List.of(header.fileKey());
     }
 
-    /** Returns all names that a copy of the file may have in the directory, those of existing copies first. */
+    /** Returns all paths that a copy of the file may have in the directory, those of existing copies first. */
     static List<CopyName> all(Path directory, TransferHeader header) throws StoreException {
         List<CopyName> names = new ArrayList<>();
         for (String key : keys(header)) {

@@ -104,6 +104,7 @@ public abstract class Destination {
         }
     }
 
+    /** Returns the claim through which the partial copy reserves space in the disk budget. */
     Claim claim(CopyName name) {
         return budget.claim(name.part(), header.fileName());
     }
@@ -128,8 +129,7 @@ public abstract class Destination {
     /**
      * Opens the previous version, from which unchanged chunks can be reused. The caller must close it. The previous
      * version is normally the current content of the target. If the target does not exist, the previous version is an
-     * entry of the same
-     * directory whose name differs only in its version number. Such an entry is used only if {@link
+     * entry of the same directory whose name differs only in its version number. Such an entry is used only if {@link
      * TransferHeader#supportsDelta} and {@link TransferHeader#isWorthReusing} are both true.
      */
     public Optional<SourceContent> previousVersion(Path target) throws IOException {

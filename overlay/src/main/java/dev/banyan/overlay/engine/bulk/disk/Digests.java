@@ -27,8 +27,7 @@ public final class Digests {
 
     /**
      * The JDK hashes only arrays, and would copy a direct buffer in steps of 4 KiB. This array allows larger steps, and
-     * still fits the
-     * CPU's first-level cache.
+     * still fits the CPU's first-level cache.
      */
     private static final ThreadLocal<byte[]> STEP = ThreadLocal.withInitial(() -> new byte[32 << 10]);
 

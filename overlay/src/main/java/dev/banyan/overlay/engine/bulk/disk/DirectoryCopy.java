@@ -7,12 +7,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * A directory that is received as one stream of chunks: its manifest, followed by the file contents. The stream is
- * unpacked into a private directory until the commit. The private directory is next to the transfer's temporary file,
- * which buffers the chunks that cannot be unpacked yet.
+ * A directory that is received as one stream of chunks: its manifest (the list of its entries), followed by the file contents. The
+ * stream is unpacked into a private directory, which the commit makes visible. The private directory is next to the transfer's
+ * temporary file, which buffers the chunks that cannot be unpacked yet.
  */
 public interface DirectoryCopy extends CopyContent {
-    /** A callback that runs before a directory is committed. */
     @FunctionalInterface
     interface BeforeName {
         /** Called before the commit with the current location of the directory. */
@@ -63,7 +62,6 @@ public interface DirectoryCopy extends CopyContent {
         return new BitSet();
     }
 
-    /** Reserves disk space. */
     @FunctionalInterface
     interface Room {
         /** Reserves space for the given number of bytes, in place of any earlier reservation. */

@@ -112,7 +112,6 @@ public final class ExistingFile {
         }
     }
 
-    /** Marks a chunk as verified. */
     public void found(int index) {
         changeVerified(() -> verified.set(index));
     }

@@ -17,7 +17,7 @@ public final class Fingerprints {
         sums = ByteBuffer.allocate(chunks * ChunkSums.BYTES);
     }
 
-    /** Computes the digest and checksums of the chunk in a slot, without changing the indices of {@code chunk}. */
+    /** Computes the digest and checksums of one of the chunks, without changing the indices of {@code chunk}. */
     public void set(int slot, ByteBuf chunk) {
         digests.put(slot * Digests.DIGEST_BYTES, Digests.ofChunk(chunk));
         sums.putLong(slot * ChunkSums.BYTES, ChunkSums.of(chunk));

@@ -38,8 +38,7 @@ import org.jspecify.annotations.Nullable;
  * temporary file.
  *
  * <p>The temporary file is locked while it is open, and a temporary file that is locked by another transfer or node is
- * left alone.
- * {@link #resume} continues a partial copy according to its state file, {@code .NAME.<hex>.state}. {@link #open}
+ * left alone. {@link #resume} continues a partial copy according to its state file, {@code .NAME.<hex>.state}. {@link #open}
  * truncates an abandoned file and keeps no state.
  *
  * <p>If {@link #resume} finds no partial copy, the file at the target may be identical to the incoming one ({@link

@@ -111,7 +111,7 @@ public final class LockedFile implements Closeable {
         try (channel) {
             companion.close();
         } finally {
-            // Remove the path from NAMES_IN_USE only after closing. Otherwise another thread could open and lock the
+            // Unregister the path only after closing. Otherwise another thread could open and lock the
             // file first, and closing this channel would release that thread's lock.
             releaseName();
         }

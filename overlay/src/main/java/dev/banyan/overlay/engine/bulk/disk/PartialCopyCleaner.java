@@ -27,8 +27,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Deletes abandoned partial copies. The cleaner also makes the remaining partial copies unreadable for other users, unless they
- * are locked by a transfer. A {@link #sweep} runs when a directory is used to receive files. It runs at most once an
+ * Deletes abandoned partial copies, the temporary files of unfinished transfers. Also makes the remaining copies unreadable for other
+ * users, unless a transfer has locked them. A {@link #sweep} runs when a directory is used to receive files. It runs at most once an
  * hour, or once per {@code banyan.bulk.resume-keep} if that time is shorter and not zero.
  *
  * <p>A sweep deletes only files that have Banyan's temporary names, are directly in that directory, are unlocked, and

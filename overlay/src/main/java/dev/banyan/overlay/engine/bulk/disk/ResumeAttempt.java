@@ -57,7 +57,7 @@ record ResumeAttempt(@Nullable ResumeFile state, Optional<PartialCopy> earlier) 
         }
     }
 
-    /** The total length of the claimed chunks, which need no further disk space. */
+    /** The total length of the chunks that are recorded as written, which need no further disk space. */
     long claimedBytes(TransferHeader header) {
         return earlier.map(copy ->
                         copy.claimed().stream().mapToLong(header::chunkLength).sum())

@@ -58,7 +58,9 @@ final class ResumeFile {
     private final byte[] headerDigest;
     private final FileChannel channel;
     private final BitSet claimed = new BitSet();
+    /** The digest pages that this object has stored, by page number. */
     private final BitSet written = new BitSet();
+
     private boolean faulty;
 
     private ResumeFile(Path path, TransferHeader header, FileChannel channel) {

@@ -4,7 +4,7 @@ import dev.banyan.overlay.engine.bulk.transfer.TransferHeader;
 import java.io.IOException;
 import java.util.Optional;
 
-/** The offsets of the claims and digest pages in a {@link ResumeFile}, which is called "the file" below. */
+/** The offsets in a {@link ResumeFile} of the claims, which mark chunks as written, and of the pages of chunk digests. */
 sealed interface ResumeLayout {
     int IDENTITY_BYTES = 64;
 

@@ -40,7 +40,7 @@ public interface SourceContent extends ChunkFile, Closeable {
         return bytes;
     }
 
-    /** Reads chunks of {@linkplain #isMutable mutable} content again, and fails if any chunk has changed since its first read. */
+    /** If {@link #isMutable} holds, reads the chunks again, and fails if any chunk has changed since its first read. */
     default void requireUnchanged(
             IntStream chunks, int chunkBytes, ByteBuf buffer, BiPredicate<Integer, ByteBuf> isUnchanged)
             throws StoreException {
@@ -60,8 +60,7 @@ public interface SourceContent extends ChunkFile, Closeable {
 
     /**
      * Whether the change time (ctime) of any of the content's files has changed since the content was opened. A writer
-     * can restore a file's modification time, but
-     * not its change time.
+     * can restore a file's modification time, but not its change time.
      */
     default boolean isTouched() {
         return false;

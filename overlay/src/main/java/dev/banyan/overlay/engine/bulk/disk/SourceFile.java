@@ -21,14 +21,14 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The file being sent. It stays open for the whole transfer, so that renaming or removing it meanwhile does no harm. A
- * change of its content fails the transfer, so that two versions are not mixed; {@link #checkUnchanged} describes how a
- * change is detected.
+ * A complete file from which a transfer reads: the file being sent, or a copy that a recipient has stored. It stays open, so that
+ * renaming or removing it meanwhile does no harm. A change of its content makes reads fail, so that two versions are not mixed;
+ * {@link #checkUnchanged} describes how a change is detected.
  *
  * <p>The methods block. Several threads may read at once.
  */
 public final class SourceFile implements SourceContent {
-    /** The Unicode replacement character, which stands for undecodable bytes in a path. */
+    /** Stands for undecodable bytes in a path. */
     private static final char UNREADABLE = '\uFFFD';
 
     private final Path path;

@@ -95,9 +95,7 @@ public final class StoredName {
         return Optional.empty();
     }
 
-    /**
-     * Returns the name under which the content is stored: the file name or, for a download, a name derived from the cache key.
-     */
+    /** Returns the name under which the content is stored: the file name or, for a download, a name derived from the cache key. */
     static String of(TransferHeader header) {
         return header.kind().cacheKey().map(StoredName::of).orElse(header.fileName());
     }

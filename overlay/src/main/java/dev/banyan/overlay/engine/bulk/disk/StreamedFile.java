@@ -100,6 +100,7 @@ public final class StreamedFile implements ChunkFile {
         emit(to -> to.chunk(index, digest));
     }
 
+    /** Ends the input, and reports its length and digest to the listener. */
     public void end() {
         boolean hasPartialChunk = sizeBytes % chunkBytes > 0;
         byte[] last = hasPartialChunk ? chunk.digest() : new byte[0];

@@ -1,6 +1,6 @@
 package dev.banyan.overlay.engine.bulk.patch;
 
-/** Content in memory. */
+/** A {@link PatchInput} that reads from a byte array. */
 final class ArrayInput implements PatchInput {
     private final byte[] bytes;
 

@@ -6,8 +6,9 @@ import java.util.BitSet;
 import java.util.List;
 
 /**
- * The tokens of the base, divided into <em>spans</em> of consecutive deflate blocks. A patch <em>declares</em> a span,
- * that is, states its position, when a copy first reads from it. The decoder tokenises only the declared spans.
+ * Tokenises the deflate blocks of a patch's base (the old version): decodes their Huffman codes into literals and matches, from which
+ * the patch can copy. The tokens are divided into <em>spans</em> of consecutive blocks. A patch <em>declares</em> a span, that is,
+ * states its position, when a copy first reads from it. The decoder tokenises only the declared spans.
  */
 final class BaseSpans {
     private record Span(long startBit, long endBit, long tokenStart, long tokenEnd, long blockCount) {}

@@ -7,7 +7,7 @@ import java.nio.ByteBuffer;
 import java.util.zip.DataFormatException;
 import java.util.zip.Inflater;
 
-/** Reads the values of a patch in the order in which {@link ColumnWriter} received them, with one frame in memory. */
+/** Reads a patch's values in the order in which {@link ColumnWriter} received them. Keeps one {@link PatchFormat} frame in memory. */
 final class ColumnReader implements Closeable {
     private final byte[][] columns = new byte[PatchFormat.COLUMN_COUNT][0];
     private final int[] positions = new int[PatchFormat.COLUMN_COUNT];

@@ -7,7 +7,10 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.zip.Deflater;
 
-/** Collects the values of a patch in columns, and writes them in frames until the patch exceeds a size limit. */
+/**
+ * Writes a patch in the {@link PatchFormat}. Values of one kind are collected in a <em>column</em>, which is compressed separately. A
+ * <em>frame</em> holds the next part of every column. Nothing more is written once the patch exceeds a size limit.
+ */
 final class ColumnWriter implements Closeable {
     private static final int FRAME_BYTES = PatchFormat.FRAME_BYTES_MAX / 2;
 

@@ -4,10 +4,10 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds gzip members and large zip entries at any offset, and passes their deflate blocks to a {@link Tokeniser}. A
- * member ends before the first
- * block that cannot be reproduced from its tokens; gzip headers and trailers remain raw bytes. The scanner has a work
- * budget that is proportional to the input. If bytes that only look like headers exhaust the budget, no more members are found.
+ * Finds gzip members (RFC 1952) and large zip entries, both called <em>members</em> here, at any offset of a file, and passes their
+ * deflate blocks to a {@link Tokeniser}. A member ends before the first block that cannot be reproduced from its tokens; gzip headers
+ * and trailers remain raw bytes. The scanner has a work budget that is proportional to the input. If bytes that only look like
+ * headers exhaust the budget, no more members are found.
  */
 final class GzipScanner {
     /** Shorter members gain nothing from tokenisation. */
@@ -58,8 +58,7 @@ final class GzipScanner {
     /**
      * Returns the first position from {@code from} on that looks like the start of a member, or -1. For a zip entry,
      * that is the position after its header. The header is skipped because it contains a timestamp, which would make an
-     * unchanged entry look
-     * different in each build of the archive.
+     * unchanged entry look different in each build of the archive.
      */
     long find(long from) throws IOException {
         workLeft -= ATTEMPT_WORK;

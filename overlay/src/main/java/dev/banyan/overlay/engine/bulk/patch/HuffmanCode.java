@@ -95,9 +95,7 @@ final class HuffmanCode {
         }
     }
 
-    /**
-     * Decodes a code that is too long for the table of {@link #decoding()}, and returns {@code symbol << 8 | length}.
-     */
+    /** Decodes a code that is too long for the table of {@link #decoding()}, and returns {@code symbol << 8 | length}. */
     int decodeLong(long bits) throws DeflateException {
         int reversed = Integer.reverse((int) bits);
         for (int length = tableBits + 1; length <= LENGTH_MAX; length++) {

@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 
-/** Restores a target from its base and a patch of {@link PatchEncoder}. */
+/** Restores a new version (the target) from the old version (the base) and a patch that {@link PatchEncoder} has written. */
 public final class PatchDecoder {
     private static final int CACHE_BYTES_MAX = 4 << 20;
     private static final int TOKEN_CACHE_BYTES_MAX = 1 << 20;

@@ -3,7 +3,7 @@ package dev.banyan.overlay.engine.bulk.patch;
 import java.io.IOException;
 import java.io.OutputStream;
 
-/** Computes the patch from which {@link PatchDecoder} restores a target from a base. */
+/** Computes the patch from which {@link PatchDecoder} restores a new version (the target) from the old version (the base). */
 public final class PatchEncoder {
     private static final int SOURCE_CACHE_BYTES_MAX = 4 << 20;
     private static final int TARGET_CACHE_BYTES_MAX = 1 << 20;
@@ -106,6 +106,7 @@ public final class PatchEncoder {
         }
     }
 
+    /** Whether samples show that the base and the target are related, or that the new content fits into {@code bytesMax}. */
     private boolean isPromising(double tokenShare, long bytesMax) throws IOException {
         long size = target.sizeBytes();
         double neededBytes = Math.min(RELATED_SHARE_MIN * size, (double) size - bytesMax);

@@ -11,7 +11,7 @@ final class PatchFormat {
     static final int VERSION = 1;
     static final int HEADER_BYTES = 21;
 
-    // Columns of a frame.
+    // The columns of a frame. A patch is a header followed by frames, and each column holds one type of value.
     static final int PIECES = 0;
     static final int BLOCK_HEADERS = 1;
     static final int SPANS = 2;
@@ -21,7 +21,7 @@ final class PatchFormat {
     static final int LITERALS = 6;
     static final int COLUMN_COUNT = 7;
 
-    // Kinds of piece.
+    // The kinds of piece. A piece is a consecutive part of the new version.
     static final int END = 0;
     static final int RAW = 1;
     static final int BLOCK = 2;
