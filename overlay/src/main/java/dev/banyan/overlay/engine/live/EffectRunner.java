@@ -8,7 +8,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** Executes the effects of a group's core. Use it only on the group's event loop. */
+/** Executes the {@link LiveEffect}s that one group's {@code LiveCore} emits. Use it only on the group's event loop. */
 final class EffectRunner implements StreamHost {
     private final LiveShell shell;
     private final LinkPorts ports;

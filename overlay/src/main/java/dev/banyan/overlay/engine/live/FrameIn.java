@@ -7,7 +7,7 @@ import java.nio.charset.CharsetDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
-/** Reads and validates the fields that {@link FrameOut} writes. The peer is untrusted. Not thread-safe. */
+/** Reads and validates the fields of a control frame, as {@link FrameOut} writes them. The peer is untrusted. Not thread-safe. */
 final class FrameIn {
     /** The maximum number of UTF-8 bytes per {@code char}. */
     private static final int CHAR_BYTES_MAX = 3;

@@ -5,7 +5,7 @@ import dev.banyan.overlay.engine.live.core.EndCause;
 import dev.banyan.overlay.engine.live.core.LiveFrame;
 import java.util.List;
 
-/** The wire codes of the kinds, causes and flags in control frames. An assigned code never changes its meaning. */
+/** The wire codes of each kind of {@link LiveFrame}, and of its enums and flags. An assigned code never changes its meaning. */
 final class FrameKinds {
     static final int STREAM_ANNOUNCED = 1;
     static final int POSITIONS = 2;

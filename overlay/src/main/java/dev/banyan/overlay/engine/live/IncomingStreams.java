@@ -7,7 +7,7 @@ import dev.banyan.overlay.engine.live.core.StreamId;
  * Thread-safe; calls from one thread take effect in order.
  */
 public interface IncomingStreams {
-    /** Grants credit, in bytes since the start of the subscription. A value lower than an earlier one has no effect. */
+    /** Allows {@code bytes} to be delivered in total since the subscription began. A value lower than an earlier one has no effect. */
     void grant(long bytes);
 
     /**

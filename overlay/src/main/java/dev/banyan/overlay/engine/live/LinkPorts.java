@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The tree links of one group, by the numbers that the core uses. Use it only on the group's event loop. */
+/** Sends topic frames on a group's tree links, which {@code LiveCore} identifies by number. Use it only on the group's event loop. */
 final class LinkPorts {
     /**
      * The maximum size of a port's queue of waiting frames. Above this size, the oldest frames are passed to the link
@@ -126,7 +126,7 @@ final class LinkPorts {
         }
     }
 
-    /** Sends bytes of a stream. Returns whether the link is estimated to be full, so that {@link #flushFull} is due. */
+    /** Sends bytes of a stream. Returns whether the link is estimated to be full, in which case call {@link #flushFull}. */
     boolean sendData(int number, int alias, long from, int bytes, List<ByteBuf> parts) {
         Port port = byNumber.get(number);
         if (port == null) {

@@ -18,7 +18,7 @@ import java.util.List;
  * that changes with every restart) and its address.
  *
  * <p>A frame of type {@link #LIVE_DATA} is {@code u32 alias, i64 offset}, followed by at least one byte of the stream.
- * The alias is the sender's. Integers are big-endian in both types of frame.
+ * The alias is the number under which the sender announced the stream. Integers are big-endian in both types of frame.
  *
  * <p>A later protocol version may append fields to a control frame and add kinds. Readers skip the fields and kinds
  * that they do not know.

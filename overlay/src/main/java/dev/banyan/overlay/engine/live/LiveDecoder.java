@@ -52,7 +52,6 @@ public final class LiveDecoder {
         return !payload.isReadable() || FrameKinds.isKnown(payload.getUnsignedByte(payload.readerIndex()));
     }
 
-    /** The parts of a report that have been received so far. */
     private static final class Parts {
         private final List<LiveMembershipRecord> memberRecords = new ArrayList<>();
         private final List<SubscriberCount> topics = new ArrayList<>();

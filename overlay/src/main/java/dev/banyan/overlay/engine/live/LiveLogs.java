@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Holds the logs of one group's streams. Use it only on the group's event loop. */
+/** Holds the buffered bytes of one group's streams, in one {@link StreamLog} each. Use it only on the group's event loop. */
 final class LiveLogs {
     private static final Logger LOG = LoggerFactory.getLogger(LiveShell.class);
 

@@ -360,7 +360,7 @@ public final class LiveShell implements LiveStreams {
         applications.end(reason, failure);
     }
 
-    // ---- the loop
+    // ---- running the core
 
     /** Submits a task to the event loop. Returns false if the loop has stopped. */
     boolean later(Runnable task) {

@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /**
- * One group's live streams at one node. All methods may be called from any thread. Listeners are called sequentially on
- * the group's event loop, and must not block.
+ * Opens publishers and subscriptions on one group's topics at one node. All methods may be called from any thread.
+ * Listeners are called sequentially on the group's event loop, and must not block.
  */
 public interface LiveStreams {
     /**
@@ -24,8 +24,8 @@ public interface LiveStreams {
      * Subscribes to all current and future streams of a topic. Nothing is delivered until the caller grants
      * flow-control credit with {@link IncomingStreams#grant}.
      *
-     * @param topic the topic's name, or the {@link dev.banyan.overlay.engine.live.core.TopicFilter#key} of a pattern, to
-     *     subscribe to all topics that match the pattern
+     * @param topic the topic's name; or, to subscribe to all topics that match a wildcard pattern, the pattern as encoded by
+     *     {@link dev.banyan.overlay.engine.live.core.TopicFilter#key}
      * @param start the start position in existing streams
      * @param policy what happens when the subscription is so slow that publishers would have to wait for it
      * @throws IllegalArgumentException if the topic name is invalid

@@ -129,7 +129,6 @@ final class LocalPublisher implements OutgoingStream {
         }
     }
 
-    /** Whether any submitted bytes or commands are still pending. */
     boolean isWaiting() {
         return !waiting.isEmpty() || !commands.isEmpty();
     }
@@ -144,7 +143,7 @@ final class LocalPublisher implements OutgoingStream {
         writeWaiting();
     }
 
-    /** Whether the core has accepted the stream. If not, the caller must discard the log. */
+    /** Whether the core has accepted the stream. If not, the core will not discard the log, so the shell must. */
     boolean wasAdmitted() {
         return limit > 0;
     }

@@ -35,10 +35,10 @@ public interface SubscriberListener {
      */
     void gap(StreamId stream, StreamPosition resume, GapReason reason);
 
-    /** Reports an interruption. The subscription continues. */
+    /** Reports that messages may have been missed, without knowing which. The subscription continues. */
     default void interrupted() {}
 
-    /** Like {@link #interrupted}, but only messages that no store has acknowledged can be missing. */
+    /** Like {@link #interrupted}, but on a durable topic: only messages that no storing member has acknowledged can be missing. */
     default void storesInterrupted() {
         interrupted();
     }

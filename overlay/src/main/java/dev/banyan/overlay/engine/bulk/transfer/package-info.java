@@ -1,6 +1,6 @@
 /**
  * The core of one transfer on one node, {@link dev.banyan.overlay.engine.bulk.transfer.TransferCore}, and the types
- * that other packages share: headers, kinds, control frames and the states of members. The core never sees the bytes of
+ * that other packages share: transfer headers and kinds, control frames and the states of members. The core never sees the bytes of
  * the file, only indexes, lengths and opaque handles. This package must not use sockets, files, threads, clocks or
  * actors, or compute digests.
  *

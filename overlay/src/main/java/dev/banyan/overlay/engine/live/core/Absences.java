@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Tracks absences: periods in which a member is cut off from the tree, and may publish or miss messages. Each node
  * forwards the absences that it knows of towards the root. The root interrupts subscriptions if an absent member does
- * not return, or if streams were forgotten (are no longer offered) before the member returned.
+ * not return, or if streams were forgotten (are no longer offered) before the member returned. To interrupt a subscription is to
+ * notify it that it may have missed messages.
  *
  * <p>A <em>loss</em> is the root's interruption of all subscriptions in its tree. A <em>coverage message</em> ({@link
  * RecoveryMessage.Coverage}) travels down the tree, and states whether the root is missing any member.
@@ -262,7 +263,7 @@ final class Absences {
             requestLoss();
             return;
         }
-        // Schedule an immediate review() only for a new absence. A review takes time in proportion to the group's size,
+        // Schedule an immediate review only for a new absence. A review takes time in proportion to the group's size,
         // and after a change of root every member reports the same absence, that of the former root.
         if (absent.put(member, merged) == null) {
             reviewNanos = state.nowNanos;
@@ -542,7 +543,7 @@ final class Absences {
             declareLoss();
         } else if (!member.equals(state.self)
                 && state.archive.forgottenNanos >= Math.max(absence.sinceNanos() - DELIVERY_NANOS, rootSinceNanos)) {
-            // The root has forgotten a stream that the member may have missed. The check starts DELIVERY_NANOS before
+            // The root has forgotten a stream that the member may have missed. The check starts some seconds before
             // the absence, because a link stops delivering some time before the failure is noticed.
             interrupt(new RecoveryMessage.Interrupted(
                     Optional.of(member), Optional.empty(), LiveFrame.Report.HEIGHT_MAX));

@@ -9,11 +9,10 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds the ended streams that have left the stream table. While a stream is offered, it keeps its log, as long as
- * active streams do not need the memory. Afterwards only a tombstone remains: the
- * state of the stream without its log. Tombstones are dropped, oldest first, when
- * their age exceeds {@code LiveSettings.tombstoneKeep} or the archive has more than {@code banyan.live.tombstone-limit}
- * entries.
+ * Holds ended streams, so that members that missed them can fetch them. A stream is offered to neighbours for {@code
+ * banyan.live.retain}, and keeps its log during that time unless active streams need the memory. Afterwards only a tombstone
+ * remains: the state of the stream without its log. Tombstones are dropped, oldest first, when their age exceeds
+ * {@code LiveSettings.tombstoneKeep} or the archive has more than {@code banyan.live.tombstone-limit} entries.
  *
  * <p>A log is pinned, which protects it from eviction, while it is transferred to or from a neighbour, or read by a
  * local subscriber that is not demoted.

@@ -11,7 +11,6 @@ final class Channel {
 
     final PeerLink link;
     final StreamState stream;
-    /** The cursor from which this node sends the stream to the peer. */
     final Cursor out;
 
     /** This node's alias for the stream; 0 while unannounced. {@link #peerAlias} is the peer's. */
@@ -47,7 +46,6 @@ final class Channel {
     StreamPosition peerLow = StreamPosition.START;
     StreamPosition peerLast = StreamPosition.START;
     long peerHave = NO_LOG;
-    /** The end of this node's log, as last advertised to the peer. */
     long advertisedHave = NO_LOG;
 
     /** The highest offset up to which the peer has ever had credit. Bytes up to that offset may be in flight. */
@@ -70,7 +68,7 @@ final class Channel {
     /** Whether the child is excluded: it is too slow, or it wants the topic but has refused this closed stream. */
     boolean excluded;
 
-    /** Whether this node considers the stream active. The peer may nevertheless have ended it as lost. */
+    /** Whether this node considers the stream active: towards a child, not ended; towards a parent, published in this subtree. */
     boolean isStreamActive() {
         return link.isChild() ? !stream.isEnded() : stream.isPublishedBelow();
     }

@@ -2,7 +2,7 @@ package dev.banyan.overlay.engine.live.core;
 
 import org.jspecify.annotations.Nullable;
 
-/** A reader's position in a stream's log. */
+/** The position of one reader, a neighbour or a local subscription, in a stream's log. */
 final class Cursor {
     final StreamState stream;
     final Outlet outlet;

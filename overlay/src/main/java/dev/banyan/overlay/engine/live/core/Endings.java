@@ -248,8 +248,8 @@ final class Endings {
     }
 
     /**
-     * Whether the stream can be archived: neither this node nor its subtree needs it, and no parent holds irrevocable
-     * credit ({@link StreamState#ahead}).
+     * Returns whether the stream can be archived now: it is marked for archiving, has no bytes left to receive or send, and no parent
+     * holds irrevocable credit ({@link StreamState#ahead}). If so, the local readers are prepared to continue from the archive.
      */
     boolean isOver(StreamState stream) {
         return stream.forgetting
@@ -436,7 +436,6 @@ final class Endings {
         }
     }
 
-    /** Whether the stream is in the archive. */
     boolean isDead(StreamId id) {
         return state.archive.get(id) != null;
     }

@@ -156,8 +156,7 @@ final class Fetches {
                 exhausted && !silent && (wanted == NO_MESSAGE || !state.partial || !stream.timeline.dated);
         for (SubscriptionState subscription : List.copyOf(search.subscriptions)) {
             long first = subscription.firstWanted(stream);
-            // Only a subscription that was promised this stream (see SubscriptionState.isPromised) waits for members
-            // that are cut off.
+            // Only a subscription that is owed messages of this stream waits for members that are cut off.
             boolean starts = isSearchOver || has(stream, first) || (exhausted && !subscription.isPromised(stream));
             if (starts) {
                 search.subscriptions.remove(subscription);

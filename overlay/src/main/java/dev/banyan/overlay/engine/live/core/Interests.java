@@ -18,7 +18,7 @@ final class Interests {
     /** The maximum number of refused topics per link: the largest topic limit that a neighbour can configure. */
     private static final int REFUSED_TOPICS_MAX = 100_000;
 
-    /** The topics that are {@link TopicState#kept}. */
+    /** The topics that this node keeps receiving for subscribers that are cut off ({@link TopicState#kept}). */
     private final LinkedHashSet<TopicState> kept = new LinkedHashSet<>();
 
     /**

@@ -171,7 +171,7 @@ public final class LiveCore {
 
     // ---- the tree
 
-    /** Records whether this node is now the root of the tree. */
+    /** Records whether this node is now the root of the tree; {@code self} is true if so. */
     public List<LiveEffect> rootChanged(long nowNanos, boolean self) {
         begin(nowNanos);
         if (self != state.root) {

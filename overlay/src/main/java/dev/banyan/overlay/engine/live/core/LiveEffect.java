@@ -123,7 +123,7 @@ public sealed interface LiveEffect {
         }
     }
 
-    /** Reports that the subscription is ready. */
+    /** Reports that the subscription knows all existing streams, and will be notified of any message that it misses. */
     record SubscriptionReady(long subscription) implements LiveEffect {
         @Override
         public void accept(Visitor visitor) {

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
  * Reports this node's subtree to the parent, and applies the children's reports. A report contains all changes and is
  * applied atomically, so a subtree's lowest offset always matches the set of members for which it was computed.
  *
- * <p>Acknowledgements omit demoted members from their count of recipients, and list them by name instead.
+ * <p>This class also tracks the <em>omitted</em> members: demoted members, which acknowledgements list by name and do not count.
  */
 final class LiveReports {
     private static final int ENTRY_BYTES = 40;

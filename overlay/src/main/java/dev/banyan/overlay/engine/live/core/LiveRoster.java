@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The members of this node's subtree. A member is missing if its path to this node has broken and it may still return.
- * A low watermark waits for a missing member, unless the member was already excluded when it was disconnected.
+ * A stream's low watermark waits for a missing member, unless the member was already excluded as too slow when it was cut off.
  */
 final class LiveRoster extends SubtreeRoster<LiveMembershipRecord> {
     final StaleCounts staleCounts;
@@ -38,7 +38,7 @@ final class LiveRoster extends SubtreeRoster<LiveMembershipRecord> {
         return false;
     }
 
-    /** Whether the stream's low watermark no longer waits for the missing member; see {@link #givenUp}. */
+    /** Whether the missing member was excluded from the stream when it was cut off, so that the low watermark does not wait for it. */
     boolean isGivenUp(NodeId member, StreamId stream) {
         SortedSet<StreamId> streams = givenUp.get(member);
         return streams != null && streams.contains(stream);

@@ -18,7 +18,7 @@ final class LiveState {
     static final long NEVER = Long.MIN_VALUE;
 
     /**
-     * The last {@code 1 / RESERVE} of the stream table is reserved. A topic whose ended streams already fill more than
+     * The last {@code 1 / RESERVE_DIVISOR} of the stream table is reserved. A topic whose ended streams already fill more than
      * half of the table may not use that part for new streams from this node or its children.
      */
     private static final int RESERVE_DIVISOR = 4;
@@ -97,7 +97,7 @@ final class LiveState {
     /** The subscriptions that may now be able to start reading an archived or deferred stream. */
     final LinkedHashSet<SubscriptionState> catchingUp = new LinkedHashSet<>();
 
-    /** Whether a parent has ever confirmed a request. If not, a root cannot tell which streams began before it joined. */
+    /** Whether a parent has ever confirmed a topic. If not, a root cannot tell which streams began before it joined. */
     boolean wasConfirmed;
     /** The term of the current low watermarks; null before the first. */
     @Nullable

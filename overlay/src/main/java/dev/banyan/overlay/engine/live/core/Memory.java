@@ -23,7 +23,6 @@ final class Memory {
         this.sharedBytes = settings.sharedBytes();
     }
 
-    /** Counts a stream whose log has been opened. */
     void began() {
         streams++;
     }

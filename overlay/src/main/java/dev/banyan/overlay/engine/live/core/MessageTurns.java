@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Limits the number of partially delivered messages of a subscription, so that all of them fit into the subscriber's
  * reassembly buffer. A cursor may deliver part of a message only while it holds one of a limited number of turns. Only
- * {@link #next} and {@link #admitLowest} can give out turns beyond the limit. Turns are not used while no cursor holds one
- * and the number of streams that the subscription reads is within the limit.
+ * {@link #next} and {@link #admitLowest} can give out turns beyond the limit. Cursors need no turn while the subscription
+ * reads no more streams than there are turns, and no turn is still held.
  */
 final class MessageTurns {
     /** The assumed size of the reassembly buffer, which is {@code TopicSettings.unfinishedLimitBytes}. */
@@ -29,7 +29,7 @@ final class MessageTurns {
         // The buffer holds 'fit' messages of the maximum size, which is a quarter of banyan.live.window. It must hold 2
         // * limit + 1 of them. Up to 'limit' messages hold a turn, and up to 'limit' more were begun before the
         // subscription had enough streams to need turns. One more message, which has been received completely, may be
-        // delivered while no turn is free; see next().
+        // delivered while no turn is free.
         long fit = UNFINISHED_BYTES * MESSAGES_PER_WINDOW / settings.windowBytes();
         this.limit = (int) Math.max(1, (fit - 1) / 2);
     }

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Links the patterns that this node knows to the topics that they match.
+ * Links the wildcard patterns that this node knows to the topics that they match.
  *
  * <p>A topic is linked only while it has streams at this node. During that time, the local subscriptions to the
  * matching patterns are also registered as subscriptions to the topic. The node therefore counts as one subscriber of

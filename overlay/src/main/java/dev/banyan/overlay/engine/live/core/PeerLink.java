@@ -62,7 +62,7 @@ final class PeerLink extends Outlet {
     /** The topics that the peer has requested and for which this node has no room yet. */
     final LinkedHashMap<String, SubscriberCount> refusedTopics = new LinkedHashMap<>();
 
-    /** The refusals that the child end of this link has reported; {@link Refusals} bounds their number. */
+    /** The refused subscriptions that were reported up this link; {@link Refusals} bounds their number. */
     final LinkedHashSet<Refusals.Refusal> refusals = new LinkedHashSet<>();
 
     /** The child's streams for which this node had no room; at most {@code banyan.live.stream-limit}. */

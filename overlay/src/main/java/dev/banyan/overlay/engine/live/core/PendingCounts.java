@@ -13,7 +13,7 @@ import java.util.TreeMap;
  * class, the count would omit a subscription that is cancelled as soon as it has the message, and a publisher that requires
  * this subscriber would fail.
  *
- * <p>A node is counted for a whole topic, not per message. The pending count therefore ends early if another message arrives,
+ * <p>A node is counted for a whole topic, not per message. Counting therefore ends early if another message arrives,
  * because the cancelled subscription will never receive that message.
  */
 final class PendingCounts {

@@ -9,7 +9,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Completes the acknowledgements that local publishers have requested. */
+/** Completes the acknowledgements (receipts) that local publishers have requested, once the low watermark passes their messages. */
 final class Receipts {
     private static final class Waiting {
         final long number;
@@ -49,7 +49,7 @@ final class Receipts {
     }
 
     /**
-     * The conditions under which the next change of term does not count as a change of root for a receipt. Terms arrive
+     * The conditions under which the next {@link RootTerm} does not count as a change of root for a receipt. Terms arrive
      * only with low watermarks. Before a stream's first watermark, this node may therefore know no term or an outdated
      * one, although the root has not changed.
      *

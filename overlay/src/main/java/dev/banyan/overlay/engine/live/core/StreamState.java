@@ -35,7 +35,7 @@ final class StreamState {
      * The first message boundary in the log; beyond {@link #have} if the log holds only the middle of a large message.
      */
     StreamPosition low = StreamPosition.START;
-    /** The offset of the first byte in the log. {@link #have} is the offset at which the log ends. */
+
     long stored;
 
     long have;
@@ -50,6 +50,7 @@ final class StreamState {
     /** The offset up to which bytes may be received, or written by the local publisher. */
     long limit;
 
+    /** The highest low watermark that this node knows of. */
     long floor;
     /**
      * The low watermark as received from the root. Only this value completes acknowledgements. An acknowledgement must
@@ -64,7 +65,9 @@ final class StreamState {
     /** The demoted members of this subtree, oldest first. Only the root removes those that are no longer demoted. */
     final LinkedHashSet<NodeId> omitted = new LinkedHashSet<>(0);
 
+    /** Whether the root holds the low watermark back while it waits for members to attach. */
     boolean frozen;
+
     int members;
 
     /** The highest final low watermark known, either recorded by this node when it archived the stream or reported by a neighbour. */
@@ -79,7 +82,7 @@ final class StreamState {
     @Nullable
     Channel ahead;
 
-    /** Whether a neighbour has demoted this node. */
+    /** Whether a neighbour has found this node too slow, and no longer waits for it. */
     boolean demotedHere;
 
     /** Whether the log was discarded in order to receive the stream again, because it contained forged messages. */
@@ -93,7 +96,7 @@ final class StreamState {
     /** Whether the stream is marked for archiving; see {@link LiveFrame.Forget}. */
     boolean forgetting;
 
-    /** Whether a local subscription has deferred this stream because the subscription {@link SubscriptionState#isFlooded}. */
+    /** Whether a local subscription has put off reading this stream; see {@link SubscriptionState#isFlooded}. */
     boolean skippedHere;
 
     /**
