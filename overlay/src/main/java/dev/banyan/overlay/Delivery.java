@@ -56,7 +56,7 @@ public sealed interface Delivery<T> {
             SLOW,
             /** The messages are no longer retained: their buffers were freed before this node joined or while it was disconnected. */
             RELEASED,
-            /** Together, the partly received messages exceeded 64 MiB, or the maximum message size if that is larger. */
+            /** The buffer for partly received messages was full. It holds 64 MiB, or the maximum message size if that is larger. */
             NO_ROOM,
             /**
              * The value could not be decoded, and the subscription is a listener or its supervision strategy is to

@@ -3,8 +3,8 @@ package dev.banyan.overlay;
 import java.util.Objects;
 
 /**
- * Limits how often a durable subscriber receives the same message; see {@link ListenOptions#withDeliveryLimit}. A dead letter has the
- * body and the headers of the original message. The headers defined by this class are added if they fit.
+ * Limits how often a durable subscriber receives the same message; see {@link ListenOptions#withDeliveryLimit}. After the last attempt,
+ * the message is republished to a dead-letter topic with its body and headers. The headers defined by this class are added if they fit.
  *
  * @param attempts the number of deliveries; 2 to 1,000, so that one broken connection never exhausts the limit
  * @param deadLetterTopic the topic that receives the message after the last attempt; some node must store this topic

@@ -13,8 +13,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Options for a deployment. Immutable. Each {@link Option} that has not been set is inherited from the last deployment. However, a
- * tolerance for failed or offline members is not inherited if it is more lenient than the default. The defaults apply to a first
+ * Options for a deployment. Immutable. Each {@link Option} that has not been set is inherited from the last deployment. However,
+ * {@link #maxFailures} is never inherited, and {@link #minReachable} only if it is above its default. The defaults apply to a first
  * deployment: all members are targets and activate together.
  *
  * <p>The {@code with} methods throw {@link IllegalArgumentException} for a value outside its range. Durations may be 0 to 24 hours.
@@ -150,7 +150,7 @@ public final class DeployOptions {
         return (Duration) values.getOrDefault(Option.MIN_HEALTHY, Duration.ofSeconds(5));
     }
 
-    /** Returns the time after activation from which a failed health check marks the member as failed; 1 minute by default. */
+    /** Returns how long after activation a member's health check may fail without marking the member as failed; 1 minute by default. */
     public Duration healthTimeout() {
         return (Duration) values.getOrDefault(Option.HEALTH_TIMEOUT, Duration.ofMinutes(1));
     }
@@ -175,7 +175,7 @@ public final class DeployOptions {
         return supersede;
     }
 
-    /** Returns the paths that are linked to storage outside the versions, sorted. */
+    /** Returns the shared paths, sorted. Each is a link to storage outside the version, so that its data survives deployments. */
     public List<String> shared() {
         return shared;
     }
@@ -185,7 +185,7 @@ public final class DeployOptions {
         return unshared;
     }
 
-    /** Returns how long failures still stop the rollout after its last wave; zero by default. */
+    /** Returns the observation period after the last wave, in which failed members still stop the rollout; zero by default. */
     public Duration bake() {
         return (Duration) values.getOrDefault(Option.BAKE, Duration.ZERO);
     }

@@ -10,7 +10,7 @@ import java.time.Instant;
  * @param action {@code deploy}, {@code rollback} or {@code remove}
  * @param version the ID of the version that the command names
  * @param stableVersion the ID of the version that is stable after the command, which new members get; empty if there is none
- * @param selector the conditions that targets meet; empty for all members
+ * @param selector the conditions that a member must meet to be a target; empty for all members
  * @param author the node that executed the command
  * @param created the time of the command, by the author's clock
  */

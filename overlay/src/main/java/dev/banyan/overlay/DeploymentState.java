@@ -10,7 +10,7 @@ public enum DeploymentState {
     AWAITING_PROMOTION,
     /** An operator has paused the rollout, the node that drives it is gone, or too few targets respond. */
     PAUSED,
-    /** The version is stable. */
+    /** The rollout has completed. The version is now the stable one, which new members get. */
     SUCCEEDED,
     /** Members are returning to an earlier version, after a failure or on request. */
     ROLLING_BACK,
@@ -20,6 +20,6 @@ public enum DeploymentState {
     FAILED,
     /** Another generation has replaced this one before it finished, or took precedence when a network partition healed. */
     SUPERSEDED,
-    /** The deployment has ended. */
+    /** The deployment was ended by {@link Deployments#remove}. */
     REMOVED
 }

@@ -12,7 +12,7 @@ import java.util.List;
  * @param wave the number of waves that have started
  * @param waveSizes the sizes of the last 50 waves, oldest first
  * @param members the known targets, and the members that refuse to be targets, sorted by name
- * @param unnamedOffline further offline targets, whose names are unknown in a very large group
+ * @param unnamedOffline the number of offline targets that {@code members} omits, because their names are unknown in a very large group
  * @param failures the members that failed during the rollout, whatever their state is now
  * @param settled whether no member that responds is still downloading, verifying, activating or waiting for its turn
  * @param notes a warning if {@code members} omits failed members. The result of a command also has warnings about the content and the
@@ -76,7 +76,7 @@ public record DeploymentStatus(
     }
 
     /**
-     * One member.
+     * The state of one member in the deployment.
      *
      * @param version the ID of the version that it has activated, abbreviated to 12 digits; empty if there is none or it is offline
      * @param detail the cause of a failure, drift, refusal or delay
@@ -146,7 +146,7 @@ public record DeploymentStatus(
                         .filter(member -> member.state() == MemberState.UNCHANGED
                                 && member.detail().isEmpty())
                         .count();
-        // A member that refuses the command does not catch up, so it must not be running another version.
+        // A member that refuses the command never catches up, so it is tolerated only if it runs this version or none.
         long absent = count(MemberState.OFFLINE)
                 - unnamedOffline
                 + members.stream()

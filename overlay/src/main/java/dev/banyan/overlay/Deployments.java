@@ -130,11 +130,11 @@ public interface Deployments {
      */
     CompletionStage<DeploymentStatus> resume(String name, boolean ignoreOffline);
 
-    /** As {@link #resume(String, boolean)}, for a rollout whose migration has failed or has an unknown outcome. */
+    /** As {@link #resume(String, boolean)}, for a rollout whose migration hook has failed or has an unknown outcome. */
     CompletionStage<DeploymentStatus> resume(String name, boolean ignoreOffline, MigrationDecision migration);
 
     /**
-     * Returns each target to the last stable version that was deployed to it, in batches; a member without such a version stays as it
+     * Rolls each target back to the last stable version that was deployed to it, in batches; a member without such a version stays as it
      * is. Ends a rollout in progress. While a rollback is unfinished, another call continues it. Once it has finished, another call is
      * refused unless it names a version.
      *

@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Options for sending a directory. Except for {@link #withExecutable}, they are ignored for files. Immutable.
+ * Options for sending a directory. Except for {@link #withExecutable}, they are ignored when a single file is sent. Immutable.
  *
  * @param exclude patterns of paths to omit, in {@code .gitignore} syntax; {@code .banyanignore} files in the directory
  *     have the same effect

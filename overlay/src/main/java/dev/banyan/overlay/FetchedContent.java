@@ -6,7 +6,7 @@ import org.apache.pekko.NotUsed;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
-/** Content from an origin, which can be read while it is still arriving. Thread-safe. */
+/** The content of a URL, from {@link Group#fetch}. It can be read while it is still arriving. The origin is the URL's server. Thread-safe. */
 public interface FetchedContent {
     /** The sources from which this node can get the content. */
     enum From {

@@ -65,8 +65,8 @@ public interface Group {
     CompletionStage<TransferTraffic> traffic(String transferId);
 
     /**
-     * Returns the bytes that compression, reuse and patches have saved in a transfer: on its source, for all recipients that have the
-     * file; on any other member, for that member. Empty if {@link #transfers} does not list the transfer.
+     * Returns the bytes that compression, reuse and patches have saved in a transfer. The source reports the total of all recipients that
+     * have the file, and any other member reports its own savings. Empty if {@link #transfers} does not list the transfer.
      *
      * @throws OverlayException if the ID is malformed
      */

@@ -21,7 +21,7 @@ public record HookResult(State state, OptionalInt exitCode, List<String> output)
         RUNNING,
         /** The hook exited with code 0. */
         WORKED,
-        /** The hook exited with another code, timed out, could not be started, or the transfer's source is not permitted to start it. */
+        /** The hook exited with another code, timed out or could not be started, or the transfer's source is not permitted to start it. */
         FAILED
     }
 }

@@ -133,7 +133,7 @@ public final class ListenOptions {
         return tracksCursor;
     }
 
-    /** Returns the cursor after which the replay of stored messages starts. */
+    /** Returns the {@linkplain Subscription#cursor cursor} after which the replay of stored messages starts. */
     public Optional<String> cursor() {
         return cursor;
     }

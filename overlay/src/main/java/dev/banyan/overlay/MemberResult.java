@@ -10,7 +10,7 @@ import java.util.OptionalLong;
  * @param detail why the member does not have the file; empty on success
  * @param hook the result of its hook; empty if it runs none for this transfer
  * @param lackingBytes for a dry run, the number of bytes that the member would have to receive; empty otherwise, or if the member or a
- *     relay runs a release that does not report this number
+ *     relay runs a Banyan version that does not report this number
  */
 public record MemberResult(
         String member, Outcome outcome, String detail, Optional<HookResult> hook, OptionalLong lackingBytes) {

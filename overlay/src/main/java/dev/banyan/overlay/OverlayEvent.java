@@ -73,7 +73,7 @@ public sealed interface OverlayEvent {
     record MemberDetached(Instant at, String member, String reason) implements OverlayEvent {}
 
     /**
-     * The node was downed, or was on the smaller side of a split cluster. It rebuilds its control plane while links and
+     * Pekko Cluster downed the node, or the node was on the smaller side of a split cluster. It rebuilds its control plane while links and
      * transfers continue.
      */
     record ControlLost(Instant at, String cause) implements OverlayEvent {}
@@ -103,8 +103,8 @@ public sealed interface OverlayEvent {
     record TreeImpaired(Instant at, String member, String detail) implements OverlayEvent {}
 
     /**
-     * A slow receiver stalled a stream and is no longer waited for. It receives a gap in place of the messages whose buffers are freed
-     * in the meantime.
+     * This node has stopped waiting for a slow receiver that stalled a stream. The receiver gets a gap in place of any messages that are
+     * no longer buffered when it catches up.
      *
      * @param receiver a child, the parent, or this node if the receiver is a local subscription
      * @param publisher the node that publishes the stream
@@ -128,7 +128,7 @@ public sealed interface OverlayEvent {
     /** A local subscription with the policy {@link SlowPolicy#DISCONNECT} was too slow and has been terminated. */
     record SubscriberCut(Instant at, String topic, String publisher) implements OverlayEvent {}
 
-    /** A neighbour has stopped waiting for this node, because this node or a member below it was too slow. */
+    /** A neighbour has demoted this node, as in {@link ReceiverDemoted}, because this node or a member below it was too slow. */
     record DemotedHere(Instant at, String neighbour, String topic, String publisher) implements OverlayEvent {}
 
     /**

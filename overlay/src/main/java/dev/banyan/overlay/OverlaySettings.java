@@ -95,7 +95,8 @@ public record OverlaySettings(Config config) {
     }
 
     /**
-     * Returns a copy with the address at which other nodes reach this one, if it differs from {@link #withHost}, as it does behind NAT or with a wildcard address ({@code banyan.control.advertised-host} and {@code banyan.link.advertised-host}).
+     * Returns a copy with the address at which other nodes reach this one ({@code banyan.control.advertised-host} and
+     * {@code banyan.link.advertised-host}). Set it if it differs from {@link #withHost}, as behind NAT or with a wildcard address.
      */
     public OverlaySettings withAdvertisedHost(String host) {
         return with("banyan.control.advertised-host", host).with("banyan.link.advertised-host", host);

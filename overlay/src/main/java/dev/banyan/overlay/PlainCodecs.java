@@ -4,7 +4,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 
-/** The codecs that need nothing but the JDK. */
+/** The topic codecs for byte arrays and UTF-8 text, which need no library. */
 final class PlainCodecs {
     static final TopicCodec<byte[]> BYTES = new TopicCodec<>() {
         @Override

@@ -12,7 +12,7 @@ import org.apache.pekko.stream.javadsl.Sink;
  *
  * <p>Encoded messages wait in a buffer of {@code banyan.topic.publish-buffer} bytes until they enter this node's log.
  * The log retains up to {@code banyan.live.window} bytes that some member has not yet received, so the slowest member
- * that is waited for limits the publisher's rate.
+ * limits the publisher's rate, unless that member has been {@linkplain SlowPolicy#DEMOTE demoted}.
  *
  * <p>Stages complete in message order, one at a time. An action that blocks delays only the later stages of this publisher.
  *

@@ -12,7 +12,7 @@ import java.util.TreeMap;
  * @param topic a name or a pattern
  * @param author the node on which the purge was requested
  * @param matched false if no store knows a matching topic, which suggests a mistyped name
- * @param purged the stores whose files no longer contain the messages
+ * @param purged the stores (nodes that record the topic) whose files no longer contain the messages
  * @param pending the other stores of the topic, each with the reason for its delay. They complete the purge without a further request
  */
 public record PurgeResult(

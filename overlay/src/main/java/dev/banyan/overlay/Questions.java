@@ -69,7 +69,7 @@ public interface Questions<Q, A> {
 
     /**
      * Like {@link #answer(Function)}, but runs the responder only for queries that a listed node has signed for this member, and at
-     * most once for each query. On a node that is not listed, {@link #query} reports a failure.
+     * most once for each query. If the asking node is not listed, its {@link #query} reports a failure.
      *
      * @param from node names, in which {@code *} stands for any characters; this node may ask only if it is listed too.
      *     {@code "*"} alone permits all members, and needs neither signatures nor certificates

@@ -10,9 +10,9 @@ import java.util.List;
  * @param members the number of subscribing members whose node has received the message; their subscriptions may not have read it yet. A
  *     demoted member ({@link SlowPolicy#DEMOTE}) counts again once it resumes reading. A subtree that is changing its parent may
  *     briefly be counted twice. If recipients are selected, only they count. With {@link Ack#SENT} or {@link AckRequirement#stored},
- *     the number of stored copies
- * @param departed the members that stopped being waited for after the message was published and may lack it, oldest first. Empty except
- *     with {@link AckRequirement#members}
+ *     this is the number of stored copies instead
+ * @param departed the members that may lack the message because they left, were evicted or were demoted after it was published, oldest
+ *     first. Empty except with {@link AckRequirement#members}
  * @param rootChanged whether the tree's root may have changed in the meantime. Members that were lost together with a
  *     previous root are not listed in {@code departed}. This is also {@code true} if the publisher's node had not yet
  *     heard from the current root about this stream, as is usual for the first messages
@@ -29,7 +29,7 @@ public record Receipt(
         departed = List.copyOf(departed);
     }
 
-    /** The reason why a member is no longer waited for. */
+    /** The reason why acknowledgements no longer wait for a member. */
     public enum Cause {
         /** The member left the group, or its process ended. */
         LEFT,
@@ -40,7 +40,7 @@ public record Receipt(
     }
 
     /**
-     * A member that is no longer waited for.
+     * A member for which acknowledgements no longer wait.
      *
      * @param member the member's name
      */

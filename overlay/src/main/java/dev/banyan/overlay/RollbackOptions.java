@@ -21,7 +21,7 @@ public final class RollbackOptions {
         return new RollbackOptions(Optional.empty(), Optional.empty(), false, "");
     }
 
-    /** Returns the beginning of the ID of the version to return to; empty for each member's previous version. */
+    /** Returns a prefix of the ID of the version to return to; empty for each member's previous version. */
     public Optional<String> version() {
         return version;
     }

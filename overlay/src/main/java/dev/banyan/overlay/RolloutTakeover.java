@@ -3,7 +3,7 @@ package dev.banyan.overlay;
 import java.time.Instant;
 
 /**
- * A deployer's takeover of a rollout whose driver had stopped; see {@link Group#takeovers}.
+ * The takeover of a rollout after its driver, the node that ran it, had stopped; see {@link Group#takeovers}.
  *
  * @param at the time of the takeover, by this node's clock
  * @param deployment the name, as in {@link DeploymentStatus#name}

@@ -11,7 +11,7 @@ import java.util.TreeMap;
  * @param reuseBytes found in a previous version or a partial copy
  * @param patchBytes restored from a patch, less the size of the patch
  * @param notPatched the number of recipients that used no patch, by reason; excludes recipients for which no patch was considered
- * @param unreported the number of recipients whose savings are unknown, for example because they or a relay run an earlier release
+ * @param unreported the number of recipients whose savings are unknown, for example because they or a relay run an older Banyan version
  */
 public record Savings(
         long compressionBytes, long reuseBytes, long patchBytes, Map<String, Integer> notPatched, int unreported) {

@@ -19,8 +19,8 @@ import java.util.Set;
  *     ({@code banyan.bulk.keep})
  * @param directory the options that apply if a directory is sent
  * @param rehearsal whether this is a dry run, in which members only report {@link MemberResult#lackingBytes}
- * @param allowed the conditions that do not fail this send
- * @param streamMode the POSIX permissions, 0 to 0777, of the file that a stream becomes; see {@link #withStreamMode}
+ * @param allowed the conditions that would normally fail a send, but that this send tolerates
+ * @param streamMode the POSIX permissions, 0 to 0777, of the file in which recipients store a stream; see {@link #withStreamMode}
  */
 public record SendOptions(
         long limitBitsPerSecond,
@@ -34,8 +34,8 @@ public record SendOptions(
         /** The file, stream or directory is empty. Unless this is allowed, the send is refused, and the members keep what they have. */
         EMPTY,
         /**
-         * A member has not returned after it failed in the last 24 hours, or after a signal stopped it in the last 15 minutes. Unless
-         * this is allowed, the member is reported as gone.
+         * A member is still absent after it failed in the last 24 hours, or was stopped by a signal in the last 15 minutes. Unless
+         * this is allowed, the member counts as a recipient with the outcome {@link MemberResult.Outcome#GONE}.
          */
         UNREACHABLE,
         /** A recipient has a hook that this node may not start. Unless this is allowed, that hook is reported as failed. */

@@ -9,6 +9,6 @@ package dev.banyan.overlay;
  * @param count the number of occurrences since this node joined the group
  */
 public record SlowReceiver(String topic, String receiver, SlowPolicy policy, long count) {
-    /** The name under which entries are aggregated once the limit on names is reached. */
+    /** The placeholder name under which all entries beyond the first 100 are aggregated. */
     public static final String OTHERS = "(others)";
 }

@@ -33,7 +33,7 @@ public interface Topic<T> {
 
     /**
      * Opens a publisher. Its messages are numbered from 1 and delivered in order. It uses memory on this node and on
-     * others until it is closed. On a durable topic, its acknowledgements wait for a store; see {@link AckRequirement#defaults}.
+     * others until it is closed. On a durable topic, it acknowledges only stored messages; see {@link AckRequirement#defaults}.
      *
      * @throws OverlayException if a name, label or selector in the options matches no member
      */

@@ -52,7 +52,7 @@ public interface TransferTracer {
     record Beginning(String node, String group, String transfer, String source, String fileName, long fileBytes) {}
 
     /**
-     * Counts a node's actions to obtain chunks that its upstreams did not push, since it joined the transfer.
+     * Counts a node's attempts to recover chunks that its upstream neighbours did not push, since it joined the transfer.
      *
      * @param requestedChunks the number of chunks that it requested explicitly
      * @param lateChunks the number of those requests that timed out

@@ -7,7 +7,7 @@ import java.util.List;
  * failed, restarted or not responded, the senders report the links instead, but only those that cross sites.
  *
  * @param links sorted by recipient, then by sender
- * @param unreported the members that did not report, because they did not respond or run an earlier release; the links to them from their own site are missing
+ * @param unreported the members that did not respond or run an older Banyan version; {@code links} lacks their links within their site
  */
 public record TransferTraffic(List<Link> links, List<String> unreported) {
     public TransferTraffic {

@@ -3,7 +3,7 @@ package dev.banyan.overlay.base;
 import java.io.IOException;
 import java.io.InputStream;
 
-/** An input stream that implements reading a single byte by reading an array. */
+/** A base class for input streams that implement only the array form of {@code read}; the single-byte form delegates to it. */
 public abstract class BlockInputStream extends InputStream {
     @Override
     public int read() throws IOException {

@@ -5,7 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
 
-/** A map in insertion order that drops its oldest entry when it exceeds a number of entries. Not thread-safe. */
+/** A map in insertion order that drops its oldest entry when it exceeds a maximum size. Not thread-safe. */
 public final class BoundedMap<K, V> extends LinkedHashMap<K, V> {
     private static final long serialVersionUID = 1;
 

@@ -1,4 +1,4 @@
-/** Threads, files, buffers and the disk budget. It knows neither the network nor any feature. */
+/** Threads, files, buffers and the disk budget. This package depends neither on the network nor on any feature. */
 @NullMarked
 package dev.banyan.overlay.base;
 

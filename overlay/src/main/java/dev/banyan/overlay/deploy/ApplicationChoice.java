@@ -21,8 +21,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Decides the hooks and images of a deployment's version, and checks that its targets can use them. Methods throw {@link OverlayException} to refuse the
- * deployment.
+ * Chooses the {@link Application} (hooks and images) of a version that is about to be deployed, and checks that the targets can use it.
+ * Methods throw {@link OverlayException} to refuse the deployment.
  */
 record ApplicationChoice(DeploymentKey key, String selector, Ledger ledger, Survey survey, ImageCatalog catalog) {
 

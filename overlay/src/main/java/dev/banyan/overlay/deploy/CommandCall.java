@@ -20,7 +20,7 @@ import java.util.Optional;
 /**
  * One command on a deployment, and the restrictions of the client that has sent it. The checks throw {@link OutsideLimitException}.
  *
- * @param requestId the ID of the generation, if the command adds one; the same for each repetition of a remote request
+ * @param requestId becomes the ID of the generation, if the command adds one; the same for each repetition of a remote request
  * @param limit the selector of the members that the command may affect; empty for all
  */
 record CommandCall(DeploymentKey key, String requestId, boolean isRemote, String limit, Attribution attribution) {
@@ -53,7 +53,6 @@ record CommandCall(DeploymentKey key, String requestId, boolean isRemote, String
         return new Commands.Stamp(requestId, System.currentTimeMillis(), message);
     }
 
-    /** Restricts a selector to the limit. */
     String bounded(String selector) {
         if (Selectors.contradict(selector, limit) && !limit.isEmpty()) {
             throw new OutsideLimitException("the selector " + selector + " excludes the permitted members (" + limit

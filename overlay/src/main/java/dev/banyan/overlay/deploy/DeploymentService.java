@@ -29,7 +29,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
-/** The deployments of one group on this node. The service survives when the node rejoins the group after an error. Thread-safe. */
+/** Runs the deployments and pushed images of one group on this node. It survives when the node rejoins the group after an error. Thread-safe. */
 public final class DeploymentService {
     /** The directory in the state directory that holds, for each group, the versions of a deployer without a receive directory. */
     public static final String OWN_STORES = "deployed";

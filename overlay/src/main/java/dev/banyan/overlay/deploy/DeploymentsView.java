@@ -40,7 +40,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * The public interface to a group's deployments. Thread-safe.
+ * Implements {@link Deployments}: resolves names to environments, and delegates to the commands and queries. Thread-safe.
  *
  * @param chosenEnvironment the chosen environment, normalized; empty to use each deployment's only environment
  * @param requester empty for local commands

@@ -63,7 +63,7 @@ final class FollowerRunner implements Follower.Actions {
     private final DownloadLog downloadLog = new DownloadLog();
     private final AtomicBoolean verifyRequested = new AtomicBoolean();
 
-    /** Set if the name is deployed in another group that shares the receive directory. */
+    /** The error message, if the name is deployed in another group that shares the receive directory. */
     private final Optional<String> conflict;
 
     private DeploymentFile stored;
@@ -103,7 +103,7 @@ final class FollowerRunner implements Follower.Actions {
         return versions.path();
     }
 
-    /** Applies the records and labels as they are now. */
+    /** Passes the current ledgers of the name to the follower. Called when the records or the member's labels may have changed. */
     void update(Environments followed) {
         // A deployer retains its versions for other members, even if it is not a target itself.
         retainedVersions = context.trusted(name).values().stream()
@@ -156,7 +156,7 @@ final class FollowerRunner implements Follower.Actions {
         }
     }
 
-    /** May be called on any thread. */
+    /** Returns the state that was last published. May be called on any thread. */
     FollowerSnapshot snapshot() {
         boolean isRequested = verifyRequested.get();
         FollowerSnapshot last = published;
@@ -167,13 +167,13 @@ final class FollowerRunner implements Follower.Actions {
                 last.report().with(Report.Flag.VERIFYING, isRequested).noting(programs.note()));
     }
 
-    /** May be called on any thread. */
+    /** Returns whether this member needs a transfer of the version. May be called on any thread. */
     SupplyPlan.Demand demand(Content content) {
         return follower.downloads().demand(context.nowNanos(), content).orElse(SupplyPlan.Demand.NONE);
     }
 
     /**
-     * Accepts the transfer of a version that the member lacks, if everything that its header announces agrees with the record. May be
+     * Accepts the transfer of a version that the member lacks, if the transfer's header agrees with the signed record. May be
      * called on any thread.
      */
     Optional<VersionSupply.Arrival> accept(TransferHeader header) {
@@ -264,7 +264,7 @@ final class FollowerRunner implements Follower.Actions {
         Consumer<Boolean> inspection = isFallback -> {
             Inspection result = inspection(content, verify, isFallback);
             applyInput(() -> {
-                // Pins cannot be stored until the name has a version on disk, so store them now.
+                // Pins, which protect versions from pruning, cannot be stored before a version is on disk.
                 if (stored.installed().isEmpty() && result.presence() == Inspection.Presence.INTACT) {
                     write();
                 }

@@ -42,7 +42,7 @@ final class Followers {
     /** The delay before following begins, which gives the neighbours time to replace this member's outdated records. */
     private static final Duration STARTUP_DELAY = Duration.ofSeconds(2);
 
-    /** The interval at which links and versions are checked for drift. Files are read only on request. */
+    /** The interval at which symbolic links and versions are checked for drift. File contents are verified only on request. */
     private static final Duration REFRESH_INTERVAL = Duration.ofMinutes(1);
 
     private final DeployContext context;

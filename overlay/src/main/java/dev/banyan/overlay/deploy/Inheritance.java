@@ -17,7 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** Completes the options of a deployment with those of the last deployment. */
+/** Fills in the options that a deployment omits ({@code given} has the others) from the last deployment in the ledger. */
 record Inheritance(DeploymentKey key, Ledger ledger, DeployOptions given) {
     /**
      * Returns the given selector, or else the last deployment's selector.
@@ -53,7 +53,7 @@ record Inheritance(DeploymentKey key, Ledger ledger, DeployOptions given) {
             throw ambiguous("the last deployment of " + key + " went to " + Selectors.text(deployed.get(0))
                     + ", and its rollback has restored the selector of " + Selectors.text(head.selector()));
         }
-        // The name is deployed to several stages in turn, so the last selector may be that of production.
+        // If the name is deployed alternately to test and production members, the last selector may be the wrong one.
         if (deployed.size() > 1
                 && Selectors.contradict(deployed.get(0), deployed.get(1))
                 && Selectors.implies(deployed.get(1), limit)) {

@@ -71,8 +71,8 @@ final class MemberPrograms {
     private Map<String, String> variables(Content version, String previous, boolean isRollback) {
         Map<String, String> variables = new HashMap<>(images.variables(version.application()));
         variables.put("BANYAN_ENVIRONMENT", Environments.text(environment.get()));
-        // The invocation's own ID covers only the files, under which the hook's success is recorded. The hook gets the
-        // full ID.
+        // The hook gets the full version ID. The Invocation has only the ID of the files, under which the hook's
+        // success is recorded.
         variables.put("BANYAN_DIGEST", version.version());
         variables.put("BANYAN_PREVIOUS_DIGEST", previous);
         variables.put("BANYAN_ROLLBACK", String.valueOf(isRollback));
@@ -92,7 +92,7 @@ final class MemberPrograms {
                 .filter(command -> programs.runsApplicationHooks());
     }
 
-    /** The version's program takes precedence over the one in the member's settings. Blocking. */
+    /** Returns the version's program if it has one that may run, and otherwise the one in the member's settings. Blocking. */
     private Invocation.Program program(Follower.Program program, Content version) throws IOException {
         Optional<List<String>> own = applicationHook(Application.key(program), version);
         return own.isPresent()
@@ -102,8 +102,8 @@ final class MemberPrograms {
     }
 
     /**
-     * The reason why the member must not activate a version: the version has {@link Follower.Programs#unmet} hooks, or file owners that
-     * the member cannot apply. May be called on any thread.
+     * Returns why the member must not activate a version, if it must not: the version has hooks that the member may not run, or file owners
+     * that it cannot apply. For {@code isFallback}, see {@link Follower.Programs#unmet}. May be called on any thread.
      */
     Optional<String> refusal(Content version, boolean isFallback) {
         return Optional.of(programs.unmet(version, isFallback))

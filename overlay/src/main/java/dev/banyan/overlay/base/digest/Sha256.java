@@ -39,7 +39,7 @@ public final class Sha256 {
         return HexFormat.of().formatHex(digest.digest());
     }
 
-    /** Formats a hash as {@link #PREFIX} and hexadecimal digits. */
+    /** Formats an already computed digest as {@link #PREFIX} and hexadecimal digits. */
     public static String text(byte[] hash) {
         return PREFIX + HexFormat.of().formatHex(hash);
     }

@@ -78,7 +78,7 @@ public final class AtomicFile {
         this.setup = setup;
     }
 
-    /** The file at a path, which need not exist. */
+    /** Returns an instance for a path, which need not exist. */
     public static AtomicFile at(Path path) {
         return at(path, FileChannel::open);
     }

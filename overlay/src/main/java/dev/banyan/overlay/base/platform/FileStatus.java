@@ -98,7 +98,7 @@ public record FileStatus(
         return new Change(value(unix, "ctime", FileTime.class).toInstant(), value(unix, "dev", Long.class));
     }
 
-    /** Whether writing to a synced file through a memory mapping updates its change time on this path's file system, with sub-second precision. */
+    /** Whether this path's file system updates the change time, with sub-second precision, when a synced file is written through {@code mmap}. */
     public static boolean tracksMappedWrites(Path path) throws IOException {
         return OperatingSystem.current() == OperatingSystem.LINUX
                 && TRACKING_MAPPED_WRITES.contains(Files.getFileStore(path).type())

@@ -59,14 +59,14 @@ public final class Links {
         }
     }
 
-    /** Whether there is no {@link #obstacle}. */
+    /** Whether {@link #obstacle} finds no problem with symbolic links in a directory. */
     public boolean canLink(Path directory) {
         return obstacle(directory).isEmpty();
     }
 
     /**
-     * Returns the reason why directories, deployments and images cannot be received into a directory, with the remedy. The result is
-     * also empty if the directory is missing, full or read-only, which the next write reports more precisely.
+     * Returns why a directory does not support the symbolic links that received directories, deployments and images need, with the remedy.
+     * Empty if it does, and also if the directory is missing, full or read-only, which the next write reports more precisely.
      */
     public Optional<String> obstacle(Path directory) {
         if (system == OperatingSystem.WINDOWS) {

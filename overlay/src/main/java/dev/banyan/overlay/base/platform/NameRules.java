@@ -18,7 +18,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * The file names that one system can store unchanged, given the encoding that its JVM uses for names. Callers must reject separators,
+ * Decides which file names a system can store unchanged, given the encoding that its JVM uses for names. Callers must reject separators,
  * control characters, {@code .} and {@code ..} themselves where these matter. Immutable.
  */
 public record NameRules(OperatingSystem system, Charset encoding) {
@@ -122,7 +122,7 @@ public record NameRules(OperatingSystem system, Charset encoding) {
         return Normalizer.normalize(name.toUpperCase(Locale.ROOT).toLowerCase(Locale.ROOT), Normalizer.Form.NFD);
     }
 
-    /** Finds an existing file to which this absolute path resolves although the two names differ, for example in case. Blocking. */
+    /** Finds an existing file that this absolute path denotes although the file's name is spelt differently, for example in case. Blocking. */
     public static Optional<Path> namesake(Path target) throws IOException {
         Path directory = target.getParent();
         if (directory == null || !Files.exists(target, LinkOption.NOFOLLOW_LINKS)) {

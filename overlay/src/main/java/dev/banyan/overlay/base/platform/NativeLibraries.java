@@ -61,8 +61,8 @@ public final class NativeLibraries {
     }
 
     /**
-     * Loads a library from a private directory, which is deleted afterwards. By default, a library may leave a copy behind whenever the
-     * process is killed.
+     * Loads a library from a private directory, which is deleted afterwards. Left to itself, a library may leave its unpacked copy behind
+     * when the process is killed.
      *
      * @param property the system property in which the library looks for its directory; it is restored afterwards
      * @throws IOException with the remedy, if the library cannot be unpacked or loaded

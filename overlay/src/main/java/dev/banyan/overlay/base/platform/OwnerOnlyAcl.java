@@ -49,7 +49,7 @@ final class OwnerOnlyAcl {
         return List.of(entry.build());
     }
 
-    /** Returns this process's account. The owner of a new file will not do: in an elevated process, it is the group Administrators. */
+    /** Returns this process's account. The owner of a new file is no substitute: in an elevated process, that is the group Administrators. */
     private static UserPrincipal user(Path path) throws IOException {
         Account account = cachedAccount;
         if (account == null || !account.fileSystem().equals(path.getFileSystem())) {

@@ -7,7 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/** Linux's {@code /proc}. Other systems have no such files, so every caller needs a fallback. All methods block. */
+/** Reads Linux's {@code /proc}. Other systems have no such files, so every caller needs a fallback. All methods block. */
 public final class ProcFiles {
     private static final boolean EXIST = OperatingSystem.current() == OperatingSystem.LINUX;
 

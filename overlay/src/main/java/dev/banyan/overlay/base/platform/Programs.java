@@ -23,13 +23,13 @@ public final class Programs {
     }
 
     /**
-     * Prepares a process. Windows would look for a name in the working directory first, where another member may have put a program. On
-     * Windows, the name is therefore resolved on the search path alone, and the process is told to do the same. Blocks.
+     * Returns a builder for a command. Windows would search the working directory first, where another member may have put a program. On
+     * Windows, the program is therefore looked up on the {@code PATH} alone, and the child process is told to do the same. Blocks.
      */
     public static ProcessBuilder builder(List<String> command) throws IOException {
         ProcessBuilder builder = builder(command, IS_WINDOWS, System.getenv());
-        // The leading zero marks the launcher script's default, which is meant for the node but not for its child
-        // processes.
+        // The launcher script sets "02", so that its default can be told from a user's "2". That default is meant only
+        // for the node, not for its child processes.
         builder.environment().remove("MALLOC_ARENA_MAX", "02");
         return builder;
     }

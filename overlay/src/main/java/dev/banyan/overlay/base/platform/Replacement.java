@@ -59,7 +59,7 @@ public final class Replacement {
     }
 
     /**
-     * Registers a file that stays open for long, and that may be closed while its reader is still using it.
+     * Registers a long-lived open file, so that {@link #move} can close it on Windows, even while its reader is still using it.
      *
      * @param path the current path of the file
      * @param file is closed when the returned handle is closed, or earlier if the file must be replaced
@@ -83,7 +83,6 @@ public final class Replacement {
             this.file = file;
         }
 
-        /** Whether the file was closed so that it could be replaced. */
         public boolean isDisplaced() {
             return isDisplaced;
         }

@@ -35,7 +35,7 @@ public final class RootAccess {
 
     private RootAccess() {}
 
-    /** Throws if this process runs as root, and the path passes through another user's symbolic link to a file that the link's owner does not own. */
+    /** As root, throws if the path contains a symbolic link whose owner is neither root nor the owner of the link's target. */
     public static void refuseForeignLinks(Path path) throws IOException {
         if (isRoot()) {
             resolve(path);
@@ -98,7 +98,7 @@ public final class RootAccess {
         }
     }
 
-    /** Gives a file that root has just created to the owner of its directory. Does nothing for other users. */
+    /** Gives a file that root has just created the owner and group of its directory. Does nothing for the files of other users. */
     public static void inheritOwner(Path created) throws IOException {
         Path parent = created.toAbsolutePath().getParent();
         if (UnixAttributes.uid(created, LinkOption.NOFOLLOW_LINKS) != 0

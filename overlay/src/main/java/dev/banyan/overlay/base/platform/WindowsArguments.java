@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Recovers the arguments that {@code java.exe} damages, from the command line that {@code banyan.cmd} puts in an environment variable.
+ * Recovers arguments from the command line that {@code banyan.cmd} saves in an environment variable. {@code java.exe} damages two kinds:
  *
  * <ul>
  *   <li>Characters outside the ANSI code page become similar letters or question marks, which are then expanded as wildcards.
@@ -38,7 +38,7 @@ public final class WindowsArguments {
     }
 
     /**
-     * Splits a line as the C runtime does. Empty if a quote is left open.
+     * Splits a line into arguments as the C runtime does. Returns empty if a quote is left open.
      *
      * @param allowsTrailingBackslash whether a quote at the end of a word closes the quoted text even after a backslash
      */

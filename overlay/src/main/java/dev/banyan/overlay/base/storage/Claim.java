@@ -5,8 +5,8 @@ import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Disk space that is promised to one writer, until the space is used or the claim is closed. Thread-safe: while one thread evicts for
- * the claim, other threads wait, because the space is not free yet.
+ * Disk space that the {@link DiskBudget} has granted to one writer, until it is used or the claim is closed. Thread-safe: while one thread
+ * evicts for the claim, other threads wait, because the space is not free yet.
  */
 public final class Claim implements AutoCloseable {
     /** Other programs write too, so the free space is checked again after this many bytes. */

@@ -20,7 +20,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Finds stored content whatever its name. The {@link StorageArea}s derive their answers from their directories, so there is no index
+ * Finds stored files by digest or length. The {@link StorageArea}s derive their answers from their directories, so there is no index
  * file that could be lost or out of date. Every result is only a candidate, which the caller verifies. Blocking; thread-safe.
  */
 public final class ContentIndex {

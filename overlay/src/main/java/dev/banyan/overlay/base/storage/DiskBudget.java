@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
 public final class DiskBudget {
     private static final Logger LOG = LoggerFactory.getLogger(DiskBudget.class);
 
-    /** A {@link NoSpaceException} names this many of the largest users of space. */
+    /** A {@link NoSpaceException} names this many of the largest {@link StorageUsage} entries. */
     private static final int NAMED_MAX = 2;
 
     /** An eviction frees an extra 1/16 of the reserve, so that not every small download needs an eviction. */
@@ -77,7 +77,7 @@ public final class DiskBudget {
         areas.add(area);
     }
 
-    /** Finds content in the areas. */
+    /** Returns the index of the content of all areas. */
     public ContentIndex index() {
         return index;
     }
@@ -177,7 +177,7 @@ public final class DiskBudget {
         }
     }
 
-    /** Fails if the next bytes of a granted claim would breach the reserve, because another program has taken the space. */
+    /** Evicts if another program has taken so much space that a claim's next bytes would breach the reserve. Throws if that is not enough. */
     void protectReserve(Claim claim, long bytes) throws NoSpaceException {
         if (spareBytes(FileSystemSpace.of(claim.directory), other -> false) < bytes) {
             synchronized (evictionLock) {
@@ -337,7 +337,7 @@ public final class DiskBudget {
         return !isBreached.getAsBoolean();
     }
 
-    /** Evicts items until the content is within the limit, which may have been lowered since the node last ran. */
+    /** Evicts down to the limit, which may have been lowered since the node last ran. Does nothing once the limit has been enforced. */
     public void restoreLimit() {
         synchronized (evictionLock) {
             if (settings.limitBytes() > 0 && !hasCounted) {
@@ -389,7 +389,7 @@ public final class DiskBudget {
         return items().filter(item -> FileSystemSpace.idOf(item.path()).equals(fileSystem));
     }
 
-    /** Names the largest users of space and suggests a command: for pushed images, the one that removes them. */
+    /** Returns the end of a "disk full" message: the largest usage entries, and a command that helps to free space. */
     private static String usage(List<StoredItem> items) {
         List<StorageUsage.Entry> entries = StorageUsage.entriesOf(items);
         long total = entries.stream().mapToLong(StorageUsage.Entry::bytes).sum();

@@ -16,7 +16,7 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** The disk space of some items, in bytes, counted as {@code du} does. Immutable. */
+/** Measures the disk space of a list of {@link StoredItem}s, in bytes, as {@code du} does. Immutable. */
 final class Footprints {
     private static final int BLOCK_BYTES = 4096;
 

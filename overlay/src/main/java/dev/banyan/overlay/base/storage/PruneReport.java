@@ -3,7 +3,7 @@ package dev.banyan.overlay.base.storage;
 import java.util.List;
 
 /**
- * The items that a pruning has removed, or would remove. The components are fields of the admin API.
+ * The items that a pruning has removed, or would remove. The admin API returns this record as JSON.
  *
  * @param removed the first {@value #LISTED_MAX} items, in the order of removal
  * @param failures the first {@value #LISTED_MAX} errors

@@ -4,7 +4,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 
-/** The data of one feature, as its directories show it now. Blocking; thread-safe. Unreadable entries are omitted. */
+/** The files that one feature stores, listed from its directories on each call. Blocking; thread-safe. Unreadable entries are omitted. */
 public interface StorageArea {
     /** Lists the items. No file belongs to two of them, except through hard links. */
     List<StoredItem> items();

@@ -8,11 +8,11 @@ public enum StorageKind {
     VERSION,
     /** A pushed image. */
     IMAGE,
-    /** A copy of sent content, as the base of a patch. */
+    /** A copy of sent content, kept as the base for later patches. */
     SENT,
     /** An entry of the download cache. */
     CACHE,
-    /** An unfinished copy. */
+    /** A partly received copy. */
     PARTIAL,
     /** A received file. */
     FILE,

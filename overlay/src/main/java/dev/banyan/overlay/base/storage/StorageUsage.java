@@ -11,7 +11,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The disk space that one node uses. The components are fields of the admin API.
+ * The disk space that one node uses. The admin API returns this record as JSON.
  *
  * @param limitBytes {@code banyan.storage.limit}; 0 for none
  * @param entries sorted by size, the largest first

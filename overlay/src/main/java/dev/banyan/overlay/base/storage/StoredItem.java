@@ -12,7 +12,7 @@ import java.util.Optional;
  * @param name the name that users know; empty if reports show only its kind
  * @param paths files and directory trees, all on one file system; at least one
  * @param lastUse the time of the last use; the least recently used item of a kind is evicted first
- * @param removal empty if the item is protected
+ * @param removal deletes the item; empty if the item is protected, which means that it must not be removed now
  */
 public record StoredItem(StorageKind kind, String name, List<Path> paths, Instant lastUse, Optional<Removal> removal) {
     /** Deletes an item. Blocking. */

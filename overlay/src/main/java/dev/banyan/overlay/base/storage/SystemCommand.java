@@ -24,7 +24,7 @@ final class SystemCommand {
 
     private SystemCommand() {}
 
-    /** Returns the lines of the standard output. */
+    /** Runs the command once for each batch of operands, in {@code directory} if given, and returns the lines of its standard output. */
     static List<String> run(List<String> command, List<String> operands, Optional<Path> directory) {
         List<String> lines = new ArrayList<>();
         try {

@@ -3,7 +3,7 @@ package dev.banyan.overlay.base.text;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** Quotes the output of a failed hook or health check. */
+/** Formats the output of a failed hook or health check for messages. */
 public final class ProgramOutput {
     /** Separates the output of the failed program from the output of the version's {@code failure-output} hook. */
     public static final String LOG_HEADING = "--- failure-output ---";

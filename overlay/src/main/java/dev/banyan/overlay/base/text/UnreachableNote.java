@@ -6,7 +6,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/** The warning about failed members that a report omits. The group has discarded their labels, so they may or may not be targets. */
+/** The warning that a report omits unreachable members. The group has discarded their labels, so it is unknown whether they are targets. */
 public enum UnreachableNote {
     /** For deployments and pushed images. */
     CATCH_UP("targets catch up when they return"),

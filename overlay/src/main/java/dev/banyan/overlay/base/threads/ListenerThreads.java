@@ -5,7 +5,7 @@ import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
-/** The threads of the listeners of all nodes in this JVM. */
+/** The thread pool that calls the application's listeners, shared by all nodes in this JVM. */
 public final class ListenerThreads {
     private static final int IDLE_SECONDS = 10;
 

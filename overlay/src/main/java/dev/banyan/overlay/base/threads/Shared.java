@@ -5,7 +5,10 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** An executor that several nodes share. The first lease starts it, and the end of the last lease stops it; a later lease starts a new executor. Thread-safe. */
+/**
+ * A reference-counted executor that nodes share. The first lease starts it, and the end of the last lease stops it; a later lease starts
+ * a new executor. Thread-safe.
+ */
 public final class Shared<T> {
     private final Supplier<T> start;
     private final Consumer<T> stop;
