@@ -4,7 +4,10 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/** Finds the changed members of the target, and stores their deflate blocks and tokens in temporary files. */
+/**
+ * Finds the gzip members of a patch's target that differ from the base, and stores their deflate blocks and tokens in temporary
+ * files. The terms are in the package's glossary.
+ */
 final class TargetBlocks implements Closeable {
     private static final int RECORD_BYTES = 36;
 
@@ -62,6 +65,7 @@ final class TargetBlocks implements Closeable {
                 fields.getLong(), fields.getLong(), fields.getInt(), fields.getLong(), fields.getLong());
     }
 
+    /** Makes one pass over the target. Returns false if it exceeds the limit of {@link #UNEXPLAINED_BYTES_MAX}. */
     private boolean scanOnce(PageCache target, UnchangedMembers unchanged, boolean skipRuns) throws IOException {
         GzipScanner scanner = new GzipScanner(target, tokens);
         UnchangedMembers.Run run = new UnchangedMembers.Run(0, 0, 0);

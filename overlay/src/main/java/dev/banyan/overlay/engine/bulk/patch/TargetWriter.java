@@ -4,8 +4,8 @@ import java.io.IOException;
 import java.io.OutputStream;
 
 /**
- * Writes the target from bytes, bits and tokens. Tokens are encoded with the Huffman codes of their block. Never writes
- * more than the target's declared length.
+ * Writes the target of a patch from plain bytes, copied bits and deflate tokens. Tokens are encoded with the Huffman codes of their
+ * block. Never writes more than the target's declared length.
  */
 final class TargetWriter {
     private static final int BUFFER_BYTES = 1 << 17;

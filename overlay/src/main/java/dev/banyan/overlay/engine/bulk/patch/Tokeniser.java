@@ -92,6 +92,7 @@ final class Tokeniser {
         }
     }
 
+    /** Makes room for one step's tokens, refills the input buffer, and returns the bit in that buffer at which the step ends. */
     private int nextStep() throws IOException {
         if (filled >= BUFFER_BYTES) {
             checkTokenLimit();

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Recognises members that the base and the target have in common, by comparing their compressed bytes. */
+/** Recognises the gzip members that the base and the target of a patch have in common, by comparing their compressed bytes. */
 final class UnchangedMembers {
     /** A range of bytes that is equal in base and target. It may end inside a member or cover several. */
     record Run(long baseStart, long targetStart, long targetEnd) {}

@@ -18,9 +18,8 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Repairs a {@link StripePlan} so that every edge is a connection that one of its ends can dial. A member's
- * <em>path</em> leads from that member to the source in the group's tree, and "nearest" refers to the order on this
- * path.
+ * Repairs a {@link StripePlan} so that every parent and child can connect to each other. A member's <em>path</em> leads from that
+ * member to the source in the group's tree, and "nearest" refers to the order on this path.
  *
  * <p>Normally a child dials its parent. If only the parent can dial, the parent dials the child. If neither can, or the
  * plan names no parent, the member gets a <em>detour</em>: a new parent on its path. If that parent is not yet in the
@@ -111,9 +110,8 @@ final class Detours {
 
     /** Returns the given seats in their order, followed by the extra relays. */
     List<Seat> seats() {
-        // Repeat until no extra relay is added, because a new relay also needs a parent in the stripes that were
-        // repaired
-        // before it was added.
+        // Repeat until no extra relay is added, because a new relay also needs a parent in the stripes repaired
+        // earlier.
         for (int before = 0; before < vertices.size(); ) {
             before = vertices.size();
             for (int stripe = 0; stripe < stripes; stripe++) {
@@ -168,7 +166,6 @@ final class Detours {
                 .forEachOrdered(entry -> connect(entry.getKey(), stripe, entry.getValue(), false));
     }
 
-    /** Marks a vertex and its descendants as connected to the source. */
     private static void supply(Vertex top) {
         ArrayDeque<Vertex> open = new ArrayDeque<>(List.of(top));
         while (!open.isEmpty()) {

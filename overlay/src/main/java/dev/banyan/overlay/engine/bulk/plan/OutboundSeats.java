@@ -49,7 +49,7 @@ final class OutboundSeats {
     }
 
     /**
-     * Returns the seats of the whole roster.
+     * Returns the planned seats, followed by a seat for each recipient that only dials out.
      *
      * @param planned the seats of the {@link #others}, which keep their indices
      * @param weak slow members, which relay only if no other member can

@@ -29,10 +29,8 @@ public final class PairReachability {
     public static final int FAILURES_PER_MEMBER_MAX = 4;
 
     /**
-     * After this many failed dials to the same member, that member is presumed unable to accept connections. After this
-     * many failed dials from the same member, that member is presumed unable to open connections. The second count
-     * ignores dials to
-     * members that are presumed unable to accept connections.
+     * After this many failed dials to a member, it is presumed unable to accept connections. After this many from a member, not
+     * counting dials to members that are presumed unable to accept, it is presumed unable to open connections.
      */
     private static final int FAILURES_TO_GENERALISE = 2;
 
@@ -40,9 +38,9 @@ public final class PairReachability {
     private static final int DEPTH_MAX = 128;
 
     /**
-     * The conclusions drawn from a set of failed dials: the members that are presumed unable to accept ({@code closed})
-     * or to open ({@code restricted}) connections. One instance applies to dials within a site, and is derived from the
-     * failures within sites. Another applies to dials between sites, and is derived from all failures.
+     * The members that are presumed unable to accept or to open connections, given a set of failed dials. One instance applies to
+     * dials within a site, and is derived from the failures within sites. Another applies to dials between sites, and is derived
+     * from all failures.
      */
     private static final class Scope {
         final Set<NodeId> closed;
@@ -104,7 +102,6 @@ public final class PairReachability {
                 || member(node).filter(known -> known.member().isBehindNat()).isPresent();
     }
 
-    /** Whether the member is at either end of a failed dial. */
     boolean hasFailed(NodeId node) {
         return involved.contains(node);
     }

@@ -12,15 +12,13 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Chooses the pull peers, which are always in the member's own site.
+ * Chooses a member's pull peers: the additional members of its own site that it dials in order to request chunks from them.
  *
- * <p>In each site, the recipients that accept connections and have a parent in the plan form a ring. Each ring member
- * dials up to {@link #COUNT} of its successors, at most halfway around the ring. Thus no two members dial each other,
- * and each accepts
- * about as many links as it dials. The members outside the ring dial members of the ring. If the source accepts
- * connections, a sample of the recipients in the source's site also dials the source. {@link
- * TransferHeader#sourcePeerCount} limits the
- * size of that sample, separately for the ring and for the recipients that accept no connections.
+ * <p>In each site, the recipients that accept connections and have a parent in the plan form a ring. Each ring member dials up to
+ * {@link #COUNT} of its successors, at most halfway around the ring. Thus no two members dial each other, and each accepts about as
+ * many links as it dials. The members outside the ring dial members of the ring. If the source accepts connections, a sample of the
+ * recipients in the source's site also dials the source. {@link TransferHeader#sourcePeerCount} limits the size of that sample,
+ * separately for the ring and for the recipients that accept no connections.
  */
 final class PullPeers {
     /** The maximum number of peers that one member dials, excluding the source. */

@@ -7,14 +7,7 @@ import dev.banyan.tree.protocol.Site;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * One member of the roster.
- *
- * @param parent the member's parent in the group's tree when it last attached; empty for the root
- * @param access the uplink and downlink rates that the member has reported
- * @param holdsContent whether the member's cache already has the content whose transfer is being planned. Such a member
- *     takes part only to send the content to other members in its site
- */
+/** An entry of the roster, which is the root's list of the members in the group's tree and the input of planning. */
 public record RosterMember(Member member, Optional<NodeId> parent, AccessRate access, boolean holdsContent) {
 
     public RosterMember(Member member, Optional<NodeId> parent) {

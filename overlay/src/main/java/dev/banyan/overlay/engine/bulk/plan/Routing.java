@@ -31,10 +31,9 @@ public interface Routing {
     boolean isChild(NodeId peer);
 
     /**
-     * Returns the children that this member must dial if it is the source of the transfer and accepts no connections.
-     * In a view of the whole plan, the list includes the members for which this member replaces a parent that is in
-     * {@code lost}. A
-     * {@link Route} ignores {@code lost}.
+     * Returns the children that this member must dial if it is the source of the transfer and accepts no connections. A view of the
+     * whole plan includes the members whose parent is in {@code lost} and is replaced by this member. A {@link Route} ignores
+     * {@code lost}.
      */
     List<NodeId> childrenToDial(Set<NodeId> lost);
 

@@ -100,6 +100,7 @@ final class SitePlanner {
             return spoke || (!parts.isEmpty() && parts.values().stream().allMatch(Unit::hasOnlySpokes));
         }
 
+        /** Updates the trees of this unit and its parts. {@code exported} lists, per stripe, the outside units that this unit sends to. */
         void plan(List<List<String>> exported) {
             if (parts.isEmpty()) {
                 memberTrees.update(members, exported);
@@ -130,6 +131,7 @@ final class SitePlanner {
             exports.forEach((key, targets) -> partAt(key).plan(targets));
         }
 
+        /** Returns the member of this unit that sends the stripe to the outside unit with the path {@code target}. */
         NodeId exporter(String target, int stripe) {
             return parts.isEmpty()
                     ? memberTrees.exporter(target, stripe)

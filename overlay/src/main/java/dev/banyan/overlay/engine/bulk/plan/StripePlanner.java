@@ -97,7 +97,7 @@ public final class StripePlanner {
     /** The planner for several sites, or too many members for a forest; null until it is first needed. */
     private @Nullable SitePlanner sitePlanner;
 
-    /** The last plan without its {@link Detours}. {@link #published} is the same plan with them. */
+    /** The last plan before {@link Detours} repaired it. {@link #published} is the repaired plan. */
     private @Nullable StripePlan latest;
 
     private @Nullable StripePlan published;

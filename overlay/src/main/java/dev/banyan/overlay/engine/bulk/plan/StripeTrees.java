@@ -14,8 +14,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The trees of one {@link SitePlanner} unit, one tree for each stripe. The vertices are the unit's members, or the
- * smaller units inside it.
+ * One tree for each stripe within a <em>unit</em> of {@link SitePlanner}: a region, a site, or a block of nearby members. The
+ * vertices are the unit's members, or the smaller units inside it.
  *
  * <p>A stripe enters the unit at one vertex, its <em>entry</em>. It may leave through <em>exports</em>, which are extra
  * leaves that represent targets outside the unit. Each relay takes children mainly in one stripe, its <em>home</em>, so

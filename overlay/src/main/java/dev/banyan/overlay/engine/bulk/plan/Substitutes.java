@@ -15,8 +15,9 @@ import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
 /**
- * Finds the backup of a member that has lost its planned parent, and the upstream of a <em>newcomer</em>, which is not
- * in the plan. A <em>relay</em> has children in some stripe of the plan, and a <em>leaf</em> has none.
+ * Finds the replacement (<em>backup</em>) for a member's lost parent in a {@link StripePlan}, and the upstream of a
+ * <em>newcomer</em>, a member that is not in the plan. A <em>relay</em> has children in some stripe of the plan, and a
+ * <em>leaf</em> has none.
  *
  * <p>The children of a lost member, its <em>orphans</em>, form a chain below their grandparent. The grandparent thus
  * still sends the stripe once, and each orphan sends it once more. The chain is ordered by site, starting with the lost

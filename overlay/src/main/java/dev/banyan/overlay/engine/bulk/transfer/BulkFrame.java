@@ -39,7 +39,7 @@ public sealed interface BulkFrame {
         }
     }
 
-    /** The sender has the chunks from {@code first} to {@code last}, both included, and need not be sent them. */
+    /** Reports that the sender has the chunks from {@code first} to {@code last} inclusive, or does not need them. */
     record Have(int first, int last) implements BulkFrame {
         @Override
         public <R> R accept(Visitor<R> visitor) {

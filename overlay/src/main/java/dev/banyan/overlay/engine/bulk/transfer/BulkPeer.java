@@ -7,7 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The state of one bulk link: the peer's chunks, the chunks to send to it, and its credit. */
+/** The state of one bulk link, a connection to a peer for one transfer: the peer's chunks, the chunks to send, and the credit. */
 final class BulkPeer {
     final int number;
     final NodeId peer;
@@ -26,20 +26,15 @@ final class BulkPeer {
     /** The deadlines of the peer's unanswered pulls, by chunk index, oldest first. */
     final Map<Integer, Long> pullQueue = new LinkedHashMap<>();
 
-    /**
-     * Whether the ends exchange {@link BulkFrame.Status} frames: the peer supports them, and the transfer is planned.
-     */
+    /** Whether the ends exchange {@link BulkFrame.Status} frames: the peer supports them, and the transfer is planned. */
     boolean takesStatus;
 
-    /**
-     * Whether {@link #takesStatus} holds and the peer is in this site, so that the two ends may pull from each other.
-     */
+    /** Whether {@link #takesStatus} holds and the peer is in this site, so that the two ends may pull from each other. */
     boolean sharesLoad;
 
     /** Whether either end has ever reported that it pulls. From then on, the peer reports whether it serves pulls. */
     boolean hasSeenPulls;
 
-    /** Whether the peer has ever reported that it serves pulls. */
     boolean hasServed;
 
     /** Whether packet loss has limited this link, so that the peer is asked to open {@link ParallelLinks}. */
@@ -187,7 +182,6 @@ final class BulkPeer {
         return !pureRelay && peerHas.get(index);
     }
 
-    /** Returns how many of the chunks the peer can supply. */
     int offersOf(BitSet chunks) {
         return pureRelay ? 0 : offered(chunks).cardinality();
     }

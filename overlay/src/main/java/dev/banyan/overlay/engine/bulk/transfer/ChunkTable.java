@@ -90,6 +90,7 @@ final class ChunkTable {
         });
     }
 
+    /** Records that a chunk has arrived on the link, and awaits verification. */
     void received(int index, int link) {
         markReceived(index);
         linkOfUnverifiedChunk.put(index, link);
@@ -119,7 +120,6 @@ final class ChunkTable {
         return link;
     }
 
-    /** Returns the number of consecutive stored chunks at the start of the file. */
     int storedFromBegin() {
         return stored.nextClearBit(0);
     }
@@ -128,6 +128,7 @@ final class ChunkTable {
         return verified.get(index) && !stored.get(index);
     }
 
+    /** Records that a verified chunk has been written to the file. */
     void stored(int index) {
         stored.set(index);
         unstoredBytes -= header.chunkLength(index);

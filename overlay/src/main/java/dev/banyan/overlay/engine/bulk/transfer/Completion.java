@@ -3,14 +3,13 @@ package dev.banyan.overlay.engine.bulk.transfer;
 import dev.banyan.tree.protocol.LinkRole;
 
 /**
- * Closes the links of a transfer that are no longer needed. Once this node has the whole file, it sends all neighbours
- * its have-map. They cannot infer completion from this node's earlier reports of new chunks, because a chunk is not
- * reported to the peer that sent it.
+ * Closes the links of a transfer that are no longer needed. Once this node has the whole file, it sends all neighbours its
+ * have-map. They cannot infer completion from this node's earlier reports of new chunks, because a chunk is not reported to the
+ * peer that sent it.
  *
- * <p>When both ends of a link have the whole file, this node closes the link if the peer has the role {@code PARENT}.
- * That is the case on every link that this node opened, and can be on a link opened by this node's parent in the group's
- * tree. Other links are left for the peer to close: the peer opened
- * them, and would reconnect if this node closed them.
+ * <p>When both ends of a link have the whole file, this node closes the link if the peer has the role {@code PARENT}. The peer has
+ * that role on every link that this node opened, and may have it if it is this node's parent in the group's tree. Other links are
+ * left for the peer to close: the peer opened them, and would reconnect if this node closed them.
  */
 final class Completion {
     private final TransferState state;

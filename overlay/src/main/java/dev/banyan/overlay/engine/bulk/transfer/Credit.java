@@ -1,11 +1,12 @@
 package dev.banyan.overlay.engine.bulk.transfer;
 
 /**
- * Implements flow control: divides the window among the links as credit ({@link BulkFrame.Grant}).
+ * Implements flow control. The window limits the bytes that are received but not yet stored, and this class divides it among the
+ * links as credit ({@link BulkFrame.Grant}).
  *
- * <p>The upstreams share up to three quarters of the window, in proportion to their stripes. The last quarter is
- * reserved for requests and pulls, and for a new upstream while the previous upstream still holds credit. A
- * dealing source is granted up to a quarter of the window.
+ * <p>The upstreams share up to three quarters of the window, in proportion to their stripes. The last quarter is reserved for
+ * requests and pulls, and for a new upstream while the previous upstream still holds credit. A source that deals chunks outside the
+ * plan ({@link FreshChunks}) is granted up to a quarter of the window.
  *
  * <p>Under a cross-site limit, credit for a remote peer is deducted from the {@link SiteAllowance}.
  */

@@ -28,9 +28,9 @@ public enum Distribution {
     }
 
     /**
-     * Whether the transfer is open. A member then does not know which of its tree neighbours are recipients, so it
-     * opens links only to the peers that the group's root assigns to it. Members also need not keep an open transfer
-     * available after its source has gone, because the next request for the content starts a new transfer.
+     * Whether the transfer is open, which means that any member can join it by requesting the content. A member then does not know
+     * which of its tree neighbours are recipients, so it opens links only to the peers that the group's root assigns to it. An open
+     * transfer need not stay available after its source has gone, because the next request starts a new transfer.
      */
     public boolean isOpen() {
         return isOpen;

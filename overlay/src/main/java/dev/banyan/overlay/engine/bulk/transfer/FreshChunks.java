@@ -7,8 +7,9 @@ import java.util.BitSet;
  * chunks not yet sent to a relay. At a neighbour of the source, they are the chunks received from the source and not yet
  * forwarded to a relay.
  *
- * <p>If a relay falls behind, the source stops following the plan and deals instead (Mutualcast: Li, Chou and Zhang
- * 2005). The source then serves the pulls of relays only when no fresh chunk is left.
+ * <p>If a relay falls behind, the source stops following the plan and <em>deals</em> instead: it sends each fresh chunk to
+ * whichever relay can take it (Mutualcast: Li, Chou and Zhang 2005). The source then serves the pulls of relays only when no fresh
+ * chunk is left.
  */
 final class FreshChunks {
     private static final int PUSHED_SOON_CHUNKS = 16;

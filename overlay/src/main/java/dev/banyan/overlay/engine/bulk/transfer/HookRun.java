@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The status of a member's hook.
+ * The status of a member's hook, the program that the member runs for a received file.
  *
  * @param over whether the hook has ended, or will not run
  * @param exitCode the program's exit code; -1 while it runs, or if it produced none; -2 if it was {@link #skipped}

@@ -34,9 +34,7 @@ final class LinkLoad {
     /** The number of chunks that the peer had at the end of the last period. */
     int peerChunkCount;
 
-    /**
-     * Whether the peer had far fewer chunks than the other peers at the end of the last period; see {@link Stragglers}.
-     */
+    /** Whether the peer had far fewer chunks than the other peers at the end of the last period; see {@link Stragglers}. */
     boolean peerTrails;
 
     /** When the link began to send its current chunk or, if it is idle, finished its last chunk. */

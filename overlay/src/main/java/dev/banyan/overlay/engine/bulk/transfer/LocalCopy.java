@@ -2,7 +2,10 @@ package dev.banyan.overlay.engine.bulk.transfer;
 
 import java.util.BitSet;
 
-/** The state of this node's copy of the file, from recovery until it is committed, abandoned or cancelled. */
+/**
+ * Tracks this node's copy of the file, from the check for a partial copy (<em>recovery</em>) until the copy is committed or
+ * abandoned, or the transfer is cancelled.
+ */
 final class LocalCopy {
     private static final int NO_LINK = -1;
 

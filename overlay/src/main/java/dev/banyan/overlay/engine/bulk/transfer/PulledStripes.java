@@ -9,9 +9,9 @@ import java.util.BitSet;
 /**
  * Decides which stripes this node pulls chunk by chunk, instead of having an upstream push them.
  *
- * <p>A stripe is pulled once its upstream reports that the link lags, or that the upstream itself pulls the stripe. A stripe
- * is also pulled once the source deals. Pulling requires a peer in this site, other than the source, that supports pulls. The
- * source and pure relays never pull.
+ * <p>A stripe is pulled once its upstream reports that the link lags, or that the upstream itself pulls the stripe. A stripe is
+ * also pulled once the source stops following the plan ({@link FreshChunks}). Pulling requires a peer in this site, other than the
+ * source, that supports pulls. The source and pure relays never pull.
  *
  * <p>If the pulls stall, all stripes are pushed again for a while. {@link UpstreamChoice} then chooses their upstreams,
  * and can also use peers that do not serve this node's pulls, such as those in other sites.

@@ -22,9 +22,7 @@ final class Puller {
      */
     private static final int CANDIDATES = 64;
 
-    /**
-     * Clients read an open transfer while it arrives, so this many chunks, starting at the first one not received, have priority.
-     */
+    /** Clients read a download while it arrives, so this many chunks, starting at the first one not received, have priority. */
     private static final int READ_AHEAD = 4;
 
     /**

@@ -2,8 +2,8 @@ package dev.banyan.overlay.engine.bulk.transfer;
 
 /**
  * Pushes chunks to downstream peers, and sends requested chunks to any peer. Three limits apply: the peer's credit,
- * {@code unsentChunksLimit}, and the {@link SiteAllowance}. Links are served independently, so a slow peer blocks no
- * other.
+ * {@link TransferSettings#unsentChunksLimit}, and the cross-site {@link SiteAllowance}. Links are served independently, so a slow
+ * peer blocks no other, except that {@link EvenStripes} paces the stripes at the source.
  */
 final class Pusher {
     private final TransferState state;

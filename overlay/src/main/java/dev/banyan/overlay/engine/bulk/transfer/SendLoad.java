@@ -4,7 +4,7 @@ import dev.banyan.tree.protocol.TreeProtocol;
 
 /**
  * Observes the back-pressure on this node's links once per {@link #PERIOD_NANOS}, and reports it to the peers as a
- * {@link BulkFrame.Status}.
+ * {@link BulkFrame.Status}, which defines <em>lagging</em>, <em>saturated</em> and <em>backlogged</em>.
  */
 final class SendLoad {
     static final long PERIOD_NANOS = 250_000_000;

@@ -8,8 +8,8 @@ import java.util.List;
 /**
  * Sends low-priority chunks with the uplink capacity that the pushed stripes leave unused.
  *
- * <p>Low-priority chunks are pulled chunks and, at a dealing source, {@link FreshChunks}. A pull that cannot be served
- * soon is declined, so that the peer can ask another member without receiving the chunk twice.
+ * <p>Low-priority chunks are those that peers pull, and those that the source deals outside the plan ({@link FreshChunks}). A pull
+ * that cannot be served soon is declined, so that the peer can ask another member without receiving the chunk twice.
  */
 final class SpareCapacity {
     /** The longest time for which a pull waits for its turn. */

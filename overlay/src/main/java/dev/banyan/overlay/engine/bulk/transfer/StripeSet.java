@@ -34,7 +34,7 @@ public record StripeSet(int count, long stripes) {
         return Long.bitCount(stripes);
     }
 
-    /** Whether the chunk belongs to a stripe in this set. */
+    /** Whether the chunk belongs to a stripe in this set. A stripe number works too, because chunk s belongs to stripe s. */
     boolean has(int index) {
         return (stripes & 1L << index % count) != 0;
     }

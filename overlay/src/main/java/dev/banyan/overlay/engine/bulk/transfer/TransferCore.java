@@ -9,8 +9,9 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * The core of one transfer on one node. It receives each stripe from one upstream, relays each chunk as soon as it is
- * verified, and requests the chunks that no neighbour pushes.
+ * The state machine, without I/O, of one transfer on one node. Its <em>shell</em> is the caller, which performs the I/O. The core
+ * receives each stripe from one upstream, relays each chunk as soon as it is verified, and requests the chunks that no neighbour
+ * pushes.
  *
  * <p>Have-maps determine which chunks are sent. The group's tree and the plan only determine the neighbours.
  *
@@ -160,8 +161,8 @@ public final class TransferCore {
     }
 
     /**
-     * Returns the size of the window in bytes. It is the configured window, enlarged if necessary to hold at least four
-     * chunks, and at least two chunks per stripe.
+     * Returns the size of the window in bytes. The configured window is enlarged for chunks above 1 MiB, and as needed to hold at
+     * least four chunks and two per stripe.
      */
     public long windowBytes() {
         return state.windowBytes();

@@ -27,8 +27,8 @@ public sealed interface TransferEffect {
     }
 
     /**
-     * Sends a chunk from memory if possible, and otherwise from the file. The shell responds with {@link
-     * TransferCore#sendDone} or {@link TransferCore#sendFailed}.
+     * Sends a chunk from memory if possible, and otherwise from the file. The shell responds with {@link TransferCore#sendDone},
+     * {@link TransferCore#compressedSendDone} or {@link TransferCore#sendFailed}.
      */
     record SendChunk(int link, int index) implements TransferEffect {
         @Override

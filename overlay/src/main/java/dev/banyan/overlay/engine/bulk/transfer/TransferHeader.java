@@ -131,7 +131,6 @@ public record TransferHeader(
         return new TransferHeader(other, member, fileName, fileBytes, metadata, chunkBytes, stripes, recipients, kind);
     }
 
-    /** Returns this header with other recipients. */
     public TransferHeader to(RecipientSet others) {
         return new TransferHeader(id, source, fileName, fileBytes, metadata, chunkBytes, stripes, others, kind);
     }
@@ -141,7 +140,6 @@ public record TransferHeader(
         return recipients.isSelection() ? to(recipients.announced()) : this;
     }
 
-    /** Returns this header with another file name and kind. */
     public TransferHeader as(String name, TransferKind other) {
         return new TransferHeader(id, source, name, fileBytes, metadata, chunkBytes, stripes, recipients, other);
     }
@@ -305,6 +303,7 @@ public record TransferHeader(
         return fileBytes >= REUSE_BYTES_MIN;
     }
 
+    /** Whether any member can join the transfer by requesting its content, as with a download from an origin. */
     public boolean isOpen() {
         return kind.distribution().isOpen();
     }

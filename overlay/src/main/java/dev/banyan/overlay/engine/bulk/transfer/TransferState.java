@@ -38,7 +38,10 @@ final class TransferState {
     final TransferSettings settings;
     final boolean isSource;
     final ChunkTable chunks;
+
+    /** The digest pages that this node has. */
     final BitSet pages = new BitSet();
+
     final BulkPeers links = new BulkPeers();
     /** The peers that were disconnected for corrupt chunks or protocol violations; used only as a last resort. */
     final TreeSet<NodeId> atFault = new TreeSet<>();
@@ -174,7 +177,6 @@ final class TransferState {
         return false;
     }
 
-    /** Records that the stripe's upstream has delivered a chunk. */
     void arrived(int stripe) {
         long gap = Math.min(GAP_NANOS_MAX, nowNanos - activeNanos[stripe]);
         gapNanos[stripe] = Math.max(gap, gapNanos[stripe] - gapNanos[stripe] / GAP_DECAY);
@@ -316,8 +318,8 @@ final class TransferState {
     }
 
     /**
-     * Returns the window in bytes. It holds at least four chunks, and at least two per stripe, so that each upstream's share
-     * has room for a chunk.
+     * Returns the window in bytes. It grows with chunk sizes above 1 MiB. It holds at least four chunks, and at least two per
+     * stripe, so that each upstream's share has room for a chunk.
      */
     long windowBytes() {
         long scaled = Math.min(settings.windowBytes() * (header.chunkBytes() >> 20), settings.largeWindowBytesMax());
@@ -388,7 +390,6 @@ final class TransferState {
         emit(new TransferEffect.SendChunk(link.number, index));
     }
 
-    /** Whether this node serves the peer's pulls. */
     boolean serves(BulkPeer link) {
         return link.sharesLoad
                 && header.kind().sendsChunks()

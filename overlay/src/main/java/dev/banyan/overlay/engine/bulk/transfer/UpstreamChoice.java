@@ -12,8 +12,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Chooses the upstream of each stripe. A peer <em>offers</em> the chunks that it is known to have and that this node
- * lacks. A pure relay offers none.
+ * Chooses the upstream of each stripe, the peer that pushes the stripe's chunks to this node. A peer <em>offers</em> the chunks
+ * that it is known to have and that this node lacks. A pure relay offers none.
  *
  * <p>The planned parent is preferred. Without a plan, the first choice is the neighbour that announced the transfer,
  * then the parent in the group's tree, and then any neighbour that offers chunks. An upstream is replaced when its link
@@ -154,6 +154,7 @@ final class UpstreamChoice {
                 || (hasPlan() && state.plannedParents.get(stripe).isEmpty());
     }
 
+    /** Applies a new plan, which names the parent of each stripe. */
     void planned(List<Optional<NodeId>> parents) {
         state.plannedParents = List.copyOf(parents);
         state.setStripeCount(parents.size());
@@ -541,6 +542,7 @@ final class UpstreamChoice {
         return fast && !planned.downstream.stripes().has(stripe);
     }
 
+    /** Returns a usable link to the stripe's planned parent, or null. */
     private @Nullable BulkPeer planned(int stripe, @Nullable BulkPeer current) {
         Optional<NodeId> parent =
                 stripe < state.plannedParents.size() ? state.plannedParents.get(stripe) : Optional.empty();
