@@ -11,11 +11,11 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * An asker's signature of an earlier query and of the challenges that it has received for it. The proof is sent as a second query,
- * the carrier, to which the challenging members send their responses to the earlier query.
+ * Proves who sent a query: the asker's signature of the query and of the responders' challenges (see {@link PermittedAskers}).
+ * The proof is sent as a second query, the carrier. The responders send their actual responses as responses to the carrier.
  *
- * @param queryId the ID of the earlier query
- * @param tokens one {@link #token} for each responder
+ * @param queryId the ID of the original query
+ * @param tokens the hash of each challenge; see {@link #token}
  */
 record AskerProof(long queryId, String asker, List<Value> tokens, Value proof) {
     static final String TOPIC = QueryService.RESERVED + "asker-proof";

@@ -13,8 +13,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
- * Signs one query of this node for the responders that challenge it. Each {@link AskerProof} travels over the whole tree, so challenges are
- * batched, with a doubling delay. Waiting for the end of the query instead would let one silent member delay all replies. Thread-safe.
+ * Sends {@link AskerProof}s to the responders that challenge this node to prove that it sent a query. One instance serves one query.
+ * Each proof travels over the whole tree, so challenges are batched, with a doubling delay. Waiting for the end of the query instead
+ * would let one silent member delay all replies. Thread-safe.
  */
 final class ChallengeReplies {
     private static final long FIRST_PAUSE_MILLIS = 10;

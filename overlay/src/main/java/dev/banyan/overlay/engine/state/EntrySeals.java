@@ -19,7 +19,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Creates and verifies the seals of one group's entries. A signature covers the digests of the entries and the certificate chain. Thread-safe. */
+/** Signs and verifies one group's state entries. The signature in a {@link Seal} covers their digests and the certificates. Thread-safe. */
 public final class EntrySeals {
     private static final int DIGEST_BYTES = 32;
 
@@ -75,7 +75,7 @@ public final class EntrySeals {
     }
 
     /**
-     * Whether a chain that has passed verification is no longer accepted.
+     * Whether the author's certificate chain, which once passed verification, has since been revoked or has lost its trusted CA.
      *
      * @param hasLostAuthority whether a CA has been removed since the verification; only then is every chain checked, which is expensive
      */
@@ -114,7 +114,7 @@ public final class EntrySeals {
         return false;
     }
 
-    /** Encodes the table's name as UTF-16, because UTF-8 maps all unpaired surrogates to one character. */
+    /** Returns the entry's SHA-256. The table name is hashed as UTF-16, because UTF-8 maps all unpaired surrogates to one character. */
     private static byte[] digestOf(Entry entry) {
         ByteBuffer table = ByteBuffer.allocate(Character.BYTES * entry.table().length());
         table.asCharBuffer().put(entry.table());

@@ -12,8 +12,8 @@ import java.util.Map;
 import java.util.function.LongSupplier;
 
 /**
- * Holds back queries to responders that permit only certain askers, until such an asker has signed the query and a challenge. A challenge is random,
- * exists only in memory and is valid once, so replays fail without a synchronized clock or a file. Thread-safe.
+ * Challenge-response authentication for responders that permit only certain askers. A query is held until a permitted asker has signed
+ * it together with a challenge. A challenge is random and valid once, so rejecting replays needs no synchronized clock or file. Thread-safe.
  */
 final class PermittedAskers {
     /** Bounds how long a relay can delay an authentic query. */
@@ -59,7 +59,7 @@ final class PermittedAskers {
         return new Outcome(Outcome.Type.CHALLENGE, challenge);
     }
 
-    /** Releases the query that an {@link AskerProof} is for. An invalid proof does not use up the challenge. */
+    /** Verifies the {@link AskerProof} in {@code carrier}, and returns the held query. An invalid proof does not use up the challenge. */
     synchronized Held admit(StateMessage.Asked carrier) throws RefusedException {
         AskerProof proof;
         try {

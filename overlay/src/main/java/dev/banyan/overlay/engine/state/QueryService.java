@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** This node's queries and responders in one group. Thread-safe. */
+/** Sends this node's queries to the members of one group, and runs this node's responders for incoming queries. Thread-safe. */
 public final class QueryService {
     /** The service's access to its group. */
     public interface Group {
@@ -68,7 +68,7 @@ public final class QueryService {
          */
         List<String> named(List<String> namesAndLabels);
 
-        /** The selected members that have failed in the last 24 hours. An empty list selects all. */
+        /** Returns the members with these names or labels that have failed in the last 24 hours. An empty list matches all members. */
         default List<String> unreachable(List<String> namesAndLabels) {
             return List.of();
         }
@@ -168,7 +168,7 @@ public final class QueryService {
         unsignedTopics.add(topic);
     }
 
-    /** Returns the queries of a topic, or throws {@link OverlayException} if the name is invalid or reserved. */
+    /** Returns the API for a topic's queries and responder. Throws {@link OverlayException} if the name is invalid or reserved. */
     public <Q, A> Questions<Q, A> questions(String topic, TopicCodec<Q> questions, TopicCodec<A> answers) {
         if (topic.startsWith(RESERVED)) {
             throw new OverlayException("the query name " + topic + " starts with the reserved prefix " + RESERVED
@@ -190,7 +190,7 @@ public final class QueryService {
         return Threads.POOL;
     }
 
-    /** Throws {@link OverlayException} if a query or response is too large. */
+    /** Wraps the content of a query or response. Throws {@link OverlayException} if the content is too large. */
     Value checked(byte[] bytes, String subject) {
         if (bytes.length > questionBytesMax) {
             throw new OverlayException("the " + subject + " has " + bytes.length + " bytes, at most " + questionBytesMax
@@ -278,7 +278,7 @@ public final class QueryService {
     }
 
     /**
-     * Responds to {@link #poll} from now on. {@code banyan.state.value-limit} does not apply.
+     * Registers a responder for the queries that {@link #poll} sends. {@code banyan.state.value-limit} does not apply.
      *
      * @param response is called on the event loop and must not block; its result must fit into a message on a tree link
      */
@@ -320,7 +320,7 @@ public final class QueryService {
         }
         ResponseVerifier verifier = new ResponseVerifier(signatures, question);
         if (question.topic().startsWith(RESERVED)) {
-            // No reserved query has a list of askers.
+            // Responders of reserved topics accept every asker, so they send no challenges.
             return await(question, expected, listener, Optional.of(verifier));
         }
         ChallengeReplies replies = new ChallengeReplies(
@@ -383,7 +383,7 @@ public final class QueryService {
         return new Restricted(names, responder);
     }
 
-    /** Returns a responder that runs only for this node and the deployers, if deployers are configured. Reserved queries are open to all members. */
+    /** Restricts a responder to the queries of this node and the deployers, unless no deployers are configured or the topic is reserved. */
     Responder restrictedByDefault(String topic, Responder responder) {
         Optional<NodeNames> deployers = signatures.node().deployers();
         if (deployers.isEmpty() || topic.startsWith(RESERVED)) {
@@ -423,7 +423,7 @@ public final class QueryService {
         }
     }
 
-    /** Runs the responder of a query, and sends the outcome as the response to {@code carrier}. */
+    /** Runs the responder of a query, and responds to {@code carrier}: the query itself, or the query with its {@link AskerProof}. */
     @SuppressWarnings("FutureReturnValueIgnored") // the callback handles both outcomes
     private void run(StateMessage.Asked carrier, StateMessage.Asked query, Supplier<@Nullable Responder> lookUp) {
         CompletableFuture<Optional<Value>> answer;
@@ -466,7 +466,7 @@ public final class QueryService {
         }
     }
 
-    /** See {@link dev.banyan.overlay.engine.state.core.StateActions#verifyAnswers}. */
+    /** Verifies the signatures of responses off the event loop, and passes the authentic responses to {@link Group#verified}. */
     public void unverified(long id, List<StateMessage.Answer> answers, boolean waveOver) {
         Optional.ofNullable(open.get(id))
                 .flatMap(OpenQuery::verifier)
@@ -483,7 +483,7 @@ public final class QueryService {
                 .toString();
     }
 
-    /** See {@link dev.banyan.overlay.engine.state.core.StateActions#questionAnswered}. */
+    /** Passes responses to the listener of one of this node's queries. If {@code last} is true, the query ends. */
     public void answers(long id, List<StateMessage.Answer> answers, boolean last) {
         OpenQuery waiting = open.get(id);
         if (waiting == null) {

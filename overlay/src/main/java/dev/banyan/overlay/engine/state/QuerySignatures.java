@@ -15,7 +15,7 @@ import java.util.Arrays;
 /**
  * Signs and verifies the queries and responses of one member of a group. Thread-safe.
  *
- * <p>A signed response travels as an ordinary value. It is sent only to askers that request signatures and unwrap it, so no application sees its encoding.
+ * <p>A signed response travels as an ordinary value that encodes an {@link Envelope}. The asker unwraps it, so applications never see it.
  */
 public record QuerySignatures(MessageSignatures node, String group, String self) {
     static final String TAG = "banyan signed response 1";
@@ -26,7 +26,7 @@ public record QuerySignatures(MessageSignatures node, String group, String self)
         static final SecureRandom RANDOM = new SecureRandom();
     }
 
-    /** A response that claims to be signed; the proof is empty if the member has asked itself. */
+    /** A response and its unverified signature, {@code proof}, which is empty if the responding member is also the asker. */
     record Envelope(Outcome outcome, Value proof) {}
 
     /** For a node without certificates. */

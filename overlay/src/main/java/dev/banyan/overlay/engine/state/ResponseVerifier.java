@@ -19,7 +19,7 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Verifies the responses to one query of this node, in their order and off the event loop. A member whose response is rejected counts as silent. */
+/** Verifies the signed responses to one query of this node, in order and off the event loop. A rejected response counts as no response. */
 final class ResponseVerifier {
     private static final Logger LOG = LoggerFactory.getLogger(ResponseVerifier.class);
 
@@ -71,7 +71,7 @@ final class ResponseVerifier {
         isClosed = true;
     }
 
-    /** The challenge, if that was the member's accepted response. */
+    /** Returns the challenge with which the member has responded (see {@link PermittedAskers}); empty if the member has sent none. */
     Optional<Value> challengeOf(String member) {
         return Optional.ofNullable(challenges.get(member));
     }

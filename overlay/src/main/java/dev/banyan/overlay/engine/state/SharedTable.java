@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One table of a group, with the application's codec. */
+/** Implements {@link StateTable} on top of {@link Tables}, encoding and decoding the values with the application's codec. */
 final class SharedTable<T> implements StateTable<T> {
     private static final Logger LOG = LoggerFactory.getLogger(SharedTable.class);
 

@@ -5,7 +5,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** The members whose values in a table have changed since a listener last read them, each listed once. Thread-safe. */
+/** One listener's queue of the members whose values in a table have changed. A member is queued at most once. Thread-safe. */
 final class TableWatch {
     private final String table;
     private final LinkedHashSet<String> changedMembers = new LinkedHashSet<>();

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The application's view of a group's state tables. Any thread may read; one thread at a time reports changes. */
+/** The application's view of a group's state tables. Any thread may read them; one thread at a time may apply changes. */
 public final class Tables {
     @FunctionalInterface
     public interface Writer {
@@ -135,7 +135,7 @@ public final class Tables {
         return of(table).get(member);
     }
 
-    /** A live view, which callers must not modify. */
+    /** Returns a live view of a table's rows by owner. Callers must not modify it. */
     NavigableMap<String, Row> of(String table) {
         return tables.getOrDefault(table, NONE);
     }
@@ -162,7 +162,7 @@ public final class Tables {
 
     // ---- input from the group
 
-    /** An entry has changed, or its owner has departed or returned. */
+    /** Applies a changed entry, or the departure or return of its owner. {@code alive} is whether the owner is a member. */
     public void changed(Entry entry, boolean alive) {
         if (entry.value().isPresent()) {
             tables.computeIfAbsent(entry.table(), name -> new ConcurrentSkipListMap<>())
@@ -227,7 +227,7 @@ public final class Tables {
         }
     }
 
-    /** This node has left the group. */
+    /** Ends all watches and rejects further writes, because this node has left the group. */
     public void close() {
         closed = true;
         watches.forEach(TableWatch::end);

@@ -18,7 +18,7 @@ import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The queries of one topic, with the application's codecs. */
+/** Implements {@link Questions} for one topic on top of {@link QueryService}, encoding and decoding with the application's codecs. */
 final class TypedQuestions<Q, A> implements Questions<Q, A> {
     private static final Logger LOG = LoggerFactory.getLogger(TypedQuestions.class);
 

@@ -6,7 +6,7 @@ import dev.banyan.overlay.engine.state.core.Value;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/** Applies an application's codec, and converts its failures to an {@link OverlayException} that names the subject. */
+/** Applies an application's codec, and converts its failures to an {@link OverlayException} that says which value failed. */
 final class ValueCodec<T> {
     private final TopicCodec<T> codec;
 

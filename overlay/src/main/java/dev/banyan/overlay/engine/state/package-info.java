@@ -9,7 +9,8 @@
  *   <dt>Presence</dt><dd>The root's announcement that an owner has departed or returned, versioned by a stamp.</dd>
  *   <dt>Void</dt><dd>Invalidated by a presence, usually after the grace period. The owner rewrites its void entries in a
  *       higher life; other members forget them.</dd>
- *   <dt>Bucket</dt><dd>One of 256 partitions of the owners, whose digests neighbours compare.</dd>
+ *   <dt>Comparison</dt><dd>A round of anti-entropy: two neighbours compare digests, and exchange the entries that differ.</dd>
+ *   <dt>Bucket</dt><dd>One of 256 hash partitions of the owners. Each bucket has its own digest.</dd>
  *   <dt>Seal</dt><dd>An owner's signature of a batch of its entries, with its certificate chain.</dd>
  *   <dt>Floor</dt><dd>The last signed version of an entry that a member no longer holds, kept to reject replays.</dd>
  *   <dt>Query</dt><dd>A request from one member, the asker, to the responders on all or some members. The wire format and

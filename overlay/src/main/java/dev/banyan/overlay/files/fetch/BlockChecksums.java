@@ -7,8 +7,8 @@ import java.util.Optional;
 import java.util.zip.CRC32;
 
 /**
- * Describes verified content to a local client that reads the cache file itself: one big-endian CRC-32 per block, from the requested position
- * on. A checksum is sent only once its block is verified and readable.
+ * Computes the checksums that are sent instead of the content to a local client that reads the cache file itself: one big-endian
+ * CRC-32 per block, from the requested position on. A checksum is sent only once its block is verified and readable.
  */
 public final class BlockChecksums {
     /** The length of every block except the last. */
@@ -31,7 +31,7 @@ public final class BlockChecksums {
         return (int) checksum.getValue();
     }
 
-    /** Returns the checksums of the next block and of further ones that need no wait; empty at the end. */
+    /** Returns the checksums of the next block and of following blocks that are readable without waiting; empty at the end. */
     Optional<byte[]> next(ContentReader reader) throws IOException {
         ByteBuffer part = ByteBuffer.allocate(BLOCKS_PER_PART * Integer.BYTES);
         do {

@@ -3,10 +3,10 @@ package dev.banyan.overlay.files.fetch;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/** One reader's access to a source of content, in blocks. One thread reads; any thread may close it, which ends a wait. */
+/** Reads downloaded content in blocks, from the cache or the origin. One thread reads; any thread may close it to abort a blocked read. */
 interface BlockSource extends AutoCloseable {
     /**
-     * The identity of a block that no validator covers.
+     * Identifies a block of content that has no HTTP validator, so that {@link DeliveredBlocks} can detect sources that differ.
      *
      * @param digest its SHA-256
      * @param copy identifies the file or response from which the block was read

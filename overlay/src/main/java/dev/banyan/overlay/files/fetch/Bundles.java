@@ -27,8 +27,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The shell of a node's {@link BundleJob}s. A job only caches blobs; each client still needs its own check. Any thread, except
- * where noted.
+ * Fetches several small blobs, such as image layers, as one bundle: performs the I/O of this node's {@link BundleJob}s. A job only
+ * caches the blobs; each client must still be authorized by the origin. Thread-safe, except where noted.
  */
 public final class Bundles {
     private static final Logger LOG = LoggerFactory.getLogger(Bundles.class);
@@ -57,7 +57,7 @@ public final class Bundles {
     /** Only the event loop uses it. */
     private final Map<String, Job> byKey = new HashMap<>();
 
-    /** The sources of the parts that no client has read yet, oldest first. Guarded by itself. */
+    /** Where each cached part that no client has read yet came from, oldest first. Guarded by itself. */
     private final Map<String, From> unread = new BoundedMap<>(UNREAD_MAX);
 
     private volatile long resumeNanos;
@@ -101,7 +101,7 @@ public final class Bundles {
                 .map(part -> new PartDownload(job, part));
     }
 
-    /** The download of one blob under the lease of its bundle. Closing it without content ends the lease. One thread. */
+    /** The download of one blob under the lease of its bundle. Closing it before the blob is stored ends the lease. Not thread-safe. */
     public final class PartDownload implements AutoCloseable {
         private final Job job;
         private final Bundle.Part part;
@@ -155,7 +155,7 @@ public final class Bundles {
         }
     }
 
-    /** Responds to the group's lookup. On the event loop. */
+    /** Tells the root, asynchronously, whether this node has cached all, some or none of a bundle's parts. On the event loop. */
     void lookUp(String key, Bundle bundle) {
         Runnable search = () -> {
             boolean hasAny =
@@ -170,7 +170,7 @@ public final class Bundles {
         }
     }
 
-    /** The group has decided about a bundle. On the event loop. */
+    /** Applies the root's decision: download the bundle's parts, serve the cached bundle, or end the job. On the event loop. */
     void granted(CoordinatorEffect.FetchOrigin grant) {
         Job job = byKey.get(grant.key());
         if (job != null && grant.mayDownloadParts().orElse(false)) {
@@ -185,7 +185,7 @@ public final class Bundles {
         }
     }
 
-    /** A transfer has started, which may be that of a bundle. On the event loop. */
+    /** If the key is a bundle's, starts unpacking the arriving copy and schedules its eviction. On the event loop. */
     void arriving(String key, SharedCopy copy) {
         Optional.ofNullable(byKey.get(key)).ifPresent(job -> job.receive(copy));
         if (Bundle.isKey(key)) {
@@ -194,7 +194,7 @@ public final class Bundles {
         }
     }
 
-    /** This node has left the group. */
+    /** Ends all jobs, because this node has left the group. */
     void close() {
         byPart.values().forEach(job -> job.change(BundleJob::end));
     }
@@ -207,7 +207,7 @@ public final class Bundles {
         return fetches.requests().store();
     }
 
-    /** Returns whether the cache has the blob now, or an ordinary transfer is delivering it. */
+    /** Stores a blob. Returns whether the node has the blob now, or an ordinary transfer is delivering it. */
     private boolean add(Bundle.Part part, byte[] content, From source) {
         String key = part.key();
         if (holds(part)) {

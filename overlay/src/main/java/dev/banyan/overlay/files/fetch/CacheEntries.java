@@ -7,7 +7,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 
-/** Direct access to this node's cache, for the mirrors. Never contacts an origin or another member. Blocking; any thread. */
+/** Gives the HTTP and registry mirrors direct access to this node's cache. Never contacts an origin or a member. Blocking; thread-safe. */
 public record CacheEntries(FetchRequests requests) {
     /** Returns whether the content is cached or arriving, or is a blob that the node stores outside the cache. */
     public boolean holds(String key) {
@@ -27,7 +27,7 @@ public record CacheEntries(FetchRequests requests) {
     }
 
     /**
-     * Stores short content within the cache's limit.
+     * Stores short content under the key, replacing any entry, if the cache has room.
      *
      * @throws IOException if that fails; the former content is then removed
      */

@@ -4,8 +4,8 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The cache lookups of clients that have not reached the group's event loop yet. Content can be committed, and its transfer forgotten, between a
- * client's cache miss and its turn on the loop; such a client must look again instead of starting a download. Any thread.
+ * Detects stale cache misses. A miss is found on one thread and handled later on the group's event loop. If a transfer has put the content
+ * into the cache in between, the lookup must be repeated instead of starting a download. Thread-safe.
  */
 final class CacheLookups {
     /** At most one for each client thread, and one for each query of the group that this node has yet to answer. */
@@ -35,7 +35,7 @@ final class CacheLookups {
         }
     }
 
-    /** Call before reading the cache. */
+    /** Registers a lookup. Call this before reading the cache. */
     Lookup begin(String key) {
         Lookup lookup = new Lookup(key);
         open.add(lookup);

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Queries the group for content whose length this node does not know. On the group's event loop. */
+/** Requests content of unknown length from the caches of other members, or runs an {@link UnsizedDownload}. On the group's event loop. */
 final class CacheQueries {
     private static final Logger LOG = LoggerFactory.getLogger(CacheQueries.class);
     private static final int OPEN_MAX = 256;
@@ -25,7 +25,7 @@ final class CacheQueries {
 
     private static final Duration HEARTBEAT = Duration.ofMillis(200);
 
-    /** An operator has cancelled the download, so its clients must not turn to the origin. */
+    /** An operator has cancelled the download, so its clients must not fall back to the origin. */
     static final class Cancelled extends IOException {
         private static final long serialVersionUID = 1;
 
@@ -48,7 +48,7 @@ final class CacheQueries {
     }
 
     /**
-     * Queries the group.
+     * Requests content. {@code answer} completes with the arriving copy, or empty once {@code download} has cached the content.
      *
      * @param download runs if this node gets the lease; if null, {@code answer} fails if no member offers the content in time
      */
@@ -138,7 +138,7 @@ final class CacheQueries {
         });
     }
 
-    /** Another member offers the content, but this node cannot store it. */
+    /** Fails the open query, if any, because this node cannot store the content that another member offers. */
     void cannotStore(String key) {
         Optional.ofNullable(open.get(key))
                 .ifPresent(answer -> wiring.group().later(() -> {
@@ -170,7 +170,7 @@ final class CacheQueries {
         }
     }
 
-    /** A transfer of the content has started, for this query or another reason. */
+    /** Completes the open query, if any, with the copy that a transfer has started to deliver. */
     void found(String key, SharedCopy content) {
         CompletableFuture<Optional<SharedCopy>> answer = open.remove(key);
         if (answer != null) {
@@ -178,7 +178,7 @@ final class CacheQueries {
         }
     }
 
-    /** This node has left the group. */
+    /** Fails all open queries, because this node has left the group. */
     void close(String reason) {
         open.forEach((key, answer) -> answer.completeExceptionally(
                 new OverlayException("cannot query the group for " + key + ": " + reason)));

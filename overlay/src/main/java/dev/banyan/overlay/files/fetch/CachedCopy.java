@@ -16,7 +16,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Complete content in the cache, or in a {@link StoredBlob}.
+ * A {@link SharedCopy} that is complete, either in the cache or in a {@link StoredBlob}.
  *
  * @param verifiedBytes see {@link #available}
  * @param lost runs when the content turns out to be damaged or missing
@@ -32,12 +32,12 @@ record CachedCopy(Opener opener, long bytes, LongSupplier verifiedBytes, Supplie
         this(() -> store.open(key, () -> {}), bytes, () -> bytes, () -> From.STORE, lost);
     }
 
-    /** Returns a copy that reports the source that {@code takeSource} gives. The call is lazy, so that read-ahead does not use it up. */
+    /** Returns a copy whose {@link #from} calls {@code takeSource} once, on first use, so that read-ahead does not consume the value. */
     CachedCopy attributedTo(Supplier<From> takeSource) {
         return new CachedCopy(opener, bytes, verifiedBytes, new Lazy<>(takeSource), lost);
     }
 
-    /** The blob, unless opening it shows that it is damaged or gone. Blocking. */
+    /** Returns a copy that reads the blob; empty if opening the blob shows that it is damaged or missing. Blocking. */
     static Optional<CachedCopy> of(StoredBlob blob, Runnable lost) {
         try (CachedFile file = blob.open(lost)) {
             return Optional.of(new CachedCopy(
@@ -47,7 +47,7 @@ record CachedCopy(Opener opener, long bytes, LongSupplier verifiedBytes, Supplie
         }
     }
 
-    /** The content, if it is in the cache and has the length that its digests describe. Updates its time of last use. Blocking. */
+    /** Returns the cached content, if it has the length that its digest file states. Updates its time of last use. Blocking. */
     static Optional<CachedCopy> find(ContentCache store, String key, Runnable lost) {
         if (store.find(key).isEmpty()) {
             return Optional.empty();

@@ -10,7 +10,7 @@ import java.util.Arrays;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Reads a {@link FetchResult} block by block, and changes to another source when one fails. One thread reads; any thread may close it. */
+/** Reads a {@link FetchResult} block by block, and fails over to another source when one fails. One thread reads; any thread may close it. */
 final class ContentReader extends BlockInputStream {
     private final FetchResult result;
     private final Retries retries = Retries.ofNode();
@@ -19,10 +19,10 @@ final class ContentReader extends BlockInputStream {
     private long position;
     /** 0 until the first read. */
     private int blockBytes;
-    /** The copy that is known to match every block delivered before {@link #position}. */
+    /** The file or response that is known to match every block delivered before {@link #position}; see {@link DeliveredBlocks}. */
     private @Nullable Object comparedCopy;
 
-    /** The block at {@link #position}, for reads that are smaller. */
+    /** Buffers the current block for reads of less than a whole block. */
     private byte[] buffer = new byte[0];
 
     private long bufferStart = -1;
@@ -59,7 +59,7 @@ final class ContentReader extends BlockInputStream {
         return count;
     }
 
-    /** Reads the next block and further ones that need no wait, up to about {@code bytesMax}. Empty at the end. */
+    /** Reads the next block and following blocks that are readable without waiting, up to about {@code bytesMax}. Empty at the end. */
     Optional<byte[]> readPart(int bytesMax) throws IOException {
         if (position == result.bytes()) {
             return Optional.empty();
@@ -72,7 +72,6 @@ final class ContentReader extends BlockInputStream {
         return Optional.of(length == part.length ? part : Arrays.copyOf(part, length));
     }
 
-    /** Returns whether this many bytes can be read without waiting. */
     boolean hasReady(int bytes) {
         return result.available() - position >= bytes;
     }
@@ -108,8 +107,8 @@ final class ContentReader extends BlockInputStream {
     }
 
     /**
-     * Reads and compares the delivered blocks before {@code endIndex}. {@link #comparedCopy} is then the copy that had them all, or null if the copy changed
-     * meanwhile.
+     * Rereads the delivered blocks before {@code endIndex} from the current source, and throws if one differs. Sets {@link #comparedCopy}
+     * to the file or response from which they were all read, or to null if there were several.
      *
      * @return whether any block was compared
      */
@@ -144,7 +143,7 @@ final class ContentReader extends BlockInputStream {
         void run() throws IOException;
     }
 
-    /** Repeats a step with another source until it succeeds, or the bounds on rejoins and retries are reached. */
+    /** Repeats a step with another source until it succeeds or the retry limits are reached. */
     private void recovering(Step step) throws IOException {
         while (true) {
             try {

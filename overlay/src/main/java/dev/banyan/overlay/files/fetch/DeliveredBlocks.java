@@ -6,22 +6,22 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The digests of the blocks that the readers of one request have received from copies that no validator identifies. A copy that takes over
- * must have the same blocks, or the client would get a mix of two contents. Any thread.
+ * The digests of the blocks delivered so far for one request whose content has no HTTP validator. After a failover, the new source must
+ * have the same blocks, or the client would get a mix of two versions. Thread-safe.
  */
 final class DeliveredBlocks {
     private final List<byte @Nullable []> digests = new ArrayList<>();
     private int blockBytes;
-    /** The copy that all blocks came from; null if there were several. */
+    /** The file or response that all blocks came from; null if there were several. */
     private @Nullable Object onlyCopy;
 
-    /** The block size of all readers, which the first one chooses. */
+    /** Returns the block size that all readers must use. The first call sets it to {@code preferred}. */
     synchronized int blockBytes(int preferred) {
         blockBytes = blockBytes == 0 ? preferred : blockBytes;
         return blockBytes;
     }
 
-    /** Records a block. Returns false if other bytes were delivered in its place. */
+    /** Records a block. Returns false if a different block has been delivered at this index. */
     synchronized boolean add(int index, BlockSource.Unproven block) {
         onlyCopy = digests.isEmpty() || block.copy().equals(onlyCopy) ? block.copy() : null;
         while (digests.size() <= index) {

@@ -15,7 +15,7 @@ import java.util.function.LongConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Downloads content into a transfer, on a thread of its own, and sends heartbeats to the group. */
+/** Runs an {@link OriginDownload} on its own thread to feed a transfer to the group, and sends the heartbeats that keep the lease. */
 final class Download {
     private static final Logger LOG = LoggerFactory.getLogger(Download.class);
 
@@ -50,12 +50,11 @@ final class Download {
         this.failed = failed;
     }
 
-    /** The header of the transfer that carries the content. */
     TransferHeader header() {
         return header;
     }
 
-    /** Starts filling the copy; returns at once. */
+    /** Starts downloading into {@code copy}. Does not block. */
     void begin(DownloadWriter copy) {
         try {
             resources.downloads().execute(() -> run(copy));

@@ -13,8 +13,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A bounded pool for tasks that can block for as long as a download lasts. It has no queue, because a waiting task could be the one that the running
- * tasks wait for. Idle threads exit. Any thread.
+ * A bounded thread pool for tasks that can block for as long as a download lasts. It has no queue, because the running tasks could be
+ * waiting for a queued task. Idle threads exit. Thread-safe.
  */
 final class FetchPool implements Executor {
     private static final Logger LOG = LoggerFactory.getLogger(FetchPool.class);

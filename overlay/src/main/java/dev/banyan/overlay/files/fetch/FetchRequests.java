@@ -31,9 +31,9 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The blocking part of a client's request: checks it at the origin, looks in the cache, and joins the group's transfer. Any thread. */
+/** Handles the blocking steps of download requests: the check at the origin, the cache lookup, and waiting for the group. Thread-safe. */
 public final class FetchRequests {
-    /** The most lookups per request. One is repeated if the content enters the cache before the event loop handles the miss. */
+    /** The most cache lookups per request. A lookup is repeated if the content enters the cache before the event loop handles the miss. */
     private static final int LOOKUPS_MAX = 4;
 
     @FunctionalInterface
@@ -158,7 +158,7 @@ public final class FetchRequests {
         };
     }
 
-    /** Waits for the complete content, so that the client can still turn to the origin after any failure. */
+    /** Fetches content of unknown length. Waits until it is complete, so that the client can fall back to the origin after any failure. */
     private FetchedContent fetchUnsized(String key, OriginContent content) throws IOException {
         String problem = content.representation().restriction().orElseThrow() + ", and the group could not cache it";
         UnsizedDownload download = new UnsizedDownload(key, content, resources, this);
@@ -195,7 +195,7 @@ public final class FetchRequests {
         }
     }
 
-    /** Content that this node or another member has cached, without contacting its origin. Fails if no member has it. */
+    /** Fetches content from this node's or another member's cache, without contacting its origin. Fails if no member has it. */
     public CompletionStage<FetchedContent> cached(String key) {
         FetchResult.Sharing sharing = () -> cachedOr(key, lookup -> {
             Optional<SharedCopy> stored = storedElsewhere(key, false);
@@ -267,7 +267,7 @@ public final class FetchRequests {
     }
 
     /**
-     * The cached copy of shareable content, or the one that the group is about to supply. Blocks.
+     * Returns the cached copy of shareable content. After a miss, requests the content and returns the copy that will receive it. Blocks.
      *
      * @param preload the preload to start if this node downloads the content; null for an ordinary request
      */
@@ -339,7 +339,8 @@ public final class FetchRequests {
                 .filter(known -> content.segment().isEmpty() && !isInUse(known) && !isInUse(key));
         String name = content.request().name();
         if (former.isPresent() && content.representation().digest().isPresent()) {
-            // A validator proves less than a digest, so adopt() verifies the old entry against the digest.
+            // A validator proves less than a digest, so the old entry is verified against the digest instead of being
+            // renamed.
             if (store().has(former.get())
                     && !store().has(key)
                     && store().adopt(key, name, store().path(former.get()))) {
@@ -350,7 +351,7 @@ public final class FetchRequests {
         }
     }
 
-    /** The cached copy, or one that another member has cached. Blocks. */
+    /** Returns the cached copy, or a copy that is arriving from the group. Never contacts the origin. Blocks. */
     SharedCopy inquire(String key) throws SharedCopy.Failure {
         return cachedOr(key, lookup -> onLoop(answer -> fetches.inquire(lookup, null, answer)));
     }
@@ -381,7 +382,7 @@ public final class FetchRequests {
                 "it is evicted as fast as it is cached; raise banyan.origin.limit", Fallback.BYPASS, null);
     }
 
-    /** Makes later requests for the file use the origin. */
+    /** Makes later requests for the file use the origin, because its segments did not match its digest. */
     void reject(Segments segments) {
         fetches.receivedWrongSegments(segments.firstKey());
     }

@@ -20,7 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Predicate;
 
-/** A node's HTTP client, cache and download threads. The HTTP client is created on first use. Any thread. */
+/** A node's HTTP client, cache and download threads. The HTTP client is created on first use. Thread-safe. */
 public final class FetchResources implements AutoCloseable {
     /** A client occupies a thread while its request is checked at the origin, and while it waits for or reads a block. */
     private static final int CLIENT_THREADS_MAX = 1024;
@@ -60,12 +60,12 @@ public final class FetchResources implements AutoCloseable {
         return served;
     }
 
-    /** Runs the blocking work of clients: requests to origins, and reads. Rejects a task if all its threads are busy. */
+    /** Returns the pool for clients' blocking work: requests to origins, and reads. It rejects a task if all its threads are busy. */
     public Executor blocking() {
         return blocking;
     }
 
-    /** Runs downloads and cache work. It is separate, so that clients cannot exhaust the threads of the downloads that they wait for. */
+    /** Returns the pool for downloads and cache work. It is separate, so that clients cannot starve the downloads that they wait for. */
     FetchPool downloads() {
         return downloads;
     }
@@ -99,7 +99,7 @@ public final class FetchResources implements AutoCloseable {
         isOfRegistry = urls;
     }
 
-    /** Returns whether a trusted registry has granted the content under its digest. Any other server could claim to have any digest. */
+    /** Returns whether the request names a blob by its digest at a trusted registry. Any other server could claim to have any digest. */
     boolean isAuthorized(OriginContent content) {
         HttpUrl url = content.request().url();
         return url.path().endsWith("/blobs/" + content.cacheKey().orElseThrow())

@@ -29,8 +29,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The content for one request. It is read from the shared copy where there is one, and from the origin otherwise. When a source fails, readers
- * continue from another that provably has the same bytes.
+ * The content for one download request. It is read from a {@link SharedCopy} if there is one, and otherwise in {@link Segments} or directly
+ * from the origin. When a source fails, readers continue from another that provably has the same bytes.
  */
 public final class FetchResult implements FetchedContent {
     private static final Logger LOG = LoggerFactory.getLogger(FetchResult.class);
@@ -40,6 +40,7 @@ public final class FetchResult implements FetchedContent {
     /** How long the response that {@link Origin#check} opened waits for a reader. */
     private static final Duration UNREAD_MAX = Duration.ofMinutes(1);
 
+    /** How often a new shared copy is requested after one has failed. */
     private static final int REJOINS_MAX = 2;
 
     /** Finds the content in the cache, or requests it from the group. Blocking. */
@@ -48,7 +49,7 @@ public final class FetchResult implements FetchedContent {
         SharedCopy join() throws SharedCopy.Failure;
 
         /**
-         * The fallback if the cache has no room for the whole content; empty if segments would not help.
+         * Returns the content in segments, for a cache that has no room for the whole; empty if segments would not help.
          *
          * @throws IOException with the reason if segments cannot be used
          */
@@ -66,16 +67,16 @@ public final class FetchResult implements FetchedContent {
     private final String name;
     private final long bytes;
     private final Sharing sharing;
-    /** Whether the cache key has a validator that the origin confirmed for this request. An unconfirmed key's entry may be replaced. */
+    /** Whether the cache key has a validator that the origin confirmed for this request, which proves that all sources are equal. */
     private final boolean hasValidator;
 
     private final DeliveredBlocks delivered = new DeliveredBlocks();
     private final AtomicReference<@Nullable InputStream> unread = new AtomicReference<>();
 
     private volatile @Nullable SharedCopy copy;
-    /** Replaces the origin's response while there is no {@link #copy}. */
+    /** If not null, readers use these segments instead of the origin while there is no {@link #copy}. */
     private volatile @Nullable Segments segments;
-    /** The source of the latest bytes; null if {@link #copy} or its absence determines it. */
+    /** Overrides the result of {@link #from()}. If null, that result is the source of {@link #copy}, or the origin if there is no copy. */
     private volatile @Nullable From from;
     /** Null if the origin must not be contacted. */
     private volatile @Nullable OriginContent content;
@@ -106,7 +107,7 @@ public final class FetchResult implements FetchedContent {
     }
 
     /**
-     * The content that {@link Origin#check} found. Blocking.
+     * Creates the result for the content that {@link Origin#check} found. Blocking.
      *
      * @param mayDownload whether the client allows a download from the origin
      * @throws IOException if the content is unavailable; a {@link NotSharedException} if the client can download it directly
@@ -140,7 +141,7 @@ public final class FetchResult implements FetchedContent {
         return result;
     }
 
-    /** Content that only cache and group can supply. Blocking. */
+    /** Creates a result that reads only from the cache or the group, never from the origin. Blocking. */
     static FetchResult ofGroup(FetchWiring wiring, String key, Sharing sharing) throws SharedCopy.Failure {
         SharedCopy copy = sharing.join();
         FetchResult result = new FetchResult(wiring, key, copy.bytes(), key, null, sharing);
@@ -237,7 +238,7 @@ public final class FetchResult implements FetchedContent {
         from = null;
     }
 
-    /** A new reader's access to the current source. */
+    /** Opens the current source for one reader. */
     BlockSource source() {
         SharedCopy shared = copy;
         return shared == null ? new OriginBlocks(this) : new SharedBlocks(shared, hasValidator);
@@ -279,7 +280,7 @@ public final class FetchResult implements FetchedContent {
         return adopt(wiring.origin().get().get(expected.request()));
     }
 
-    /** Another reader may have adopted other content while this response was awaited. */
+    /** Returns {@code body}, or throws if another reader has switched to another version while this response was awaited. */
     private synchronized InputStream commitTo(OriginContent expected, InputStream body) throws OriginException {
         if (!expected.equals(content)) {
             Origin.close(body);
@@ -307,7 +308,7 @@ public final class FetchResult implements FetchedContent {
         return body;
     }
 
-    /** The client is about to receive bytes or the version. */
+    /** Forbids switching to another version, because the client is about to receive bytes or the version. */
     synchronized void commit() {
         committed = true;
     }
@@ -408,7 +409,7 @@ public final class FetchResult implements FetchedContent {
                         this::cleanUp));
     }
 
-    /** A response or a file must be closed even if the pool is full. */
+    /** Runs the task in the pool or, if the pool rejects it, on this thread, because responses and files must always be closed. */
     private void cleanUp(Runnable task) {
         try {
             wiring.blocking().execute(task);

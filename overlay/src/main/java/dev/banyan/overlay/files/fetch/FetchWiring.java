@@ -8,7 +8,7 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * The node's resources for downloads and readers.
+ * The dependencies of {@link OriginDownload} and {@link FetchResult}, which tests can replace.
  *
  * @param origin may create the HTTP client, so it must not be called on an event loop
  * @param blocking runs reads for streams, and range requests

@@ -53,7 +53,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The shell of {@link FetchCore}: runs its downloads and transfers. On the group's event loop, except where noted. */
+/** Runs one group's shared downloads: feeds {@link FetchCore} and executes its effects. On the group's event loop, except where noted. */
 public final class Fetches implements FetchHandler, CacheSpace.User {
     private static final Logger LOG = LoggerFactory.getLogger(Fetches.class);
 
@@ -109,7 +109,7 @@ public final class Fetches implements FetchHandler, CacheSpace.User {
         apply(List.of(new FetchEffect.ServeCached(key, grant)));
     }
 
-    /** Leaves the transfer of the content, complete or not. */
+    /** Makes this node forget the content, complete or not, and leave its transfer. */
     void withdraw(String key) {
         apply(core.damaged(key));
     }
@@ -207,7 +207,7 @@ public final class Fetches implements FetchHandler, CacheSpace.User {
                 .map(FetchCore.Rejection::reason);
     }
 
-    /** An output file no longer has a segment. Any thread. */
+    /** Withdraws a segment that can no longer be served from a client's output file, unless the segment is cached. Any thread. */
     private void segmentLeftOutput(String key) {
         later(() -> core.isCached(key) ? List.of() : core.evicted(key));
     }
@@ -360,9 +360,9 @@ public final class Fetches implements FetchHandler, CacheSpace.User {
         apply(core.ended(wiring.nowNanos(), header, end));
     }
 
-    /** The header of a new transfer of this node. Any thread. */
+    /** Creates the header of a new transfer from this node. Any thread. */
     TransferHeader header(String name, long bytes, RecipientSet recipients, OriginFetch fetch) {
-        // Segments overlap in time, so they keep the links busy with larger chunks.
+        // Several segments are transferred at once, so even larger chunks keep the links busy.
         int overlap = CacheKeys.isSegment(fetch.key()) ? Segments.WINDOW : 1;
         return wiring.downloadHeader(
                 name, bytes, Bundle.isKey(fetch.key()) ? BUNDLE_CHUNK_FACTOR : overlap, recipients, fetch);
@@ -383,7 +383,7 @@ public final class Fetches implements FetchHandler, CacheSpace.User {
         return history.basesOf(FetchCore.keyOf(header), header.fileBytes());
     }
 
-    /** Offers patches on a download thread, and then runs {@code announce} on any thread. Does not block. */
+    /** Offers patches against earlier versions on a download thread, then runs {@code announce} on any thread. Does not block. */
     void afterOffer(TransferHeader header, long limitBitsPerSecond, Runnable announce) {
         Runnable offer = () -> {
             try {
@@ -456,7 +456,7 @@ public final class Fetches implements FetchHandler, CacheSpace.User {
         group.later(() -> apply(input.get()));
     }
 
-    /** Drops the input if the core has forgotten the content, whose key may belong to a new request by now. */
+    /** Applies the input on the event loop, unless the core has forgotten the copy, whose key may belong to a new request by then. */
     private void laterIfTracked(IncomingCopy copy, IncomingCopy.Input input) {
         later(() -> {
             PendingFetch pending = find(copy.key());
@@ -468,7 +468,7 @@ public final class Fetches implements FetchHandler, CacheSpace.User {
         apply(effects, null);
     }
 
-    /** Calls to the coordinator come last, because it may respond synchronously with the core's next input. */
+    /** Executes effects. Calls to the coordinator come last, because it may respond synchronously with the core's next input. */
     private void apply(List<FetchEffect> effects, @Nullable IOException cause) {
         EffectRunner runner = new EffectRunner(cause);
         effects.forEach(effect -> effect.accept(runner));

@@ -20,10 +20,10 @@ import java.util.List;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** Content that transfers are still writing into the cache. It can be read while it grows. Any thread. */
+/** Content that transfers are still writing into the cache. It can be read while it grows. Thread-safe. */
 final class IncomingCopy implements ContentSink, SharedCopy {
 
-    /** An event of this copy, which {@link Fetches} applies to the core on the group's event loop. */
+    /** An event of this copy, which {@link Fetches} applies to the {@link FetchCore} on the group's event loop. */
     interface Input {
         List<FetchEffect> on(FetchCore core, long nowNanos);
     }
@@ -92,7 +92,7 @@ final class IncomingCopy implements ContentSink, SharedCopy {
         owner.accept(this, (core, now) -> core.completed(key));
     }
 
-    /** Chunk digests prove only that the copy equals the sender's, which may be damaged. */
+    /** Verifies the whole content against its digest. Chunk digests prove only that it equals the sender's copy, which may be damaged. */
     private void requireDigest(VerifiedFile source, String digest) throws StoreException {
         MessageDigest whole = Sha256.create();
         source.forEachChunk(whole::update);
@@ -105,7 +105,7 @@ final class IncomingCopy implements ContentSink, SharedCopy {
         }
     }
 
-    /** The content has been renamed into the cache, or never will be. */
+    /** Records that the file has been renamed into the cache (committed), or never will be. */
     synchronized void settle() {
         settled = true;
         notifyAll();
@@ -188,7 +188,7 @@ final class IncomingCopy implements ContentSink, SharedCopy {
     }
 
     private final class Reader implements Cursor {
-        /** The file of a transfer that has ended. */
+        /** The transfer's file on which a read has failed, usually because the transfer has ended. It is not tried again. */
         private @Nullable VerifiedFile unreadable;
         /** Reads the committed file, once the content is complete and its transfer has ended. */
         private volatile @Nullable Cursor cached;
@@ -213,7 +213,7 @@ final class IncomingCopy implements ContentSink, SharedCopy {
             return committed.await(end);
         }
 
-        /** Null if only the committed file is left. */
+        /** Waits until the transfer's file has the bytes before {@code end}. Returns null if the committed file must be read instead. */
         private @Nullable VerifiedFile awaitGrowing(long end) throws IOException {
             synchronized (IncomingCopy.this) {
                 while (!closed) {

@@ -15,13 +15,13 @@ import java.security.MessageDigest;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads content as one stream: a response that bypasses the cache, or {@link Segments}. It starts at an offset only if a strong validator,
- * or a digest that the client verifies, shows that the range belongs to the same content.
+ * A {@link BlockSource} that reads one sequential stream: the origin's response, or {@link Segments}. The stream starts at an offset only
+ * if a strong validator, or a digest that the client verifies, shows that the range belongs to the same content.
  */
 final class OriginBlocks implements BlockSource {
     private static final int BLOCK_BYTES_MIN = 64 * 1024;
     private static final int BLOCK_BYTES_MAX = 1024 * 1024;
-    /** The target number of blocks. Larger content gets larger blocks, so that few digests are remembered. */
+    /** Larger content gets larger blocks, so that {@link DeliveredBlocks} holds few digests. */
     private static final int BLOCKS = 16_384;
 
     private final FetchResult result;

@@ -39,7 +39,7 @@ public final class OriginDownload {
     private volatile long position;
     private volatile boolean cancelled;
     private volatile long lastDataNanos;
-    /** Whether silence is expected: the origin has not failed yet or has asked to wait, or the disk is busy. */
+    /** Whether silence is expected: at the start, after a Retry-After, during parallel ranges, or while the file is being synced. */
     private volatile boolean expectsSilence = true;
 
     public OriginDownload(FetchWiring wiring, OriginContent content, Retries retries) {
@@ -87,7 +87,7 @@ public final class OriginDownload {
         }
     }
 
-    /** Origins reject ranges and additional connections with all kinds of errors, so every error leads to another attempt, after any Retry-After. */
+    /** Reads parallel range requests. Origins reject these with all kinds of errors, so every error is retried, after any Retry-After. */
     private void copyRanges(InputStream ranges, Sink sink) throws IOException {
         long start = position;
         try {

@@ -6,7 +6,7 @@ import dev.banyan.overlay.files.fetch.origin.OriginContent;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** The shell's state for content that {@link dev.banyan.overlay.files.fetch.core.FetchCore} tracks. On the group's event loop. */
+/** The objects that {@link Fetches} keeps for one cache key whose content is requested or arriving. On the group's event loop. */
 final class PendingFetch {
     final String name;
     /** Any thread. */
@@ -19,7 +19,7 @@ final class PendingFetch {
     /** The preload that waits for this node's download. */
     @Nullable
     Preload preload;
-    /** Completes when the cache has room. */
+    /** Completes when the attempt to reserve room in the cache has finished. */
     CompletableFuture<Void> room = CompletableFuture.completedFuture(null);
 
     @Nullable

@@ -44,7 +44,7 @@ public final class Preloads {
     /** A damaged copy is evicted and downloaded again, once. */
     private static final int ATTEMPTS_MAX = 2;
 
-    /** The most checks at origins that one call of {@link #identify(List)} runs concurrently. */
+    /** The most requests to origins that one call of {@link #identify(List)} runs concurrently. */
     private static final int CHECKS_MAX = 4;
 
     /**
@@ -96,7 +96,7 @@ public final class Preloads {
     }
 
     /**
-     * Identifies files without downloading them. An origin is contacted only if the digest or the length is unknown. Any thread.
+     * Determines files' cache entries without downloading them. Contacts an origin only if a digest or length is unknown. Any thread.
      *
      * @return fails with an {@link OverlayException} if a file could not pass through this node's cache
      */
@@ -163,7 +163,7 @@ public final class Preloads {
                 key, content.request().name(), () -> fetches.requests().share(content, options, preload), preload);
     }
 
-    /** Waits until the transfer has started with the download, or else sends the cached copy. Blocks. */
+    /** Gets the content into the cache, then sends the cached copy, unless a download has already started the transfer. Blocks. */
     private boolean prepare(String key, String name, FetchResult.Sharing sharing, PendingFetch.Preload preload)
             throws IOException {
         for (int attempt = 1; ; attempt++) {
@@ -190,7 +190,7 @@ public final class Preloads {
         }
     }
 
-    /** Waits for an earlier preload of the content: a second transfer would supersede the first, whose recipients would not get the content. */
+    /** Runs {@code next} once no preload of the key is running. A second transfer would supersede the first before it has finished. */
     private void afterOthers(String key, Runnable next) {
         Transfer before = running.get(key);
         if (before == null || before.completion().toCompletableFuture().isDone()) {

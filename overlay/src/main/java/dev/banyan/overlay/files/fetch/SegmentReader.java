@@ -25,14 +25,14 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
-/** Reads {@link Segments} in order. One thread reads; any thread may close it, which ends a wait. */
+/** Reads {@link Segments} in order. One thread reads; any thread may close it to abort a blocked read. */
 final class SegmentReader extends BlockInputStream {
     private static final int REJOINS_MAX = 2;
 
     /** How long a member that may be behind the others waits for one of them to offer a segment, before it uses the origin. */
     private static final Duration PEER_WAIT = Duration.ofMillis(750);
 
-    /** Covers the wait for a segment, and the difference between the clocks of node and origin. */
+    /** No segment is requested this close to the expiry of the credentials, to allow for the wait for a segment and for clock skew. */
     private static final Duration EXPIRY_MARGIN = Duration.ofMinutes(1);
 
     private static final Duration DELIVERY_POLL = Duration.ofMillis(20);
@@ -56,7 +56,7 @@ final class SegmentReader extends BlockInputStream {
 
     private final Instant lastRequestTime;
 
-    /** The response that replaces the remaining segments. */
+    /** The origin's response for all remaining bytes, used instead of segments once the credentials are about to expire. */
     private volatile @Nullable InputStream rest;
 
     private long position;

@@ -20,10 +20,10 @@ record Segments(
         int segmentBytes,
         FetchRequests requests,
         Supplier<Optional<OutputFiles.Output>> output) {
-    /** The number of segments that a reader has requested at a time. Those after the first hide the time that a transfer takes to start. */
+    /** The number of segments that a reader requests at a time. Reading ahead hides the time that a transfer takes to start. */
     static final int WINDOW = 3;
 
-    /** Returns the segment that starts at a multiple of the segment size. */
+    /** Returns the segment at {@code offset}, a multiple of the segment size. Its download waits {@code delay} before using the origin. */
     OriginContent at(long offset, Duration delay) {
         return whole.part(new OriginContent.Segment(
                 offset, (int) Math.min(segmentBytes, whole.bytes() - offset), options.digest(), delay));
@@ -34,7 +34,7 @@ record Segments(
         return requests.share(segment, options, null);
     }
 
-    /** Returns the key of the segment half the cache's limit before {@code offset}. The reader evicts it, so that one file cannot fill the cache. */
+    /** Returns the key of the segment that lies half a cache size before {@code offset}. Evicting it keeps one file from filling the cache. */
     Optional<String> keyBehind(long offset) {
         long old = offset - requests.store().space().limitBytes() / 2 / segmentBytes * segmentBytes;
         return old < 0 ? Optional.empty() : Optional.of(keyAt(old));

@@ -3,7 +3,7 @@ package dev.banyan.overlay.files.fetch;
 import dev.banyan.overlay.FetchedContent.From;
 import java.util.concurrent.atomic.LongAdder;
 
-/** Counts the downloaded bytes that this node has served to its clients, by source: cache, group or origin. Any thread. */
+/** Counts the downloaded bytes that this node has served to its clients, by source: cache, group or origin. Thread-safe. */
 public final class ServedBytes {
     private final LongAdder store = new LongAdder();
     private final LongAdder group = new LongAdder();

@@ -8,13 +8,16 @@ import io.netty.buffer.Unpooled;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/** Reads verified chunks of a shared copy. */
+/** A {@link BlockSource} that reads the verified chunks of a {@link SharedCopy}. */
 final class SharedBlocks implements BlockSource {
     private final SharedCopy copy;
     private final SharedCopy.Cursor cursor;
     private final boolean hasValidator;
 
-    /** @param hasValidator whether the cache key has a validator. Otherwise blocks are unproven, because a digest proves nothing until the last byte has arrived */
+    /**
+     * @param hasValidator whether the cache key has an HTTP validator. If not, {@link #read} returns each block's identity, because a
+     *     digest of the whole content proves nothing until the last byte has arrived
+     */
     SharedBlocks(SharedCopy copy, boolean hasValidator) {
         this.copy = copy;
         this.cursor = copy.open();

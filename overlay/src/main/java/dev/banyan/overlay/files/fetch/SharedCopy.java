@@ -7,7 +7,7 @@ import dev.banyan.overlay.files.fetch.core.Fallback;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/** Content that is in the node's cache or on its way there. Any thread. */
+/** Downloadable content that is in the node's cache or is arriving there, and that all local clients share. Thread-safe. */
 public interface SharedCopy {
     /** The length of the whole content. */
     long bytes();
@@ -20,7 +20,7 @@ public interface SharedCopy {
     /** Starts reading; the copy is not evicted meanwhile. */
     Cursor open();
 
-    /** One reader's access. One thread reads; any thread may close it, which ends a wait. */
+    /** One reader's handle on the copy. One thread reads; any thread may close it to abort {@link #await}. */
     interface Cursor extends AutoCloseable {
         /** Waits until the bytes before {@code end} can be read, and returns the file that has them. */
         VerifiedFile await(long end) throws IOException;

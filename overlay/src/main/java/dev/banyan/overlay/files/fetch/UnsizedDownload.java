@@ -27,7 +27,6 @@ import org.slf4j.LoggerFactory;
  * entry is stored empty. That sends all waiting members to the origin at once; otherwise each would repeat the attempt in turn.
  */
 final class UnsizedDownload {
-    /** How long the empty entry of a failed download is kept. */
     static final Duration FAILURE_KEPT = Duration.ofSeconds(30);
 
     private static final Duration SILENCE_MAX = Duration.ofSeconds(30);

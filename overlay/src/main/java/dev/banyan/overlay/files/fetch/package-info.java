@@ -12,6 +12,7 @@
  *   <dt>Entry<dd>The files of one key in the cache. A pin exempts a set of entries from eviction.
  *   <dt>Claim, lease<dd>A member claims a key that it wants. The root looks the key up in all caches, and grants one
  *       member the lease to supply it. A grant is the lease's epoch; a higher one supersedes a lower.
+ *   <dt>Join<dd>To obtain a shared copy, from the cache or from a transfer. A reader rejoins if that copy fails.
  *   <dt>Shared copy<dd>Content that is in this node's cache or is arriving there.
  *   <dt>Bypass<dd>A download for one client alone, without the cache and the group.
  *   <dt>Segment<dd>A byte range of content that exceeds the cache. It is cached and shared like a file.

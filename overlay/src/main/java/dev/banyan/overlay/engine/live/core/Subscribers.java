@@ -6,7 +6,7 @@ import java.util.function.Predicate;
 
 /** Manages the local subscriptions, and starts and ends their reading of each stream. */
 final class Subscribers {
-    /** The maximum number of searches that run for one subscription at a time. */
+    /** The maximum number of archived streams for which one subscription has a {@link Search} running at a time. */
     private static final int FETCHES_MAX = 32;
 
     final PendingCounts pendingCounts;
@@ -222,7 +222,10 @@ final class Subscribers {
         return true;
     }
 
-    /** Returns true if no subscription needs the log. Marks the backlog of each subscription that needs it as full. */
+    /**
+     * Returns true if no subscription needs the log. Demotes the readers that have nothing left to read, and marks the backlog of
+     * each subscription that still needs the log as full.
+     */
     private boolean releaseReaders(StreamState stream) {
         boolean free = true;
         for (Cursor cursor : stream.subscribers) {

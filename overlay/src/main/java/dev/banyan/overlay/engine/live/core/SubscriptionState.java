@@ -6,7 +6,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A local subscription to a topic or a pattern. It is given bytes as far as the application has granted credit.
+ * A local subscription to a topic or a pattern. The bytes of its streams are delivered as the application grants credit.
  *
  * <p>The <em>backlog</em> consists of the ended streams that stay in memory because the subscription has yet to read them.
  * The backlog becomes full when it reaches the limit on streams or exceeds the limit on bytes, or when the archive has no
@@ -35,7 +35,7 @@ final class SubscriptionState extends Outlet {
     /** The positions at which to resume the streams that were reported as lost; at most {@code tombstone-limit}. */
     private final LinkedHashMap<StreamId, StreamPosition> lostAt = new LinkedHashMap<>();
 
-    /** The unarchived streams to start once the subscription is ready and not {@linkplain #isFlooded flooded}. */
+    /** The unarchived streams to start once the subscription is ready and {@link #isFlooded} is false. */
     final LinkedHashSet<StreamState> deferred = new LinkedHashSet<>();
 
     /** The archived streams that are still to be read. They move to {@link #fetching} when their search starts. */
@@ -136,7 +136,6 @@ final class SubscriptionState extends Outlet {
         return !stream.timeline.dated && (!ready || lastWhenReady.containsKey(stream.id));
     }
 
-    /** Returns the number of the first message that the subscription wants. */
     long firstWanted(StreamState stream) {
         StreamPosition lost = lostAt.get(stream.id);
         if (lost != null) {
@@ -325,7 +324,7 @@ final class SubscriptionState extends Outlet {
         ended(state, cursor);
     }
 
-    /** Ends a stream that the subscription has read or skipped to its end. */
+    /** Closes the cursor of a stream that the subscription has read or skipped to its end, and notifies the application. */
     void ended(LiveState state, Cursor cursor) {
         ended(state, cursor, cursor.stream.finalPosition, cursor.stream.endCause);
     }

@@ -10,7 +10,7 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state of one topic at this node: its streams, and the subscriptions and neighbours (by link number) that want it.
+ * The state of one topic or wildcard pattern at this node: its streams, and the subscriptions and neighbours that want it.
  * A pattern is tracked under its {@link TopicFilter#key}; its {@link #streams} and {@link #parents} stay empty.
  */
 final class TopicState {
@@ -56,7 +56,6 @@ final class TopicState {
         return filter != null;
     }
 
-    /** Whether this is a pattern that matches the name. */
     boolean matches(String topic) {
         return filter != null && filter.matches(topic);
     }

@@ -2,7 +2,7 @@ package dev.banyan.overlay.engine.live.core;
 
 import org.jspecify.annotations.Nullable;
 
-/** Selects each stream's upstream. Initially this is the first neighbour that has data to offer. */
+/** Selects each stream's upstream, the neighbour from which this node receives it. Initially, this is the first one to offer data. */
 final class Upstreams {
     private final LiveState state;
     private final Retention retention;

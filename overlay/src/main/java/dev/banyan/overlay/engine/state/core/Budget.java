@@ -4,16 +4,19 @@ import dev.banyan.tree.protocol.TreeProtocol;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** The memory limit of a class of entries. Neighbours still have the entries that did not fit, so digests are compared again when memory is free. */
+/**
+ * A memory limit for state entries: either those of the member table, or all others. Once there is room for an entry that was refused,
+ * the budget triggers a retry: a round of anti-entropy ({@link Reconciler}), which fetches the entry from a neighbour again.
+ */
 final class Budget {
-    /** Limits the comparisons that a value of fluctuating size causes. */
+    /** The minimum time between retries, which a value of fluctuating size would otherwise cause constantly. */
     private static final long COMPARE_EVERY_NANOS = 10_000_000_000L;
 
     private static final int NONE = Integer.MAX_VALUE;
 
     final long limitBytes;
     private final LongSupplier usedBytes;
-    /** The size of the smallest entry that was refused since the last comparison. */
+    /** The size of the smallest entry that was refused since the last retry. */
     private int leastRefusedBytes = NONE;
 
     private long nextRetryNanos;
@@ -37,7 +40,7 @@ final class Budget {
         leastRefusedBytes = Math.min(leastRefusedBytes, entry.bytes());
     }
 
-    /** Returns true once when memory has become free for a refused entry. */
+    /** Returns whether a retry is due. If so, forgets the refusals and starts the interval until the next retry. */
     boolean takeRetry(long nowNanos) {
         if (nextWakeNanos() > nowNanos) {
             return false;

@@ -5,7 +5,10 @@ import dev.banyan.tree.protocol.TreeProtocol;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Announces the departures and returns of owners on the root, applies them on every member, and refutes a false departure of this node. */
+/**
+ * Handles {@link Presence}s, the announcements that the owner of state entries has departed or returned. The root issues them, and
+ * every member applies them. A member that is wrongly announced as departed rewrites its entries.
+ */
 final class Departures {
     /** If less than this remains of a grace period on the root, other members may have forgotten the entries already. */
     private static final long GRACE_MARGIN_MILLIS = 5_000;
@@ -63,7 +66,7 @@ final class Departures {
         }
     }
 
-    /** If the owner's entries may have been forgotten somewhere, the retraction voids them, so that the owner rewrites them. */
+    /** Announces the return of a departed owner that is in the roster. Voids entries that may be forgotten, so the owner rewrites them. */
     private void retractDeparture(long nowNanos, String owner) {
         Presence known = replica.presences.toSend(owner, nowNanos);
         if (known != null && known.gone() && watch.isMember(owner)) {
@@ -107,7 +110,7 @@ final class Departures {
         remaining.forEach(entry -> expectOwner(nowNanos, entry));
     }
 
-    /** Presences are not signed, so the root itself may have forged this node's departure and may never retract it. */
+    /** Rewrites this node's entries if its departure is not retracted in time. Presences are unsigned, so the root may have forged it. */
     void refuteIfDue(long nowNanos) {
         if (nowNanos >= refuteNanos) {
             refuteNanos = TreeProtocol.NEVER;

@@ -1,6 +1,6 @@
 package dev.banyan.overlay.engine.state.core;
 
-/** The non-cryptographic hashes that neighbours compare: FNV-1a, mixed. Part of the protocol. */
+/** The non-cryptographic hash functions for anti-entropy: FNV-1a, followed by {@link #mix}. They are part of the wire protocol. */
 final class Digest {
     private static final long FNV_BASIS = 0xcbf29ce484222325L;
     private static final long FNV_PRIME = 0x100000001b3L;

@@ -7,10 +7,10 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A member's entries, in a hash table with linear probing, and the digest of each bucket. The highest bits of a hash are
- * the bucket, so the entries of a bucket are adjacent.
+ * The entries of all owners that this member holds, in a hash table with linear probing. For anti-entropy, the owners are partitioned
+ * into buckets, each with a digest. The highest bits of a hash are the bucket, so the entries of a bucket are adjacent.
  *
- * <p>The table has no object per entry, because a simulation holds one for each of thousands of members.
+ * <p>The table has no object per entry, because a simulation holds a table for each of thousands of members.
  */
 final class Entries {
     static final int BUCKETS = 256;
@@ -36,7 +36,7 @@ final class Entries {
         return (int) (Digest.mix(owner.hashCode()) >>> (Long.SIZE - 8));
     }
 
-    /** Never {@link #FREE}. {@link String#hashCode} is cached, and the same in every process. */
+    /** The result is never {@link #FREE}. {@link String#hashCode} is cached, and the same in every process. */
     private static int hash(String owner, String table) {
         int within = (int) Digest.mix(31L * owner.hashCode() + table.hashCode()) & WITHIN_BUCKET;
         return bucketOf(owner) << BUCKET_SHIFT | (within & ~OWNER_TAG) | tagOf(owner);
@@ -105,7 +105,6 @@ final class Entries {
         return to - from & hashes.length - 1;
     }
 
-    /** Replaces the entry that has the same owner and table, or adds the entry. */
     void put(Entry entry) {
         int hash = hash(entry.owner(), entry.table());
         int slot = find(hash, entry.owner(), entry.table());
@@ -169,7 +168,6 @@ final class Entries {
         slots[free] = null;
     }
 
-    /** All entries of one owner; a new list. */
     List<Entry> of(String owner) {
         List<Entry> own = new ArrayList<>();
         forEach(bucketOf(owner), OWNER_TAG, tagOf(owner), entry -> {

@@ -4,9 +4,11 @@ import dev.banyan.tree.protocol.WireBytes;
 import java.util.Optional;
 
 /**
- * One version of an owner's value in a table.
+ * One version of a member's value in a state table. Versions are ordered by {@code life}, then by {@code number}.
  *
  * @param table 1 to {@value #TABLE_CHARS_MAX} characters
+ * @param life starts as the owner's incarnation, and is raised to override older entries or an announced departure
+ * @param number counts the owner's writes
  * @param writtenMillis the time of the write by the owner's clock, since the Unix epoch
  * @param value empty for a tombstone
  * @param seal empty if the entry is unsigned

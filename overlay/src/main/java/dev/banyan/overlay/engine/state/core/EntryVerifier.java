@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** On a node with certificates: holds back the entries of neighbours until the host has verified their seals. */
+/** Queues the entries received from neighbours until {@link StateSignatures} has verified them. Only nodes with certificates use it. */
 final class EntryVerifier {
     /** The most entries that are verified together. Neighbours take turns, so that none can delay the others for long. */
     private static final int BATCH_MAX = 32;
@@ -42,7 +42,7 @@ final class EntryVerifier {
         return result;
     }
 
-    /** Returns a neighbour's presence in its canonical form; empty if it is rejected. */
+    /** Returns the {@link Presence#canonical} form of a received presence; empty if its version exceeds the limits. */
     Optional<Presence> screen(Presence presence) {
         if (!Horizon.admits(presence, presence.owner().equals(self), signatures.nowMillis())) {
             signatures.rejected(presence.owner(), "its departure is announced with an impossible version");
@@ -72,7 +72,7 @@ final class EntryVerifier {
         verifyNext(nowNanos);
     }
 
-    /** The last entries of a closed link are still verified, because they include the neighbour's own departure. */
+    /** Marks the neighbour as closed. Its queued entries are normally still verified, because they include its own departure. */
     void linkClosed(Neighbour neighbour) {
         neighbour.closed = true;
         if (waiting.size() > WAITING_MAX) {
@@ -114,7 +114,6 @@ final class EntryVerifier {
         return (entry.owner().equals(self) || !replica.isVoid(entry)) && (known == null || entry.isNewerThan(known));
     }
 
-    /** See {@link StateCore#verified}. */
     void verified(long nowNanos, List<Boolean> valid) {
         hasRejected |= valid.contains(false);
         Neighbour from = Objects.requireNonNull(batchSender, "a verification is running");

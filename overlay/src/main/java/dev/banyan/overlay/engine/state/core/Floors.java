@@ -9,8 +9,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * This member's floors: the last signed versions of entries that it no longer holds. An older version of an entry stays validly signed, so a relay could otherwise replay it once a
- * tombstone has expired, or after announcing the owner's departure.
+ * Replay protection: remembers the last signed version, the floor, of each entry that this member no longer holds. Older versions stay
+ * validly signed, so a relay could otherwise replay one after a tombstone has expired, or after announcing the owner's departure.
  */
 final class Floors {
     /** Keeps one owner from displacing the floors of the others. */
@@ -28,7 +28,7 @@ final class Floors {
         return entry.owner().toLowerCase(Locale.ROOT);
     }
 
-    /** Keeps a tombstone whole, so that it can be sent again, and a value without its content. */
+    /** Records the entry as a floor. A tombstone is kept whole, so that it can be sent again; any other entry loses its value. */
     void add(Entry entry) {
         Entry floor = entry.value().isEmpty()
                 ? entry

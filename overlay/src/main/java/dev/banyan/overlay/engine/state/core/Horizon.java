@@ -3,14 +3,14 @@ package dev.banyan.overlay.engine.state.core;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The highest lives and stamps that a node with certificates accepts. They are far beyond any honest value, and advance with the clock, so
- * whatever a member has claimed can be superseded a moment later.
+ * Upper limits on the versions ({@link Entry#life}, {@link Presence#stamp}) that a node with certificates accepts. The limits are far beyond
+ * any honest value and advance with the clock, so no member can claim a version that cannot be superseded a moment later.
  */
 final class Horizon {
     /** About 139 years. Lives start as times in milliseconds. */
     private static final long AHEAD_MILLIS = 1L << 42;
 
-    /** Clocks differ, but an owner must accept every presence that others accept, and the others must accept the owner's refutation. */
+    /** Allows for clock skew: an owner must accept every presence that others accept, and they must accept the entries that override it. */
     private static final long SKEW_MILLIS = TimeUnit.HOURS.toMillis(1);
 
     private Horizon() {}

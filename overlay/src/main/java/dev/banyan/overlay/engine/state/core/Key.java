@@ -7,7 +7,7 @@ public record Key(String owner, String table) implements Comparable<Key> {
     /** No table has this name. */
     static final String PRESENCE = "";
 
-    /** The approximate size of a key with its version, a presence or a response in a message, without names and values. */
+    /** The approximate size of one item in a message (a version, a presence or a response), excluding its names and values. */
     static final int OVERHEAD_BYTES = 48;
 
     static Key presence(String owner) {

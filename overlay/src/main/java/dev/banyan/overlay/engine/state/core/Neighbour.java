@@ -13,7 +13,7 @@ final class Neighbour {
     long pausedUntilNanos;
     /** Sent batches whose {@link StateMessage.Taken} has not arrived. */
     int unacknowledged;
-    /** Whether the bucket digests have been sent in the current comparison. */
+    /** Whether the bucket digests have been sent in the current round of anti-entropy; see {@link Reconciler}. */
     boolean sentBuckets;
     /** The buckets that were not empty according to those digests. */
     final BitSet sentNonEmpty = new BitSet();

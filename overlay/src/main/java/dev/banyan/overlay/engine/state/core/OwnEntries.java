@@ -96,7 +96,7 @@ final class OwnEntries {
         unsignedTables.remove(own.table());
     }
 
-    /** Returns an entry in the form to send. Signing is deferred to this call, so a value that is replaced unsent is never signed. */
+    /** Returns the entry, signed if it is this node's and needs a signature. Signing only when sending skips values that are replaced first. */
     Entry sealed(long nowNanos, Entry entry) {
         if (signatures == null || entry.seal().isPresent() || !entry.owner().equals(self)) {
             return entry;

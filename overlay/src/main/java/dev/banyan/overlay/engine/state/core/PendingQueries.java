@@ -10,9 +10,9 @@ import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Retries this node's queries, because a member that changes its parent may miss a query or lose its response. The next
- * wave starts soon after the previous one has ended or, if that wave does not end, after half of the remaining time. A wave costs every
- * member two messages, so none starts while responses keep arriving, and the pause after a wave is at least as long as the
+ * Tracks and retries this node's queries, because a member that changes its parent may miss a query or lose its response. Each attempt is
+ * a wave. It starts soon after the previous wave has ended or, if that wave does not end, after half of the remaining time. A wave costs
+ * every member two messages, so none starts while responses keep arriving, and the pause after a wave is at least as long as the
  * wave took.
  */
 final class PendingQueries {
@@ -68,7 +68,7 @@ final class PendingQueries {
         open.put(question.id(), new Pending(question, members, nowNanos));
     }
 
-    /** Counts responses. Signed responses are verified first, so that a member whose response was forged is asked again. */
+    /** Accepts responses. Signed responses are verified first, so that a member whose response was forged is asked again. */
     void arrived(long nowNanos, long id, List<StateMessage.Answer> answers, boolean waveOver) {
         Pending query = open.get(id);
         if (query != null && query.question.wantsSignatures()) {
@@ -78,7 +78,7 @@ final class PendingQueries {
         }
     }
 
-    /** @param waveOver whether these are the last responses to a wave */
+    /** Records and delivers responses that need no further verification. {@code waveOver} marks the last responses to a wave. */
     void answers(long nowNanos, long id, List<StateMessage.Answer> answers, boolean waveOver) {
         Pending query = open.get(id);
         if (query == null) {

@@ -1,21 +1,21 @@
 package dev.banyan.overlay.engine.state.core;
 
 /**
- * The root's latest announcement about an owner. An owner that has never been announced as departed has no presence.
+ * The root's latest announcement that the owner of state entries has departed or returned. An owner that never departed has none.
  *
  * @param stamp the version; the highest wins
  * @param root breaks a tie between stamps: the digest of the announcing root or, with certificates, a value set by {@link #canonical}
  * @param gone whether the owner has departed
  * @param graceMillis how much longer its entries are retained
  * @param life the owner's highest life to which this applies
- * @param isVoid whether the entries up to that life are void; those of a departed owner become so after the grace period
+ * @param isVoid whether the entries up to that life are invalid; a departed owner's entries become invalid after the grace period
  */
 public record Presence(String owner, long stamp, long root, boolean gone, long graceMillis, long life, boolean isVoid) {
     boolean isNewerThan(Presence other) {
         return stamp != other.stamp ? stamp > other.stamp : root > other.root;
     }
 
-    /** Whether the owner has left and its entries are dropped. Neighbours do not compare such a presence. */
+    /** Whether the owner has left and its entries are dropped. Anti-entropy ignores such a presence. */
     boolean isForgotten() {
         return gone && isVoid;
     }
@@ -39,7 +39,6 @@ public record Presence(String owner, long stamp, long root, boolean gone, long g
         return new Presence(owner, stamp, root, gone, millis, life, isVoid);
     }
 
-    /** Returns the presence as it is after the grace period. */
     Presence over() {
         return new Presence(owner, stamp, root, gone, 0, life, true);
     }

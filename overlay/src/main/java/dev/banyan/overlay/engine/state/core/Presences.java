@@ -10,8 +10,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The presences of owners, and their grace periods. They are kept by bucket, so that comparing one bucket does not visit
- * the others.
+ * Stores the latest {@link Presence} of each owner, and times the grace periods of departed owners, after which they are "forgotten".
+ * Presences are kept by bucket, so that anti-entropy on one bucket does not visit the others.
  *
  * <p>No object is allocated per presence: after a partition, each of thousands of simulated members holds thousands of
  * them.
@@ -109,7 +109,7 @@ final class Presences {
         return bucket == null || index < 0 ? null : bucket.get(index);
     }
 
-    /** Returns the presence to send now, with the remaining grace time. */
+    /** Returns the owner's presence with the grace time that remains now; null if the owner has no presence. */
     @Nullable
     Presence toSend(String owner, long nowNanos) {
         Bucket bucket = buckets[Entries.bucketOf(owner)];
@@ -128,7 +128,6 @@ final class Presences {
                 : presence.withGrace(restMillis);
     }
 
-    /** Visits the presences of one bucket that neighbours compare: all but the forgotten ones. */
     void forEachCompared(int bucketIndex, Consumer<Presence> visitor) {
         Bucket bucket = buckets[bucketIndex];
         for (int i = 0; bucket != null && i < bucket.size; i++) {

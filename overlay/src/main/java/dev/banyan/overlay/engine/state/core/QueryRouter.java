@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Broadcasts queries along the tree, and aggregates the responses on the reverse path. The local responder runs once per
- * query, however many waves arrive.
+ * query, however often the query is retried. Each attempt is called a wave.
  */
 public final class QueryRouter {
     /** The maximum number of open waves. Further waves get an empty response from this member. */
@@ -33,7 +33,6 @@ public final class QueryRouter {
 
     private record Wave(long id, int number) {}
 
-    /** One wave at this member. */
     private static final class OpenWave {
         final Wave wave;
         /** The neighbour from which the wave came; null if this node is the asker. */
@@ -59,7 +58,7 @@ public final class QueryRouter {
         final long endNanos;
         int lastWave = -1;
         boolean askedHost;
-        /** Null as long as the host has not answered. */
+        /** This member's response; null until the local responder has finished. */
         StateMessage.@Nullable Answer answer;
 
         SeenQuery(long endNanos) {
@@ -122,7 +121,7 @@ public final class QueryRouter {
         forwardIfDue(state, nowNanos);
     }
 
-    /** Returns null if the query is over. */
+    /** Returns the state of a query, creating it if necessary; null if the query has ended. Also evicts old queries. */
     private @Nullable SeenQuery seen(long id, long nowNanos, long endNanos) {
         seen.entrySet().removeIf(former -> {
             boolean isOver = nowNanos - former.getValue().endNanos > LATE_NANOS;
@@ -162,10 +161,7 @@ public final class QueryRouter {
         }
     }
 
-    /**
-     * Completes {@link StateActions#questionAsked}, with a value, the reason for a failure, or neither if there is no
-     * responder.
-     */
+    /** Accepts this node's response to {@link StateActions#questionAsked}: a value, a failure, or neither if there is no responder. */
     public void answered(long nowNanos, long id, Optional<Value> value, Optional<String> failure) {
         SeenQuery known = seen.get(id);
         if (known == null || known.answer != null) {
@@ -197,7 +193,7 @@ public final class QueryRouter {
         }
     }
 
-    /** Completes {@link StateActions#verifyAnswers}, with the authentic responses. */
+    /** Accepts the result of {@link StateActions#verifyAnswers}: the authentic responses. */
     public void verified(long nowNanos, long id, List<StateMessage.Answer> answers, boolean waveOver) {
         ownQueries.answers(nowNanos, id, answers, waveOver);
     }

@@ -95,7 +95,7 @@ final class Reconciler {
         }
     }
 
-    /** If the versions do not fit into one message, the list is empty, and both ends send the whole bucket. */
+    /** Sends the versions in a bucket. If they do not fit into one message, sends an empty list, and both ends send the whole bucket. */
     private void sendVersions(Neighbour parent, int bucket) {
         SortedMap<Key, StateMessage.Version> held = versions(bucket);
         List<StateMessage.Version> listed = List.copyOf(held.values());

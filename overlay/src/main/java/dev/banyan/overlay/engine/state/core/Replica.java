@@ -8,7 +8,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** This member's copy of all entries and presences. Enforces the memory budgets, and reports each change to the host. */
+/** This member's copy of all entries and presences. Enforces the memory budgets, and reports changes to {@link StateActions}. */
 final class Replica {
     /** Enough for the 200,000 members of a full roster. */
     private static final long MEMBER_TABLE_BYTES_MAX = 32L << 20;
@@ -71,7 +71,7 @@ final class Replica {
         }
     }
 
-    /** Stores an entry if its budget has room. Otherwise forgets {@code known}, because a missing value is better than a stale one. */
+    /** Stores an entry if its budget has room. Otherwise drops the older version {@code known}: no value is better than a stale one. */
     void storeIfRoom(long nowNanos, Entry entry, @Nullable Entry known, @Nullable Neighbour from) {
         Budget budget = entry.isOfMemberTable() ? memberBudget : valueBudget;
         if (budget.hasRoomFor(entry, known)) {
@@ -143,7 +143,7 @@ final class Replica {
         }
     }
 
-    /** Discarded entries use only the memory that the visible values leave free. */
+    /** Drops the oldest discarded entries, so that the rest use only the memory that the visible values leave free. */
     void trimDiscarded(long nowNanos) {
         discarded.trim(nowNanos, valueBudget.freeBytes());
     }

@@ -10,31 +10,31 @@ import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 
 /**
- * On the root, which alone knows all members: finds the owners that have left, and those that are back. An owner must be missing for a while,
- * because a member that changes its parent is briefly in no roster.
+ * Detects that owners of state entries have departed. It is active only on the root, whose roster lists all members. An owner must be
+ * missing from the roster for a timeout, because a member that changes its parent is briefly in no roster.
  *
- * <p>Every wrong verdict costs two updates on every member, usually when the group is already overloaded. The root therefore waits longer while
+ * <p>Every false positive costs two updates on every member, usually when the group is already overloaded. The root therefore waits longer while
  * missing members are still returning, and while half of a large group is missing, since the root itself has then probably been cut off.
  */
 final class RootWatch {
     private static final long MISSED_NANOS = TimeUnit.SECONDS.toNanos(3);
     private static final long LONG_MISSED_NANOS = TimeUnit.SECONDS.toNanos(15);
-    /** Exceeds {@link #MISSED_NANOS} from 2,000 members on: reports take longer to climb a larger tree, and a wrong verdict costs more. */
+    /** Lengthens the timeout above 2,000 members: reports take longer to climb a larger tree, and a false positive costs more. */
     private static final long MISSED_NANOS_PER_MEMBER = TimeUnit.MICROSECONDS.toNanos(1_500);
-    /** The longest that a verdict is postponed, and the time for which a root counts as new. */
+    /** The longest that an owner can be missing before it counts as departed, and the time for which a root counts as new. */
     private static final long MISSED_MAX_NANOS = TimeUnit.SECONDS.toNanos(60);
-    /** With fewer members, wrong verdicts are cheap. */
+    /** With fewer members, false positives are cheap. */
     private static final int LARGE_GROUP_MEMBERS = 32;
 
     /** The incarnations by name: a new one may arrive before the previous one is evicted. */
     private final TreeMap<String, TreeSet<Long>> members = new TreeMap<>();
-    /** The owners of entries that are not in the roster, and since when; earliest first. */
+    /** The time since which each missing owner has been absent from the roster; earliest first. */
     private LinkedHashMap<String, Long> missed = new LinkedHashMap<>();
 
     private boolean starved;
     private boolean isRoot;
     private long newUntilNanos;
-    /** Until when the roster counts as growing. */
+    /** Departures are postponed until this time, because missing members are still returning. */
     private long growingUntilNanos;
 
     void begin(List<NodeId> present, long nowNanos) {
@@ -45,7 +45,7 @@ final class RootWatch {
         present.forEach(member -> attached(member, nowNanos));
     }
 
-    /** When nodes are short of CPU time, members take longer to find a new parent. */
+    /** Sets whether this node is short of CPU time. If so, the timeout is longer, because members take longer to find a new parent. */
     void starved(boolean nowStarved) {
         starved = nowStarved;
     }

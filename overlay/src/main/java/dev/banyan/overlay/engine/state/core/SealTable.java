@@ -3,8 +3,8 @@ package dev.banyan.overlay.engine.state.core;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The seals that one direction of a link has carried most recently, indexed by a hash of their owners. Both ends keep the same table, so the sender omits a
- * certificate chain or a whole seal that the receiver has already.
+ * A compression dictionary of the {@link Seal}s most recently sent in one direction of a link, indexed by a hash of their owners. Both
+ * ends keep the same table, so the sender omits a certificate chain or a whole seal that the receiver already has.
  */
 final class SealTable {
     /** Part of the protocol. */

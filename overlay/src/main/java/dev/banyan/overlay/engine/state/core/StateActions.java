@@ -3,9 +3,9 @@ package dev.banyan.overlay.engine.state.core;
 import java.util.List;
 import java.util.Optional;
 
-/** The effects of a {@link StateCore}. The host calls the core again only after the current call has returned. */
+/** The effects of a {@link StateCore}. An implementation must not call the core until the current call has returned. */
 public interface StateActions {
-    /** Empty on a node without certificates. Called once. */
+    /** Returns the signer and verifier of entries; empty on a node without certificates. Called once. */
     default Optional<StateSignatures> signatures() {
         return Optional.empty();
     }

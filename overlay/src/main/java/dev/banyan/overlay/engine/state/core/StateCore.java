@@ -11,9 +11,9 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * The state tables and queries of one group on one member. Dispatches each input to the part that handles it.
+ * Replicates one group's state tables and routes its queries, on one member. Dispatches each input to the class that handles it.
  *
- * <p>A pure state machine: one thread, time and input in, calls of {@link StateActions} out. Time is monotonic and never decreases.
+ * <p>A pure, single-threaded state machine whose outputs are calls of {@link StateActions}. {@code now} is monotonic, in nanoseconds.
  */
 public final class StateCore {
     /** The table in which members register. It has its own memory budget, so that applications cannot displace members. */
@@ -109,7 +109,7 @@ public final class StateCore {
     }
 
     /**
-     * Completes {@link StateSignatures#verify}.
+     * Accepts the result of {@link StateSignatures#verify}.
      *
      * @param valid for each entry, whether its owner has signed it with a certificate that this node accepts
      */
@@ -132,7 +132,7 @@ public final class StateCore {
     /**
      * The trusted CAs or the revocations have changed. Entries that this node has rejected may be valid now.
      *
-     * @param distrusted those of {@link #authors} that are no longer accepted; their versions must not block a successor
+     * @param distrusted the {@link #authors} that are no longer accepted; their entries are dropped, so that they cannot outrank valid ones
      */
     public void trustChanged(long now, Set<Author> distrusted) {
         boolean hasRejected = receiver.verifier != null && receiver.verifier.takeRejection();

@@ -8,7 +8,7 @@ import java.util.Optional;
 public sealed interface StateMessage {
     void accept(Visitor visitor);
 
-    /** Starts a comparison, with the digest of the sender's whole replica. */
+    /** Starts a round of anti-entropy, with the digest of the sender's whole replica. */
     record Whole(long digest) implements StateMessage {
         @Override
         public void accept(Visitor visitor) {
@@ -88,7 +88,7 @@ public sealed interface StateMessage {
     }
 
     /**
-     * One wave of a query. The receiver forwards it to its other neighbours, and returns their responses with its own.
+     * One attempt (wave) of a query. The receiver forwards it to its other neighbours, and returns their responses with its own.
      *
      * @param id random
      * @param topic 1 to {@value Entry#TABLE_CHARS_MAX} characters
@@ -100,7 +100,7 @@ public sealed interface StateMessage {
         /** A query whose topic starts with this travels only towards the root. */
         public static final String TO_ROOT = "banyan.root.";
 
-        /** The waves of a query for signed responses are numbered from here. */
+        /** A query requests signed responses by numbering its waves from this value instead of 0. */
         private static final int FIRST_SIGNED_WAVE = 1 << 15;
 
         public Asked {

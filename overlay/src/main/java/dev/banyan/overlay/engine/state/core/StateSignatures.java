@@ -4,7 +4,7 @@ import java.util.List;
 
 /** Signs and verifies entries for the {@link StateCore} of a node with certificates. */
 public interface StateSignatures {
-    /** The time since 1970, which bounds the versions that others may claim. */
+    /** Returns the time since the Unix epoch, which bounds the versions that other members may claim. */
     long nowMillis();
 
     /** Signs 1 to {@value Seal#ENTRIES_MAX} entries of this node. */

@@ -3,9 +3,9 @@ package dev.banyan.overlay.engine.state.core;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 
-/** The entries of one neighbour that wait for verification, oldest first. Only the latest one per key is kept. */
+/** The entries received from one neighbour whose signatures await verification, oldest first. Only the latest one per key is kept. */
 final class Unverified {
-    /** Beyond this, entries are dropped, and a comparison fetches them again. */
+    /** Entries beyond this total size are dropped. Anti-entropy ({@link Reconciler}) recovers them later. */
     private static final long BYTES_MAX = 4L << 20;
 
     private final LinkedHashMap<Key, Entry> entries = new LinkedHashMap<>();
@@ -35,7 +35,7 @@ final class Unverified {
         return oldest;
     }
 
-    /** Returns true once after entries have been dropped. */
+    /** Returns whether entries have been dropped since the last call. */
     boolean takeOverflow() {
         boolean result = overflowed;
         overflowed = false;

@@ -42,7 +42,7 @@ final class UpdateReceiver {
         }
     }
 
-    /** No entry of the neighbour is queued for verification any more. */
+    /** Acknowledges the neighbour's batches once none of its entries is queued, and schedules anti-entropy if any were dropped. */
     void drained(long nowNanos, Neighbour neighbour) {
         if (neighbour.closed) {
             return;
@@ -64,12 +64,12 @@ final class UpdateReceiver {
         if (known == null || presence.isNewerThan(known)) {
             departures.apply(nowNanos, presence, presence.equals(sent) ? from : null);
         } else if (known.isForgotten() && known.isNewerThan(sent)) {
-            // Comparisons omit forgotten owners, so the sender would otherwise never get the newer presence.
+            // Anti-entropy omits forgotten owners, so the sender would otherwise never get the newer presence.
             from.pending.add(Key.presence(presence.owner()));
         }
     }
 
-    /** With certificates, the entry must have been verified unless it cannot change the replica. */
+    /** Merges an entry. On a node with certificates, the entry must have been verified unless it cannot change the replica. */
     void merge(long nowNanos, Entry entry, Neighbour from) {
         Entry known = replica.entries.get(entry.owner(), entry.table());
         if (known != null && known.isSignedFormOf(entry)) {
@@ -102,7 +102,8 @@ final class UpdateReceiver {
         } else if (floor.value().isEmpty()) {
             replica.storeIfRoom(nowNanos, floor, null, null);
         } else if (replica.entries.of(entry.owner()).stream().noneMatch(held -> held.life() == floor.life())) {
-            // Voiding makes the sender drop its copy, and an owner whose clock was set back rewrite it above the floor.
+            // Voiding makes the sender drop its copy. An owner whose clock was set back then rewrites the entry in a
+            // higher life.
             departures.announceVoid(nowNanos, floor);
         }
     }

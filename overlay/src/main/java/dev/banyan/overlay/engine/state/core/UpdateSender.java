@@ -70,7 +70,7 @@ final class UpdateSender {
         flush(nowNanos);
     }
 
-    /** An entry that exceeds {@link #batchBytes} is sent alone. */
+    /** Sends one batch. An entry that exceeds {@link #batchBytes} is sent alone. */
     private void sendBatch(long nowNanos, Neighbour neighbour) {
         List<Presence> presences = new ArrayList<>();
         List<Entry> entries = new ArrayList<>();

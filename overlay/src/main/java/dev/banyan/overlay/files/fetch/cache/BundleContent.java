@@ -15,8 +15,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.zip.CRC32C;
 
 /**
- * A bundle that is read from the cache entries of its parts. Recipients check the digest of each part, and request a damaged one separately.
- * Reads therefore only ensure that the bytes have not changed since the transfer first read them. Blocking; several threads.
+ * Reads a {@link Bundle} by concatenating its parts' cache entries. Recipients verify each part, and request a damaged one separately.
+ * Reads therefore only ensure that the bytes have not changed since the transfer first read them. Blocking; thread-safe.
  */
 public final class BundleContent implements SourceContent {
     private static final int BLOCK_BYTES = TransferHeader.CHUNK_BYTES_MIN;
@@ -25,7 +25,7 @@ public final class BundleContent implements SourceContent {
     private final Bundle bundle;
     private final Runnable lost;
 
-    /** By the position of the block. */
+    /** The CRC-32C of each block when it was first read, by position. */
     private final Map<Long, Long> checksums = new ConcurrentHashMap<>();
 
     /** Creates a view that keeps no file open. {@code lost} runs when a part turns out to be unreadable or changed. */

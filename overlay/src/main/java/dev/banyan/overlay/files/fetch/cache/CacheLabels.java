@@ -10,8 +10,8 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * Describes a cache entry, whose file name is only a hash of its key. The label is {@code .NAME.label} beside the
- * entry. Its lines are the key and a display name; format 2 adds the line {@code format 2}. Blocking; any thread.
+ * Reads and writes labels. A label describes a cache entry, whose file name is only a hash of its key. It is the file {@code .NAME.label}
+ * beside the entry. Its lines are the key and a display name; format 2 adds the line {@code format 2}. Blocking; thread-safe.
  */
 final class CacheLabels {
     private static final Pattern LINE_BREAK = Pattern.compile("\\R");

@@ -70,7 +70,7 @@ public final class CacheMigration {
     }
 
     /**
-     * Computes the chunk digests of an entry that has none. Content whose key is a digest is verified; other content is taken as it is.
+     * Writes the {@link DigestFile} of an old or new entry that has none. The content is verified only if its key is a digest.
      *
      * @throws IOException if the content does not match the digest in its key
      */
@@ -105,8 +105,8 @@ public final class CacheMigration {
     }
 
     /**
-     * Verifies an entry without chunk digests whose key is a URL. It may be damaged, or combine two versions, so it is kept only if its entity
-     * tag is its hash.
+     * Verifies an entry without chunk digests, if its key is a URL. The entry may be damaged, or combine two versions, so it is accepted
+     * only if the ETag in its key is the hash of its content.
      *
      * @throws StoreException if it must be downloaded again
      */

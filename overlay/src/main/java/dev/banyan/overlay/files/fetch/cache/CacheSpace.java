@@ -27,14 +27,15 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 
 /**
- * Keeps the cache within its size limit by evicting the least recently used content that is not pinned, and claims its disk space from the node's budget. Any thread.
+ * Keeps the cache within its size limit by evicting the least recently used content that is not pinned. Also claims disk space for
+ * incoming content from the node's {@link DiskBudget}. Thread-safe.
  */
 public final class CacheSpace implements StorageArea {
     /** Disk space for the resume file, the digests and the label, in addition to a fraction of the content's length. */
     private static final long METADATA_BYTES = 64 * 1024;
 
     private static final int METADATA_SHARE = 256;
-    /** Metadata is written before its content, so only old metadata without content is left over from a failed download. */
+    /** Metadata without content is deleted only at this age, because a running download writes the metadata first. */
     private static final Duration ORPHAN_AGE = Duration.ofHours(1);
 
     /** Disk space for this many segments stays free, because the client may be writing its output file to the same disk. */
@@ -48,7 +49,7 @@ public final class CacheSpace implements StorageArea {
 
     private static final int PUSHED_KEYS_MAX = 4096;
 
-    /** A group's downloads. Neither method blocks. */
+    /** A user of the cache, which can veto evictions and is told of them. Each group's downloads are one user. Neither method blocks. */
     public interface User {
         boolean isInUse(Path file);
 
@@ -65,7 +66,7 @@ public final class CacheSpace implements StorageArea {
     /** The keys of recently cached blobs of pushed images, by digest, so that the download of the image can link them. */
     private final Map<String, String> pushedKeys = new ConcurrentHashMap<>();
 
-    /** The room that the last listing left, minus what was reserved since. Guarded by this. */
+    /** The free room at the last directory listing, minus the reservations made since. Guarded by {@code this}. */
     private long spareBytes;
 
     private long listedNanos;
@@ -90,7 +91,7 @@ public final class CacheSpace implements StorageArea {
         return Math.max(0, bytesMax - store.pins().bytes());
     }
 
-    /** Whether content is pinned, or fits beside the pins. Does not block. */
+    /** Whether the length is within the size limit if the key is pinned, or else within {@link #limitBytes}. Does not block. */
     public boolean accepts(String key, long bytes) {
         return bytes <= (store.pins().holds(store.path(key)) ? bytesMax : limitBytes());
     }
@@ -101,7 +102,7 @@ public final class CacheSpace implements StorageArea {
     }
 
     /**
-     * Reserves room for content until {@link #release}. Nothing is evicted if that would not be enough. Blocking.
+     * Reserves room for content until {@link #release}. Evicts other content only if that frees enough room. Blocking.
      *
      * @param name describes the content in a refusal
      * @return why the content does not fit; empty if it does

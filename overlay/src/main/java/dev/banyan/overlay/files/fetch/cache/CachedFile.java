@@ -12,7 +12,7 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** An open cache entry. Every read is verified, and the entry is evicted when a read fails. Blocking; several threads. */
+/** An open cache entry. Every read is verified, and the entry is evicted when a read fails. Blocking; thread-safe. */
 public final class CachedFile implements SourceContent, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(CachedFile.class);
 

@@ -42,7 +42,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The node's cache on disk. An entry is a file named by the hash of its key, with a {@link CacheLabels label} and {@link DigestFile chunk digests}.
- * The file's access time records its last use; {@link CacheSpace} evicts by it. Blocking; any thread.
+ * The file's access time records its last use; {@link CacheSpace} evicts by it. Blocking; thread-safe.
  */
 public final class ContentCache {
     private static final Logger LOG = LoggerFactory.getLogger(ContentCache.class);
@@ -52,11 +52,11 @@ public final class ContentCache {
 
     private static final int PATHS_REMEMBERED = 512;
 
-    /** A complete entry. */
+    /** The file and length of a complete entry. */
     public record Kept(Path path, long bytes) {}
 
     /**
-     * A file with content.
+     * A cache file that holds content rather than metadata.
      *
      * @param key empty if it is not known
      * @param name for display; empty if it is not known
@@ -118,7 +118,7 @@ public final class ContentCache {
         budget.add(space);
     }
 
-    /** Holds complete and partial content. */
+    /** Returns the directory, which holds both complete and partial content. */
     public Path directory() {
         return directory;
     }
@@ -249,7 +249,7 @@ public final class ContentCache {
         }
     }
 
-    /** Several readers can find the same damage; a late one must not evict the copy that has replaced it. */
+    /** Evicts a damaged entry, unless its file has been replaced since it was opened. Several readers can find the same damage. */
     private void evict(Path path, @Nullable Object identity, StoreException failure, Runnable evicted) {
         // Entries are not synced, so a power loss can leave their files empty.
         boolean isUnwritten = isEmpty(DigestFile.of(path)) || isEmpty(path);
@@ -276,7 +276,7 @@ public final class ContentCache {
         }
     }
 
-    /** Stores the chunk digests of content before its commit, or of an entry that a transfer has found again. */
+    /** Writes the chunk digests of content that is about to enter the cache. If the entry already exists, replaces its digests durably. */
     public void seal(String key, VerifiedFile content) throws StoreException {
         try {
             if (has(key)) {
@@ -414,7 +414,7 @@ public final class ContentCache {
                 isWhole);
     }
 
-    /** Reads the whole content. Changes nothing. */
+    /** Verifies the whole content against its digests, without changing or evicting anything. */
     public Check check(Item item) throws IOException {
         boolean hasDigests = Files.exists(DigestFile.of(item.path()))
                 || CacheLabels.read(item.path())

@@ -18,7 +18,7 @@ import java.nio.file.Path;
 import java.util.OptionalInt;
 
 /**
- * The chunk digests of a cache entry, in {@code .NAME.digests} beside it. Blocking; several threads.
+ * The chunk digests of a cache entry, in {@code .NAME.digests} beside it. Blocking; thread-safe.
  *
  * <p>Format 1, big-endian: the bytes {@code BNYD}, the format (4 bytes), the chunk size (4), the length of the content (8), then the SHA-256
  * of each chunk. Format 2 appends the number 2 (4) and the CRC-32 of each chunk (4), which spares readers the SHA-256. Its header still says 1, so

@@ -29,8 +29,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The image manifests and large files that this node's clients have requested, used to infer the earlier versions of a layer or a file. The history is a hint, and
- * is stored without a sync in {@code .history}: the line {@code format 1}, then one line for each request, newest first. Blocking; any thread.
+ * The image manifests and large files that this node's clients have requested. It is used to find earlier versions of a layer or a file,
+ * against which patches can be made. The history is a hint, and is stored without a sync in {@code .history}: the line {@code format 1},
+ * then one line for each request, newest first. Blocking; thread-safe.
  */
 public final class DownloadHistory {
     private static final Logger LOG = LoggerFactory.getLogger(DownloadHistory.class);
@@ -42,7 +43,7 @@ public final class DownloadHistory {
     private static final int LAYERS_MAX = 128;
     private static final int MANIFEST_BYTES_MAX = 256 * 1024;
 
-    /** @param family a digest of the repository, or of the URL without its version numbers; the URL itself may contain secrets */
+    /** @param family groups versions: a hash of the repository, or of the URL without version numbers (the URL may contain secrets) */
     private record Request(String family, String key) {}
 
     /** A layer of an image, or a file. */
@@ -70,7 +71,7 @@ public final class DownloadHistory {
         }
     }
 
-    /** The files of a content-addressed store have similar names, but are unrelated. */
+    /** Such files are not recorded, because the files of a content-addressed store have similar names but are unrelated. */
     private static boolean isNamedByDigest(String path) {
         return path.matches(".*/(sha\\d+[-:])?[0-9a-f]{32,}[^/]*");
     }
@@ -157,7 +158,10 @@ public final class DownloadHistory {
         return List.of();
     }
 
-    /** Finds the predecessor of {@code wanted} among the parts that only {@code other} has: by position if their number is unchanged, else by size. */
+    /**
+     * Finds the predecessor of {@code wanted}, one of {@code parts}, among the parts that only {@code other} has. Matches by position if
+     * as many parts were added as dropped and the sizes are similar, and otherwise by the closest size.
+     */
     private Optional<Part> counterpart(Part wanted, List<Part> parts, Request other) {
         List<Part> candidates = other.family().startsWith(IMAGE)
                 ? layersOf(other)
