@@ -34,7 +34,6 @@ final class DeliveredBlocks {
         return known == null || Arrays.equals(known, block.digest());
     }
 
-    /** Whether all delivered blocks are known to be those of this copy. */
     synchronized boolean areAllFrom(Object copy) {
         return digests.isEmpty() || copy.equals(onlyCopy);
     }
