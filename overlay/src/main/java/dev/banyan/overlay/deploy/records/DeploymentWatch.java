@@ -12,14 +12,14 @@ import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Watches a node's durable records, and starts the deployments of its groups at the first record of a deployment or an image. Thread-safe. */
+/** Delays the start of each group's deployment feature until the node has a durable record of a deployment or an image. Thread-safe. */
 public final class DeploymentWatch {
     private final String self;
     private final DeploySettings settings;
     private final RecordService service;
     /** Buffers the records until {@link #records()} is first called. Bounded by the size of the record table. */
     private final Map<RecordId, DurableRecord> buffered = new LinkedHashMap<>();
-    /** The deployments that have not been started, at most one for each group. */
+    /** The deployment features that have not been started, at most one for each group. */
     private final Set<Lazy<?>> waiting = new LinkedHashSet<>();
 
     private @Nullable DeploymentRecords records;
@@ -78,7 +78,7 @@ public final class DeploymentWatch {
         waiting.remove(deployments);
     }
 
-    /** Returns the ledgers, for deployments that are starting. */
+    /** Returns the node's ledgers and pushed images. The first call decodes the buffered records. */
     public synchronized DeploymentRecords records() {
         if (records == null) {
             records = new DeploymentRecords(self, settings, service, List.copyOf(buffered.values()));

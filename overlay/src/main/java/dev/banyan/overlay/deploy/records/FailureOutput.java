@@ -18,7 +18,7 @@ public final class FailureOutput {
 
     private FailureOutput() {}
 
-    /** Appends as many of the last lines of a log as fit. */
+    /** Returns the failed program's output, followed by as many of the last lines of the hook's {@code log} as fit. */
     public static List<String> join(List<String> failed, List<String> log) {
         List<String> lines = new ArrayList<>(failed);
         lines.add(ProgramOutput.LOG_HEADING);
@@ -37,7 +37,7 @@ public final class FailureOutput {
         return String.join("", lines).getBytes(StandardCharsets.UTF_8).length;
     }
 
-    /** Applies the bounds to the lines that another member has sent, and removes control characters. */
+    /** Returns the last lines that fit into the bounds, without control characters. The lines may come from another member. */
     public static List<String> received(List<String> lines) {
         return UntrustedText.lastLines(lines, LINES_MAX, BYTES_MAX);
     }

@@ -21,12 +21,12 @@ final class ForeignLedgers {
     private final Set<RecordId> indexed = new HashSet<>();
     private final LedgerIndex index = new LedgerIndex();
 
-    /** Does not block. */
+    /** Queues a changed or deleted record for {@link #index()}. Does not block. */
     void changed(RecordId id, Optional<DurableRecord> record) {
         changes.put(id, record);
     }
 
-    /** Decodes the changes, and returns the index. */
+    /** Applies the queued changes, and returns the index. New records beyond {@link #RECORDS_MAX} stay queued. */
     synchronized LedgerIndex index() {
         changes.forEach((id, record) -> {
             if (record.isEmpty() || indexed.contains(id) || indexed.size() < RECORDS_MAX) {

@@ -16,7 +16,7 @@ import java.util.function.IntPredicate;
 import java.util.stream.Stream;
 
 /**
- * The body of one durable record: a part of the images that its author has pushed.
+ * The body of one durable record: some of the container images that the record's author has pushed.
  *
  * <p>The body ends with one bit for each image, which is set if a user has chosen the image's {@link PushedImage#keep}. Release 0.3.0 neither
  * reads nor writes these bits. It accepts no {@code keep} above {@link ImageCatalog#KEEP_MAX}, so {@link ImageCatalog#KEEP_ALL} is written as

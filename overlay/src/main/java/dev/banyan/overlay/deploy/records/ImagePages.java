@@ -34,9 +34,9 @@ public record ImagePages(Map<RecordId, ImagePage> pages) {
     }
 
     /**
-     * Returns the author's changed records, by key. An entry never moves between records, so a member that has received only some of the changed
-     * records loses no unrelated tag. The change also drops the author's images that other authors have removed, and the author's removals of images
-     * that are no longer in any record.
+     * Returns the pages that the author must write to add and remove images, by record key. An entry never moves between records, so a
+     * member that has received only some of the changed records loses no unrelated tag. The pages also omit the author's images that other
+     * authors have removed, and the author's removals of images that are no longer in any record.
      *
      * @param freeKeys keys for further records, as many as the author's quota allows
      */

@@ -29,7 +29,7 @@ public final class ImageRecords {
      *
      * @param followed the images of the authors in {@code banyan.deploy.from}, which this member serves
      * @param trusted the followed images and this node's own, on which this node's commands build
-     * @param repositories by {@link StoredImages#name}
+     * @param repositories the name of each repository, by the {@link StoredImages#name} under which members store it
      */
     public record View(
             ImagePages pages, ImageCatalog followed, ImageCatalog trusted, Map<String, String> repositories) {}
@@ -71,7 +71,7 @@ public final class ImageRecords {
         }
     }
 
-    /** The listener must not block. */
+    /** Adds a listener that runs after each change of a trusted image record. The listener must not block. */
     public void listen(Runnable listener) {
         listeners.add(listener);
     }
@@ -107,7 +107,7 @@ public final class ImageRecords {
         });
     }
 
-    /** The number of an author's writes that this node has received. */
+    /** The number of an author's writes to the group's image records, as far as this node has received them. */
     public long revision(String group, String author) {
         return revisions(group).getOrDefault(CertificateNames.normalized(author), 0L);
     }

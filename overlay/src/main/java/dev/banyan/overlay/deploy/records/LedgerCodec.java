@@ -40,7 +40,10 @@ import java.util.stream.IntStream;
 import java.util.zip.DeflaterInputStream;
 import java.util.zip.InflaterInputStream;
 
-/** The body of a deployment's record: a format tag, then the deflated fields. Decoding throws {@link IllegalArgumentException} for malformed input. */
+/**
+ * Encodes and decodes a ledger as the body of a durable record: a format tag, then the deflated fields. Decoding throws
+ * {@link IllegalArgumentException} for malformed input.
+ */
 public final class LedgerCodec {
     private static final String FORMAT = "banyan-deployment 1";
 
@@ -61,7 +64,6 @@ public final class LedgerCodec {
 
     private static final Pattern ID = Pattern.compile("[0-9a-f]{16}");
 
-    /** The space in a record for tombstones. */
     private static final int TOMBSTONE_BYTES_MAX = 2 * 1024;
 
     /**
@@ -109,7 +111,6 @@ public final class LedgerCodec {
         return isExtended ? APPLICATION_FORMAT : FORMAT;
     }
 
-    /** Whether one record has room for these tombstones. */
     static boolean fits(List<Tombstone> tombstones) {
         return tombstones.size() <= Tombstone.COUNT_MAX
                 && deflate(LedgerExtension.write(new FieldWriter(), tombstones).toBytes()).length

@@ -21,8 +21,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The fields that formats 2 to 4 append to the fields of format 1, so that earlier releases of Banyan ignore them. Reading throws {@link
- * IllegalArgumentException} for malformed input.
+ * Writes and reads the sections that follow the original fields (format 1) of a {@link LedgerCodec} record. Each section begins with its
+ * format number, 2 to 4. Earlier releases of Banyan ignore trailing sections. Malformed input causes an {@link IllegalArgumentException}.
  */
 final class LedgerExtension {
     private static final int FORMAT = 2;
@@ -56,7 +56,7 @@ final class LedgerExtension {
         }
     }
 
-    /** The extensions of the strategy that have no field in format 2. Format 4 stores them by name. */
+    /** The rollout options of the strategy that have no field in formats 1 and 2. Format 4 stores them by name. */
     private static List<Map.Entry<String, Long>> laterOptions(Generation generation) {
         return generation.intent().strategy().extensions().entrySet().stream()
                 .filter(option -> !option.getKey().equals(Strategy.BAKE))

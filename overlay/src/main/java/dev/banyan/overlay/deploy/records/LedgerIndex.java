@@ -19,7 +19,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Finds the ledgers in decoded records, and chooses the record for an author's next write. Thread-safe. */
+/** Indexes decoded ledger records by group and deployment name, and chooses the record for an author's next write. Thread-safe. */
 final class LedgerIndex {
     static final String PREFIX = "deploy/";
 
@@ -28,12 +28,13 @@ final class LedgerIndex {
     /** The record in which an author stores a ledger, and the tombstones to be stored with that ledger. */
     record Slot(String key, List<Tombstone> tombstones) {}
 
+    /** One ledger that a record contains: either the record's own ledger, or that of one of its tombstones. */
     private record Part(RecordId id, String environment, Ledger ledger) {}
 
     private final Map<RecordId, LedgerCodec.Entry> entries = new TreeMap<>();
     private final Map<Name, List<Part>> parts = new HashMap<>();
 
-    /** The preferred key of the record of a deployment, and the only key that earlier releases of Banyan look up. */
+    /** A deployment's record key, unless it reuses the record of a removed deployment. Earlier Banyan releases look up only this key. */
     static String homeKey(String group, DeploymentKey key) {
         return PREFIX + group + "/" + Sha256.hex(key.encoded());
     }

@@ -25,6 +25,7 @@ final class AdoptedFilesSource extends InPlaceSource {
     private enum Stage {
         IDLE,
         AWAITING_MANIFEST,
+        /** The disk pool is adopting the stored files. */
         WORKING,
         CHECKING,
         OVER

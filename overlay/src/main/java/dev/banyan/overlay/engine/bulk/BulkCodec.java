@@ -71,7 +71,6 @@ final class BulkCodec {
         this.header = header;
     }
 
-    /** Whether {@link #decode} supports frames of this type. */
     static boolean knows(int type) {
         return (type >= HAVE && type <= HAVE_LIST) || (type >= CHUNK && type <= COMPRESSED_CHUNK);
     }

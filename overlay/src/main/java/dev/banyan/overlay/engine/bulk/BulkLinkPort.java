@@ -25,20 +25,20 @@ import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The listener and state of one bulk link. The listener's methods run on the link's event loop, and all other methods on the
- * transfer's loop. Each received frame is passed to the transfer's core in a separate task, so that a frame never interrupts
- * the execution of an effect.
+ * This node's end of one bulk link, a connection that carries a transfer's chunks. The {@link LinkListener} callbacks run on the link's
+ * event loop, and the accessors on the transfer's loop. Each received frame is passed to {@link TransferCore} in a separate task, so that
+ * a frame never interrupts the execution of an effect.
  */
 final class BulkLinkPort implements LinkListener {
-    /** The site of a remote peer, and the pacer that paces all cross-site chunks of this node within its slots. */
+    /** For a peer in another site: that site, and the rate limiter that all cross-site links of this node share. */
     record Remote(Site site, Pacer limit) {}
 
     /** The approximate memory of a queued control frame, which counts towards {@link BulkLinkPorts#inboxLimitBytes}. */
     private static final int CONTROL_COST_BYTES = 256;
 
     /**
-     * Links are spread over all event loops from this chunk size upwards, where encrypting a chunk costs far more than a hand-off between
-     * threads.
+     * The minimum chunk size for spreading links over all event loops. At this size, encrypting a chunk costs far more than a hand-off
+     * between threads.
      */
     private static final int SPREAD_CHUNK_BYTES_MIN = 512 << 10;
 

@@ -17,7 +17,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Numbers the open bulk links of one transfer, and passes their events and frames to the core. Used on the transfer's
+ * Numbers the open bulk links of one transfer, and passes their events and frames to {@link TransferCore}. Used on the transfer's
  * event loop, except where noted.
  */
 final class BulkLinkPorts {

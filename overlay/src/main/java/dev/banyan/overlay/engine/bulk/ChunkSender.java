@@ -12,7 +12,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends the chunks that the core assigns to links. A chunk comes from memory if possible, and otherwise from the file.
+ * Sends the chunks that {@link TransferCore} assigns to links. A chunk comes from memory if possible, and otherwise from the file.
  * It is read and compressed once for all links that wait for it. A link gets its next chunk only while it is writable.
  * A chunk is reported to the core as sent when its link has become writable again. Used on the transfer's event loop
  * only.
@@ -57,7 +57,6 @@ final class ChunkSender {
         private boolean slow = true;
     }
 
-    /** A chunk that is queued for one link. */
     static final class Outgoing {
         private final BulkLinkPort port;
         private final int index;
@@ -98,7 +97,6 @@ final class ChunkSender {
         }
     }
 
-    /** Sends queued chunks while the link is writable. */
     void pump(BulkLinkPort port) {
         Link link = port.link();
         if (link == null) {

@@ -25,7 +25,7 @@ interface ChunkSource {
 
     void pageArrived(int page);
 
-    /** Called when piped input has ended. {@link Recovery#header} then has its length. */
+    /** Called when the sender has reached the end of its piped input. {@link Recovery#header} then has the final length. */
     default void streamEnded() {}
 
     /** Called when no chunk is missing any more. Runs the action once this source has completed its writes. */

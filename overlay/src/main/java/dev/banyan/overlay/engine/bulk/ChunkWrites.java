@@ -187,7 +187,7 @@ final class ChunkWrites {
         failed.accept(String.valueOf(e.getMessage()));
     }
 
-    /** Runs the callback once all chunks so far have been written or have failed, and no write-back is running. */
+    /** Runs the callback once all chunks so far have been written or have failed, and no background sync is running. */
     void whenWritten(Runnable then) {
         whenWritten.add(then);
         flush();
@@ -201,8 +201,8 @@ final class ChunkWrites {
     }
 
     /**
-     * As {@link #whenWritten}, at the end of the transfer. The written chunks need not be received again after a
-     * restart.
+     * Writes the remaining chunks at the end of the transfer, so that they need not be received again after a restart. Then runs the
+     * callback, as {@link #whenWritten} does.
      */
     void close(Runnable written) {
         closed = true;

@@ -45,7 +45,6 @@ final class CompressionHandshake {
         }
     }
 
-    /** Sends the compression query, at most once. */
     void ask(Link link) {
         if (!asked) {
             asked = true;
@@ -53,7 +52,6 @@ final class CompressionHandshake {
         }
     }
 
-    /** Responds to the peer's query, once. */
     void answer(Link link) {
         if (!answered) {
             answered = true;

@@ -85,7 +85,7 @@ final class CompressionPolicy {
         sentBytes = 0;
     }
 
-    /** Whether to try to compress the next chunk. After failed attempts, only occasional chunks are tried. */
+    /** Returns whether to try to compress the next chunk, or else counts it as skipped. After failed attempts, most chunks are skipped. */
     boolean attemptsNext() {
         boolean attempts = skips >= failedBytes / FAILED_BYTES_PER_SKIP;
         skips = attempts ? 0 : skips + 1;

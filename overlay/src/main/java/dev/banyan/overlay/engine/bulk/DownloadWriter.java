@@ -17,7 +17,7 @@ import java.util.zip.CRC32;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes content to disk while this node downloads it from an origin. Other members receive the written chunks during
+ * Writes content to disk while this node downloads it from an origin server. Other members receive the written chunks during
  * the download. The writer works sequentially. If an earlier download has left a partial copy, the writer resumes after
  * the prefix that it can verify.
  *
@@ -156,6 +156,7 @@ public final class DownloadWriter {
         }
     }
 
+    /** Hashes bytes that do not cross a chunk boundary, advances the position, and completes the chunk if they end it. */
     private void digest(byte[] bytes, int from, int length) throws StoreException {
         chunkDigest.update(bytes, from, length);
         checksum.update(bytes, from, length);

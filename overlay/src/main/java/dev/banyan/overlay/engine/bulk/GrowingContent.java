@@ -24,7 +24,7 @@ final class GrowingContent {
         this.progress = progress;
     }
 
-    /** Notifies the core as soon as the page is available. */
+    /** Notifies {@link TransferCore} as soon as the page is available. Does not block. */
     void await(int page) {
         awaitedPage = page;
         notifyIfReady();

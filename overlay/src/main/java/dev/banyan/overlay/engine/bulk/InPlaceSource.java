@@ -19,9 +19,8 @@ abstract class InPlaceSource implements ChunkSource {
 
     final TransferParts parts;
     final Recovery recovery;
-    /** Candidates whose pages have not arrived. */
     private final BitSet waiting = new BitSet();
-    /** Candidates whose pages are available. */
+    /** The unchecked candidates whose digest pages are available. */
     private final BitSet toCheck = new BitSet();
 
     private boolean checking;

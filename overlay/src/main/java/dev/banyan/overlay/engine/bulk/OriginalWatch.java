@@ -7,7 +7,7 @@ import io.netty.buffer.ByteBuf;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Reads the source's content, and tracks which bytes another program may have changed since they were read.
+ * Reads the file or directory that this node sends, and tracks which bytes another program may have changed since they were read.
  *
  * <p>A file's timestamps do not show every change: a write through a memory mapping updates them only if the memory page was clean. Therefore
  * all bytes that were read before the content was {@linkplain SourceContent#flush flushed} must be checked again. Bytes that were read later

@@ -14,7 +14,8 @@ import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The digest pages that this node holds, in their wire format. A page consists of:
+ * The digest pages of one transfer that this node holds. A page has the SHA-256 digests of consecutive chunks. It is kept in
+ * its wire format, which consists of:
  *
  * <ul>
  *   <li>its {@code u32} index;

@@ -56,7 +56,7 @@ final class PartialCopySource extends InPlaceSource {
     }
 
     /**
-     * Passes the result of {@link #resume} to the core. A stored page that matches none of its chunks may be corrupt,
+     * Tells {@link TransferCore} which chunks {@link #resume} has verified. A stored page that matches none of its chunks may be corrupt,
      * so it is discarded and requested again.
      */
     void reportResumed() {

@@ -20,7 +20,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Restores the chunks of a transfer by applying a patch to its base. Meanwhile it holds the chunks back, so that peers do not send them.
+ * Restores the chunks of a transfer by applying a patch to an older version, the patch's base. Meanwhile, peers are kept from sending them.
  *
  * <p>Each restored chunk is verified against its digest, so a wrong base or patch only leaves chunks missing. Used on
  * the transfer's event loop, except where noted.

@@ -24,7 +24,7 @@ final class PreviousVersion {
     private static final Logger LOG = LoggerFactory.getLogger(PreviousVersion.class);
 
     /**
-     * If the search has found no related chunk (see {@link #isAlike}), it gives up after this many bytes, or after an
+     * Unless the versions have turned out to be related ({@link #isAlike}), the search gives up after this many bytes, or after an
      * eighth of the previous version if that is more. The versions then probably have nothing in common, as is usual
      * for compressed archives.
      */

@@ -62,7 +62,8 @@ final class ProgressPublisher {
     }
 
     /**
-     * Reports this node's state. Mere progress waits for the next snapshot, because each report runs the coordinator.
+     * Reports this node's state. An update from one {@code Receiving} state to the next is delayed until the next snapshot, because each
+     * report makes the group's transfer coordinator run.
      */
     void stateChanged(MemberState state) {
         boolean wasReceiving = receiving;

@@ -14,8 +14,8 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Opens a recipient's copy, and fills it from an ordered list of {@link ChunkSource}s, so that peers need to send only
- * the remaining chunks. Used on the transfer's event loop only.
+ * Opens the file into which this node receives a transfer (the copy), and fills it from local data, so that peers need to send only
+ * the remaining chunks. The {@link ChunkSource}s supply that data. Used on the transfer's event loop only.
  */
 final class Recovery {
     private final TransferParts parts;
@@ -52,7 +52,7 @@ final class Recovery {
         parts.disk().run(parts.file()::open, this::opened, this::failed);
     }
 
-    /** Replaces {@link #begin} for an inline file: writes its content to the copy, and tries no source. */
+    /** Called instead of {@link #begin} for a small file whose content came with its announcement. Tries no source. */
     void fill(InlineContent content) {
         parts.disk().run(() -> parts.file().fill(content.bytes(), parts.pages()), this::filled, this::failed);
     }
@@ -170,7 +170,7 @@ final class Recovery {
         return chunks.stream().mapToLong(header::chunkLength).sum();
     }
 
-    /** Reports that the copy is unusable, which makes this node a pure relay. */
+    /** Reports that the copy is unusable, so that this node only relays chunks from memory. */
     void failed(StoreException failure) {
         callCore((core, now) -> core.storeFailed(now, String.valueOf(failure.getMessage())));
     }

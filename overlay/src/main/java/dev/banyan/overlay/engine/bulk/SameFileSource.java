@@ -69,7 +69,7 @@ final class SameFileSource implements ChunkSource {
 
     /**
      * Whether the file's chunks match the first and the last digest of the first page. The first chunk alone is not
-     * enough, because many files begin alike. Runs on a disk thread.
+     * enough, because many files begin with the same bytes. Runs on a disk thread.
      */
     private boolean matches(Path file, Pages pages) {
         ByteBuf chunk = Unpooled.buffer(header.chunkBytes());

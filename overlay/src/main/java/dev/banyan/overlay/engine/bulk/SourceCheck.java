@@ -4,12 +4,11 @@ import dev.banyan.overlay.engine.bulk.disk.StoreException;
 import dev.banyan.overlay.engine.bulk.transfer.TransferHeader;
 import java.util.concurrent.CompletableFuture;
 
-/** Decides whether the complete content of a transfer comes from its stated source, and so may be committed. */
+/** Decides whether received content really comes from its stated sender, and so may be committed, that is, given its final path. */
 public interface SourceCheck {
     /** Accepts everything. */
     SourceCheck NONE = (exactHeader, digest, step) -> step.run();
 
-    /** The action that commits the content. */
     @FunctionalInterface
     interface Step {
         void run() throws StoreException;
@@ -24,7 +23,7 @@ public interface SourceCheck {
     }
 
     /**
-     * Runs the step if the transfer is authentic, and otherwise throws an exception that states the reason. This method
+     * Runs {@code step} if the transfer is authentic, and otherwise throws an exception that states the reason. This method
      * blocks.
      *
      * @param exactHeader the transfer's header, with the exact length of the content instead of an upper bound

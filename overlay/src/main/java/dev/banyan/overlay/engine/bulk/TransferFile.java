@@ -156,7 +156,7 @@ final class TransferFile {
         header = exact;
     }
 
-    /** Whether this node is the source of piped input or of a download, even after all content has arrived. */
+    /** Whether this node sends content while it reads it from a pipe or downloads it. Stays true after all content has arrived. */
     boolean grows() {
         return grows;
     }
@@ -293,7 +293,7 @@ final class TransferFile {
     }
 
     /**
-     * Writes an inline file. Writes nothing if the file at the target is identical.
+     * Writes a small file whose content came with its announcement. Writes nothing if the file at the target is identical.
      *
      * @param pages used to build the file's only digest page
      * @return that page, which has not yet been added to {@code pages}

@@ -22,7 +22,7 @@ public interface TransferListener {
     /** Reports this node's download and upload rates over the last measurement window, which lasts at least a second. */
     void measured(AccessRate rate);
 
-    /** Requests a slot under the cross-site limit. The response is {@link TransferRunner#slotGranted}. */
+    /** Requests a slot, a period in which the transfer may use the cross-site bandwidth. {@link TransferRunner#slotGranted} responds. */
     void slotWanted(SiteSlot.Request request);
 
     /**
@@ -85,10 +85,10 @@ public interface TransferListener {
      */
     void linkDone(NodeId peer);
 
-    /** Requests links to peers that can supply chunks, because this pure relay lacks chunks that it must forward. */
+    /** Requests links to peers that can supply chunks, because this node cannot store the file and lacks chunks that it must forward. */
     void linksWanted();
 
-    /** Requests links to the pull peers, because this node has begun to pull. */
+    /** Requests links to additional members (pull peers), because this node has begun to request chunks outside the planned trees. */
     default void peersWanted() {}
 
     /** Requests parallel links to this peer, because packet loss limits the rate of a single link. */

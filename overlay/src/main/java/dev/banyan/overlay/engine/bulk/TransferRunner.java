@@ -264,7 +264,7 @@ public final class TransferRunner {
                 wiring, core, file.admittedBy(wiring.listener().admission()));
     }
 
-    /** Takes part in a transfer as a pure relay. This member reports the transfer as failed, with the given reason. */
+    /** Takes part in a transfer without storing the file. This member reports the transfer as failed, with the given reason. */
     public static TransferRunner relay(Wiring wiring, TransferCore core, String reason) {
         TransferRunner runner = receiver(wiring, core, Path.of("."));
         runner.driver.execute(() -> {

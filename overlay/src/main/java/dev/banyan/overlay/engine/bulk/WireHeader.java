@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * {@link TransferKind}, so this class derives the kind from the optional fields.
  *
  * @param recipients empty if all members are recipients
- * @param origin set for a download
+ * @param origin set if the source downloads the content from a server outside the group
  * @param directory set for a {@link TransferKind.Release}, {@link TransferKind.Supply}, {@link TransferKind.Rollback}
  *     or {@link TransferKind.DryRun}
  * @param pipedBytesMax the maximum length of piped input; empty for other content
@@ -38,10 +38,10 @@ record WireHeader(
         Optional<DirectoryFields> directory,
         Optional<Long> pipedBytesMax,
         Optional<Long> sentMillis) {
-    /** Added to the manifest's format number in a supply. */
+    /** Added to the manifest's format number to mark a {@link TransferKind.Supply}. */
     private static final int SUPPLY_OFFSET = 500;
 
-    /** Added to the manifest's format number in a dry run. */
+    /** Added to the manifest's format number to mark a {@link TransferKind.DryRun}. */
     private static final int DRY_RUN_OFFSET = 1000;
 
     /**

@@ -4,8 +4,8 @@ import dev.banyan.overlay.engine.bulk.transfer.AccessRate;
 import dev.banyan.tree.protocol.NodeId;
 
 /**
- * Reports the members' download and upload rates, and their failed dials, to the root while transfers are active, as
- * input for the root's plans.
+ * Reports the members' download and upload rates, and their failed connection attempts (dials), to the root of the group's tree while
+ * transfers are active. The root uses them to plan the trees along which chunks are sent.
  */
 final class AccessReports {
     /** The smallest relative change of a rate that is reported. A smaller one would not change the plan. */

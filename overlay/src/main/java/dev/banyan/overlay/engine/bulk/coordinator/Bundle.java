@@ -54,7 +54,7 @@ public record Bundle(String scope, List<Part> parts) {
         return key.startsWith(PREFIX);
     }
 
-    /** Returns empty if the key is not that of a valid bundle. */
+    /** Parses a cache key; empty if the key is not that of a valid bundle. */
     public static Optional<Bundle> parse(String key) {
         if (!isKey(key)) {
             return Optional.empty();

@@ -11,8 +11,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The root's record of one holder per cache key and site, from the latest {@link CacheLookup}. If another member of
- * that site requests the content, the holder is added to the transfer so that it can serve its site.
+ * The tree root's record of members that have some content in their caches (holders): one per cache key and site, from the latest
+ * {@link CacheLookup}. If another member of that site requests the content, the holder is added to the transfer to serve its site.
  */
 final class CacheHolders {
     /** Equals the number of downloads that one node may have in progress ({@code FetchCore.INCOMPLETE_MAX}). */

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the holder of some content that is nearest to the member that claims the content.
+ * Searches the members' caches for some content, and finds the <em>holder</em> nearest to the member that needs it (the claimant).
  *
  * <p>The query travels down the group's tree. Each member at once reports to its parent the first holder that it learns
  * of in each site. It sends its parent a <em>final response</em> when it and each of its children have finished
@@ -116,7 +116,7 @@ final class CacheLookup {
     }
 
     /**
-     * Starts a lookup on behalf of a claimant in the target site. {@link #update} returns the result.
+     * Starts a lookup on behalf of a claimant in the given site. {@link #update} returns the result.
      *
      * @param expectsHolder whether a member probably has the content, so that it is worth waiting for distant and busy
      *     members

@@ -10,7 +10,7 @@ import dev.banyan.tree.protocol.NodeId;
 import java.util.List;
 import java.util.Optional;
 
-/** An action that a {@link TransferCoordinator} requests from its shell. Effects run in order. */
+/** An action that a {@link TransferCoordinator} requests from its shell, the caller that performs its I/O. Effects run in order. */
 public sealed interface CoordinatorEffect {
     void accept(Visitor visitor);
 
@@ -127,6 +127,7 @@ public sealed interface CoordinatorEffect {
      * Ends a transfer: cancels its {@link TransferCore} and closes all its bulk links.
      *
      * @param mayReturn whether to keep the partial copy, because the transfer may resume
+     * @param cause a code from {@link TransferEndCause}, if one applies
      */
     record End(TransferId id, String reason, boolean mayReturn, Optional<String> cause) implements CoordinatorEffect {
         public End(TransferId id, String reason, boolean mayReturn) {
@@ -169,10 +170,9 @@ public sealed interface CoordinatorEffect {
     }
 
     /**
-     * Grants this node a lease, unless {@code mayDownloadParts} is false. The shell downloads the content from the
-     * origin, unless the content is cached, and {@linkplain TransferCoordinator#send sends} the bytes to the group as
-     * they arrive. The
-     * shell reports progress with {@link TransferCoordinator#fetching}.
+     * Grants this node a lease, the right to download content for the group, unless {@code mayDownloadParts} is false. The shell
+     * downloads the content from the origin, unless the content is cached, and {@linkplain TransferCoordinator#send sends} the bytes to
+     * the group as they arrive. The shell reports progress with {@link TransferCoordinator#fetching}.
      *
      * @param grant the epoch of the lease, for the transfer's header
      * @param mayDownloadParts present only for a bundle that no member has cached as a whole. True if no member has,

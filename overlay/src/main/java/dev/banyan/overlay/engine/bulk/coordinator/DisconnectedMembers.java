@@ -12,8 +12,8 @@ import java.util.TreeSet;
 
 /**
  * The tree root's list of members that have lost their path to the root, but are not known to have stopped. A member
- * that does not reattach before its timeout counts as gone. The list also holds recipients that are not in the roster,
- * for example because they were disconnected when the previous root failed.
+ * that does not reattach before its timeout counts as gone. The list also holds recipients that are not in the roster (the
+ * root's member list), for example because they were disconnected when the previous root failed.
  *
  * <p>Most disconnected members reattach within seconds and keep receiving files meanwhile. They therefore stay in the
  * roster and in each transfer's plan. Removing them and adding them again would cause two new plans, and each plan
@@ -51,7 +51,7 @@ final class DisconnectedMembers {
     }
 
     /**
-     * Adds a member that is not in the roster, and from which a source has had no report for {@code lost-patience}. The
+     * Adds a member that is not in the roster, and from which a transfer's source has had no report for {@code lost-patience}. The
      * member's timeout counts from the last call of {@link #rosterGrew}, so it may expire immediately.
      */
     void missed(NodeId member, long nowNanos) {

@@ -7,8 +7,8 @@ import java.util.List;
 
 /**
  * The members for which the source of a transfer waits, because they had joined the group so recently when the transfer
- * began that the root may not know them yet. Only core nodes are awaited, so the size of the cluster bounds their
- * number.
+ * began that the root may not know them yet. Only core nodes (the members of the Pekko cluster) are awaited, so the size of
+ * the cluster bounds their number.
  */
 final class ExpectedMembers {
     final long untilNanos;

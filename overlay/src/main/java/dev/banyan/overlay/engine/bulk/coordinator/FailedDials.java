@@ -14,7 +14,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 
-/** The root's record of the failed dials that members have reported. Plans avoid these connections. */
+/** The tree root's record of the failed connection attempts (dials) that members have reported. Transfer plans avoid these connections. */
 final class FailedDials {
     /** How long a failed dial between two sites is remembered. The next transfer then tries the connection again. */
     static final Duration KEEP = Duration.ofHours(1);
@@ -28,7 +28,7 @@ final class FailedDials {
     /** The expiry time of each failure, by dialling member and then by peer, oldest first. */
     private final Map<NodeId, Map<NodeId, Long>> failures = new TreeMap<>();
 
-    /** The members whose latest failure was {@linkplain TransferMessage.Reachability#isolated isolated}. */
+    /** The members that had reached no peer except their tree neighbours when they reported their latest failure. */
     private final Set<NodeId> isolated = new TreeSet<>();
 
     /**

@@ -14,19 +14,20 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Chooses the one member that downloads some content from its origin for the group.
+ * Chooses the one member that downloads some content from its origin server for the group. That member holds the content's
+ * <em>lease</em>. Successive leases have increasing epochs, which the code calls {@code grant}.
  *
  * <p>A member that needs content and knows of no download that makes progress sends a claim up the tree. It repeats the
  * claim while it waits. For each key, a member forwards the claims of only the first claimant, so that the root is not
- * flooded. The root grants the lease to a holder ({@link CacheLookup}), or else to one claimant. The leaseholder
- * announces a transfer of the content (an offer), from which the other members receive it.
+ * flooded. The root grants the lease to a member that has cached the content (a holder; see {@link CacheLookup}), or else to one
+ * claimant. The leaseholder announces a transfer of the content (an offer), from which the other members receive it.
  *
  * <p>An incomplete download that reports no progress for {@link #STALL} loses its lease. The next claimant gets the
  * lease and resumes from its own partial copy. A member that has lost its parent grants leases for its subtree, when
  * {@link LeaseAuthority} permits it. A leaseholder that is merely slow offers its lease to a recipient ({@link
  * Handovers}).
  *
- * <p>A lease to download a bundle covers its parts, so it is granted only if no member has, claims or downloads any of
+ * <p>A lease to download a {@link Bundle} covers its parts, so it is granted only if no member has, claims or downloads any of
  * them. While that lease lasts, claims for a part wait.
  *
  * <p>On busy machines the tree can fall apart for seconds, so that progress reports do not reach the root. Granting
@@ -73,8 +74,7 @@ final class FetchLeases {
     /**
      * The maximum number of consecutive leases granted to cache holders on behalf of one claimant. The claimant then
      * gets the lease itself, so that a holder whose offers always fail cannot keep the claimant from using the origin
-     * server. If the
-     * holder of the latest lease has not reported the content as complete, the limit is one lease instead.
+     * server. If the holder of the latest lease has not reported the content as complete, the limit is one lease instead.
      */
     static final int HOLDER_LEASES_MAX = 4;
 
@@ -126,6 +126,7 @@ final class FetchLeases {
     /**
      * A leased download.
      *
+     * @param whole whether the leaseholder has reported the download as complete
      * @param holderLeases one entry for each of the latest consecutive leases that went to cache holders: the claimant
      *     on whose behalf that lease was granted
      */
@@ -424,7 +425,8 @@ final class FetchLeases {
             return;
         }
         roster.holders.forget(key);
-        // If the claim has been pending for at least REPEAT, the tree may have been split and have just merged. A
+        // If the claim has been pending for at least the repeat interval, the tree may have been split and have just
+        // merged. A
         // member of the other tree may then have the content although this node knows no offer, because this node
         // learns of new members before it learns of their offers.
         boolean expectsHolder = transfers.mayHaveBeenOffered(key) || claimedNanos >= REPEAT.toNanos();
@@ -622,7 +624,7 @@ final class FetchLeases {
     }
 
     /**
-     * Accepts an offered lease, unless the download has ended or changed hands. The root learns of the takeover from the progress
+     * Accepts an offered lease, unless the download has ended or changed hands. The root learns of the handover from the progress
      * reports.
      */
     void takeOver(String key, long grant, long nowNanos) {

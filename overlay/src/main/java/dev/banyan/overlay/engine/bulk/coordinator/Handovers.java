@@ -9,12 +9,11 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Decides when the source of a slow download offers its lease to a recipient.
+ * Decides when a member that is slow to download content for the group offers its lease ({@link FetchLeases}) to a recipient.
  *
- * <p>A slow origin and a slow source look the same to the group, so the recipient <em>probes</em> the origin for one
- * second, and accepts only if it downloads {@link #SPEEDUP} times as fast as the source delivers. A failed probe leaves
- * the transfer undisturbed. A
- * member that has accepted a lease passes it on only if the handover has at least doubled the rate. Otherwise all members
+ * <p>A slow origin server and a slow leaseholder look the same to the group, so the recipient <em>probes</em> the origin for one
+ * second, and accepts only if it downloads {@link #SPEEDUP} times as fast as the leaseholder delivers. A failed probe leaves the transfer
+ * undisturbed. A member that has accepted a lease passes it on only if the handover has at least doubled the rate. Otherwise all members
  * are presumably slow, and each further handover would cost the origin another copy.
  *
  * <p>Rates are in bytes per second. Not thread-safe; times are monotonic.

@@ -1,6 +1,6 @@
 package dev.banyan.overlay.engine.bulk.coordinator;
 
-/** Limits the bytes of inline files per second, because many small files could otherwise congest a tree link. */
+/** Limits the bytes per second of inline files, which are sent inside their announcements and could otherwise congest a tree link. */
 final class InlineBudget {
     private static final long SPAN_NANOS = 1_000_000_000;
 

@@ -2,7 +2,7 @@ package dev.banyan.overlay.engine.bulk.coordinator;
 
 import java.util.Arrays;
 
-/** The content of an inline file. The array is not empty, and must not be modified. */
+/** The content of a small file that is sent inside its transfer's announcement. The array is not empty, and must not be modified. */
 @SuppressWarnings("ArrayRecordComponent") // The wire form is a byte string; equals and hashCode compare the bytes.
 public record InlineContent(byte[] bytes) {
     public InlineContent {

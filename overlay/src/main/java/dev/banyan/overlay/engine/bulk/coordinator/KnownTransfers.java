@@ -26,8 +26,8 @@ final class KnownTransfers {
     private static final Quota DOWNLOADS = new Quota(256, "the limit for downloads");
 
     /**
-     * After {@link #takeChanged} has returned an unfinished transfer, it holds that transfer back for this long for
-     * every {@link #MEMBERS_PER_PAUSE} members of the transfer.
+     * The minimum time before {@link #takeChanged} returns the same unfinished transfer again, per {@link #MEMBERS_PER_PAUSE} members of
+     * the transfer.
      */
     private static final Duration OUTCOME_PAUSE = Duration.ofMillis(10);
 
@@ -93,8 +93,8 @@ final class KnownTransfers {
     }
 
     /**
-     * Returns all records and marks them dirty, because the caller may change them. {@link #get} and {@link #fetched}
-     * also mark the record that they return.
+     * Returns all records and marks them dirty, that is, {@linkplain #due due} for an update, because the caller may change them.
+     * {@link #get} and {@link #fetched} also mark the record that they return.
      */
     Collection<TransferRecord> all() {
         markAllDirty();

@@ -4,7 +4,7 @@ import dev.banyan.tree.protocol.TreeProtocol;
 import java.time.Duration;
 
 /**
- * Decides whether this node may grant leases, which requires that it has no parent.
+ * Decides whether this node may grant the leases for downloads ({@link FetchLeases}), which requires that it has no parent in the tree.
  *
  * <p>A short stall of the root can split the tree, and each part would then grant its own lease for the same content. A
  * part without a majority of the members therefore waits for the split to end. The wait is limited, so that clients

@@ -82,7 +82,6 @@ final class LeaveAcknowledgements {
         return answers;
     }
 
-    /** Returns the member's LEFT entry. */
     static ResultEntry of(NodeId member) {
         return new ResultEntry(member, 0, new MemberState.Left());
     }

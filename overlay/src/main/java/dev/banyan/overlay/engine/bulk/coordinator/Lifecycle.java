@@ -83,8 +83,8 @@ final class Lifecycle {
     }
 
     /**
-     * Whether the new transfer can spare earlier ones. This requires that it omits recipients of some active transfers
-     * of the same name, and that it has a later timestamp than all of those transfers.
+     * Whether the new transfer can <em>spare</em> earlier ones: let them continue for the recipients that it omits. This requires that it
+     * omits recipients of some active transfers of the same name, and has a later timestamp than all of those transfers.
      */
     private boolean canSpareEarlier(TransferHeader header) {
         List<TransferHeader> wider = transfers.view().stream()
@@ -109,7 +109,7 @@ final class Lifecycle {
     }
 
     /**
-     * Whether the transfer is a rollback whose recipients may still be obtaining its version from a supply. The
+     * Whether the transfer is a rollback whose recipients may still be obtaining its version from other members (a supply). The
      * rollback has no content, and so shows no progress of its own.
      */
     boolean awaitsSupply(TransferRecord transfer) {
@@ -150,8 +150,7 @@ final class Lifecycle {
             return;
         }
         // The number of oldest transfers that may be withdrawn. This number includes all transfers when the quota is
-        // exhausted,
-        // because the oldest ones may all still be running.
+        // exhausted, because the oldest ones may all still be running.
         int oldestCount = known - offersMax + Math.max(0, 2 * known - 3 * most / 2);
         for (TransferRecord transfer : transfers.inWithdrawalOrder(quota)) {
             if (oldestCount > 0
@@ -249,7 +248,7 @@ final class Lifecycle {
     }
 
     /**
-     * Starts the transfer here because the root has chosen this node as an extra relay. If the transfer is a shared
+     * Starts the transfer here because the root has chosen this node, a non-recipient, as a relay. If the transfer is a shared
      * download, the node joins like any recipient and caches the content, since its own clients may request it later.
      */
     void relay(TransferRecord transfer) {
@@ -261,7 +260,7 @@ final class Lifecycle {
         }
     }
 
-    /** Joins a transfer that is addressed to a selection, because the root has identified this node as one of the recipients. */
+    /** Joins a transfer whose recipients are too many to list in its announcement (a selection), because the root has named this node. */
     void select(TransferRecord transfer) {
         if (transfer.header.isOpen()) {
             joinDownload(transfer);
