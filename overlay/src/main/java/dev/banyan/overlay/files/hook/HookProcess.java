@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
-/** One run of the operator's program, on the thread that waits for it. */
+/** Runs one hook or health check as a child process, on the calling thread. Enforces the timeout and keeps the last lines of output. */
 final class HookProcess {
     private static final long POLL_MILLIS = 20;
     private static final int PART_BYTES = 16 * 1024;

@@ -11,8 +11,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Terminates the processes of one run: the hook and all processes that it has started. They share an environment variable, by
- * which a later incarnation of the node finds them too. Without {@code /proc}, only the hook's process and its
+ * Terminates the processes of one run of a hook: the hook and all processes that it has started. They share an environment variable, by
+ * which the node finds them even after a restart. Without {@code /proc}, only the hook's process and its
  * descendants are found, and only while that process lives. Blocking.
  */
 final class HookProcesses {
@@ -37,7 +37,7 @@ final class HookProcesses {
      * Sends SIGTERM to the processes of a run, and SIGKILL after {@link #GRACE}.
      *
      * @param run the value of {@link #VARIABLE}
-     * @param own the hook's process, if this incarnation of the node has started it
+     * @param own the hook's process, unless it was started before the node restarted
      */
     static void end(String run, Stream<ProcessHandle> own) {
         Set<ProcessHandle> started = own.flatMap(process -> SHOWS_ENVIRONMENTS

@@ -21,7 +21,7 @@ public final class HookProgram {
     private HookProgram() {}
 
     /**
-     * Refuses a program that cannot be started.
+     * Throws a configuration error if one of the configured programs cannot be started.
      *
      * @param receive the section {@code banyan.receive}, whose key the error names
      */

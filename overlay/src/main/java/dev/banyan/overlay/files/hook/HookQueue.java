@@ -20,8 +20,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The durable queue of receive hooks. Each name has at most one running and one waiting job, and a newer job replaces the waiting one. Confined
- * to the scheduler thread of {@link HookThreads}, except for {@link #execute}.
+ * The durable queue of hook runs for received content. Each name (target path) has at most one running and one waiting job, and a newer job
+ * replaces the waiting one. Confined to the scheduler thread of {@link HookThreads}, except for {@link #execute}.
  */
 final class HookQueue {
     private static final Logger LOG = LoggerFactory.getLogger(HookQueue.class);
@@ -39,7 +39,7 @@ final class HookQueue {
     private int runsSinceSweep;
     private Set<HookRecord> orphans = Set.of();
 
-    /** @param listener receives the result; must not block */
+    /** A requested run. {@code listener} receives the result and must not block; {@code deployed} is present for a deployment's run. */
     record Job(HookRecord record, Consumer<HookRun> listener, Optional<Invocation> deployed) {
         Job(HookRecord record, Consumer<HookRun> listener) {
             this(record, listener, Optional.empty());
@@ -73,14 +73,14 @@ final class HookQueue {
         this.succeeded = succeeded;
     }
 
-    /** Terminates the leftover processes of the previous start, and queues its pending runs. */
+    /** Terminates the leftover processes from before the node's restart, and queues the runs that were pending. */
     void resume(List<HookRecord> stored) {
         for (HookRecord record : stored) {
             if (record.result().isPresent()) {
                 if (!Files.exists(record.path(), LinkOption.NOFOLLOW_LINKS)) {
                     records.remove(record);
                 }
-                // Earlier releases kept a success only in this record, so report it again.
+                // Earlier Banyan versions kept a success only in this record, so report it again.
                 recordSuccess(record, record.result().get());
                 continue;
             }

@@ -6,7 +6,7 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Settings of {@code banyan.receive}.
+ * The settings in {@code banyan.receive} for the hook, the program that runs after content has been received.
  *
  * @param command program and arguments; empty for none
  * @param from names of the nodes whose files start the hook

@@ -13,9 +13,9 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
- * Runs the operator's hook for the content that one node receives. Runs for the same name never overlap. If several versions arrive during
- * a run, the hook runs once more, for the newest. If the node stops before a run for committed content has finished, the hook runs again at
- * the next start.
+ * Runs the operator's hook, an external program, for the content that one node receives. Runs for the same target path never overlap. If
+ * several versions arrive during a run, the hook runs once more, for the newest. If the node stops before a run has finished, and the
+ * content was committed (renamed to its target), the hook runs again at the next start.
  *
  * <p>Any thread, unless a method states otherwise.
  */

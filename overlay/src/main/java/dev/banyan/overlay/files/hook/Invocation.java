@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** One requested run of a deployment's program. Thread-safe. */
+/** The parameters of one run of a hook or health check, with the means to cancel the run and to read its output. Thread-safe. */
 public final class Invocation {
     /**
      * A program with its arguments.
@@ -15,10 +15,10 @@ public final class Invocation {
      */
     public record Program(List<String> command, Optional<Path> directory) {}
 
-    /** The name of the deployer. */
+    /** The name of the node that sent or deployed the content. */
     final String source;
 
-    /** The path under which the file or directory is deployed. */
+    /** The path under which the file or directory is received or deployed. */
     final Path target;
 
     final String version;

@@ -11,7 +11,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 
 /**
- * A version that a patch may start from.
+ * An earlier version of some content, to which a patch can be applied to restore the new version.
  *
  * @param id its cache key or its {@link #fingerprint}
  * @param isNamesake whether it is stored under exactly the same name as the new version

@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Finds the versions that this node has sent, received or downloaded, best first. Unreadable ones are omitted. Blocking; any thread. */
+/** Finds bases for patches: readable earlier versions that this node has sent, received or downloaded, best first. Blocking; any thread. */
 record Bases(Patches.Wiring wiring) {
     private static final Logger LOG = LoggerFactory.getLogger(Bases.class);
     private static final int VERSIONS_MAX = 6;

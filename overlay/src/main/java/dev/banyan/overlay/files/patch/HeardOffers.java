@@ -9,7 +9,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** The offers that this member has received, and the base that it has chosen from each. On the group's event loop. */
+/** The offers of patches that this member has received, and the {@link Base} that it has chosen from each. On the group's event loop. */
 final class HeardOffers {
     static final String NO_BASE = "no previous version";
     private static final int OFFERS_MAX = 512;

@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The patches that a source can make for one transfer. It is sent to all members as a query; each responds with one byte, the index of the base that it wants,
- * or with an empty response if it wants no patch.
+ * The patches that a source can make for one transfer. It is sent to all members as a query; each responds with one byte, the index of its
+ * chosen base (earlier version), or with an empty response if it wants no patch.
  *
  * @param name the name in the receive directory; empty for downloaded content
  * @param target the new version, identified like a {@link Base}

@@ -12,7 +12,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
 /**
- * Asks the source of a transfer for an offer, if this member has a base. The member may have joined after the offer, or the source
+ * Asks the source of a transfer for an {@link Offer} of patches, if this member has a base (an earlier version).
+ * The member may have joined after the offer was sent, or the source
  * of a download may have no base of its own. On the group's event loop.
  *
  * @param decline receives the reason why no offer will come

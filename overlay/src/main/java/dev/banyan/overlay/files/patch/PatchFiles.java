@@ -18,7 +18,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 
-/** Runs the codec on the files of transfers, until it is cancelled. Blocking. */
+/** Makes and applies patches by running {@link PatchEncoder} and {@link PatchDecoder} on files. Fails once {@code cancelled} is true. Blocking. */
 record PatchFiles(PatchResources resources, BooleanSupplier cancelled) {
     /** The temporary files grow with the input that is read, so the free space is checked each time this many input bytes have been read. */
     private static final int CHECK_BYTES = 1 << 18;

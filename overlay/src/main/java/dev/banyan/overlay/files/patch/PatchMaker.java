@@ -31,7 +31,7 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The source's side: sends its offers, and makes and sends each patch that a member wants. On the group's event loop, except where noted. */
+/** Offers patches for this node's transfers, and makes and sends those that members choose. On the group's event loop, except where noted. */
 final class PatchMaker {
     private static final Logger LOG = LoggerFactory.getLogger(PatchMaker.class);
     private static final int JOBS_MAX = 512;
@@ -41,7 +41,7 @@ final class PatchMaker {
     /** The delay before an offer is repeated, so that members that join together share one repetition. */
     private static final Duration REPEAT_DELAY = Duration.ofMillis(200);
 
-    /** One transfer of this node. */
+    /** The offer and the patches for one transfer that this node sends. */
     static final class Job {
         private final TransferHeader header;
 
@@ -78,7 +78,7 @@ final class PatchMaker {
 
     private final Patches.Wiring wiring;
     private final GroupContext group;
-    /** Converted once, because each conversion is retained until the group ends. */
+    /** Kept because each call of {@code toCompletableFuture} would retain memory until the group ends. */
     private final CompletableFuture<?> groupEnded;
 
     private final Bases stored;
@@ -96,7 +96,7 @@ final class PatchMaker {
         this.stored = stored;
     }
 
-    /** Sends the first offer. It precedes, on every tree link, an announcement that the caller submits afterwards. Any thread. */
+    /** Sends the first offer. If the caller then announces the transfer, every member receives the offer first. Any thread. */
     void begin(Job job) {
         Offer first = job.offer;
         group.later(() -> {

@@ -23,7 +23,7 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Finds the bases for a transfer that this node is about to announce. Any thread. */
+/** Finds earlier versions of content that this node is about to send, and has {@link PatchMaker} offer patches from them. Any thread. */
 record PatchOffers(Patches.Wiring wiring, Bases stored, PatchMaker maker) implements PatchHandler.Offers {
     private static final Logger LOG = LoggerFactory.getLogger(PatchOffers.class);
 
@@ -116,7 +116,7 @@ record PatchOffers(Patches.Wiring wiring, Bases stored, PatchMaker maker) implem
         wiring.transfers().group().later(() -> maker.ended(id));
     }
 
-    /** Empty if the transfer gets no patches. */
+    /** Returns the content's {@link Base#fingerprint}; empty if the transfer gets no patches. */
     private Optional<String> fingerprint(TransferHeader header, SourceContent content) {
         if (wiring.resources().mode == PatchMode.NEVER
                 || !header.isWorthReusing()

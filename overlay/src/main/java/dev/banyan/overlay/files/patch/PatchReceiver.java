@@ -19,7 +19,10 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/** The member's side: waits for the patch that it has chosen, and receives it into an unnamed file. On the group's event loop, except where noted. */
+/**
+ * Waits for the patches that this member has chosen from {@linkplain Offer offers}, and receives each into an unnamed file.
+ * On the group's event loop, except where noted.
+ */
 final class PatchReceiver {
     static final String NO_OFFER = "the source offered no previous version";
     private static final String AWAITED_BASE = "it is needed as a base";
@@ -31,7 +34,6 @@ final class PatchReceiver {
 
     private static final Duration TICK = Duration.ofSeconds(1);
 
-    /** A transfer of a patch to this node. */
     private final class Arrival implements ContentSink {
         final TransferHeader header;
         long progressNanos = transfers.nowNanos();
@@ -77,7 +79,7 @@ final class PatchReceiver {
         return isAwaitedBase(header) ? PatchSupplier.none(AWAITED_BASE) : new Request(header);
     }
 
-    /** Whether this node needs the content as a base. It must then not wait for a patch, because the two sources could deadlock. */
+    /** Whether this node needs the content to make a patch of its own. It must then not wait for a patch, because the two sources could deadlock. */
     private boolean isAwaitedBase(TransferHeader header) {
         return header.kind().cacheKey().filter(maker::awaitsBase).isPresent();
     }
@@ -108,7 +110,7 @@ final class PatchReceiver {
         arrivals.values().removeIf(arrival -> arrival.header.id().equals(id));
     }
 
-    /** Advances every request. */
+    /** Lets each waiting request check whether its offer or patch has arrived, failed or timed out. */
     void advance() {
         List.copyOf(requests).forEach(Request::advance);
     }

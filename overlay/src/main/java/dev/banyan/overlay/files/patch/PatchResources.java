@@ -22,7 +22,7 @@ import java.util.function.LongFunction;
 
 /** The threads and directories that the patches of all of a node's groups share. Threads exist only while there is work. Any thread. */
 public final class PatchResources {
-    /** Holds the retained versions, in the state directory. */
+    /** The subdirectory of the state directory that holds the {@link SentVersions}. */
     public static final String SENT_DIRECTORY = "sent";
 
     private static final int TASKS_MAX = 256;

@@ -25,7 +25,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/** The patches of one session of a group. On the group's event loop, except where noted. */
+/** Lets a group's transfers offer, make and receive patches between versions. On the group's event loop, except where noted. */
 public final class Patches implements PatchHandler {
     /** The query that carries an {@link Offer}. */
     public static final String OFFER = QueryService.RESERVED + "patch-offer";
@@ -82,7 +82,7 @@ public final class Patches implements PatchHandler {
         this.workers = new Lazy<>(() -> new Workers(wiring.get(), policy));
     }
 
-    /** The source's side. Any thread. */
+    /** Returns the operations with which the source of a transfer offers patches. Any thread. */
     public Offers offers() {
         return workers.get().offers;
     }

@@ -34,8 +34,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Copies of the versions that this node has sent, as bases for the next ones. Each is the stream of a transfer, in a file named {@code 1.FAMILY.FINGERPRINT},
- * where 1 is the format. They are not synced, because recipients verify what a patch restores. Blocking; any thread.
+ * Copies of the versions that this node has sent, as bases for later patches. Each holds the bytes of one transfer, in a file named
+ * {@code 1.FAMILY.FINGERPRINT}, where 1 is the format, and a family is a set of names that differ only in a version number. The files are
+ * not synced, because recipients verify what a patch restores. Blocking; any thread.
  */
 final class SentVersions implements StorageArea {
     private static final Logger LOG = LoggerFactory.getLogger(SentVersions.class);

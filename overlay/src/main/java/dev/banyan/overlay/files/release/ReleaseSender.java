@@ -20,7 +20,7 @@ public interface ReleaseSender {
     /**
      * Sends a stored version to members that need it for a rollback or a deployment. The transfer is not offered to other members afterwards.
      *
-     * @param name the path of the directory that {@code version} is a version of
+     * @param name the path of the directory to which {@code version} belongs
      */
     Transfer supply(String fileName, SentDirectory version, Path name, List<String> members);
 }

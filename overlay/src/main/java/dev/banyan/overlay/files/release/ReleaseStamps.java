@@ -17,8 +17,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.ToLongFunction;
 
 /**
- * Issues the stamps of releases, rollbacks and single files. For a directory it first queries the recipients' clocks, so
- * a command follows every earlier one even if this node has just started or its wall clock is behind. Any thread.
+ * Issues the {@link ReleaseClock} readings that order the releases, rollbacks and single files of a name. For a directory it first queries the
+ * recipients' clocks, so that a new reading exceeds all earlier ones even if this node has just started or its wall clock is behind. Any thread.
  */
 public final class ReleaseStamps {
     private static final String TOPIC = Tables.RESERVED + "release-clock";
@@ -29,7 +29,7 @@ public final class ReleaseStamps {
     private final StoredClock stored;
     private final ReleaseClock clock = new ReleaseClock();
 
-    /** Completes when a tree neighbour has announced the current offers, or a send has timed out waiting for that. */
+    /** Completes when a tree neighbour has announced the transfers that are on offer, or a send has timed out waiting for that. */
     private final AtomicReference<CompletableFuture<Boolean>> offersKnown =
             new AtomicReference<>(new CompletableFuture<>());
 
@@ -53,7 +53,7 @@ public final class ReleaseStamps {
         stored.raiseLater(millis);
     }
 
-    /** Records whether a tree neighbour is connected and has announced the current offers. */
+    /** Records whether a tree neighbour is connected and has announced the transfers that are on offer. */
     public void knowsOffers(boolean knows) {
         if (knows) {
             offersKnown.get().complete(true);

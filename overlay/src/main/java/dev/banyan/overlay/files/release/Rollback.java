@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A rollback as its sender sees it.
+ * A rollback that this node has sent, with the data needed to compute its outcome.
  *
  * @param includesSelf whether the sender is among the selected members
  */

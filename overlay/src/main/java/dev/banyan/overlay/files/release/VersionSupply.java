@@ -39,7 +39,7 @@ import org.slf4j.LoggerFactory;
 public final class VersionSupply {
     private static final Logger LOG = LoggerFactory.getLogger(VersionSupply.class);
     private static final String TOPIC = Tables.RESERVED + "release-supply";
-    /** The wait for a holder's response, and then for the announcement of its transfer. */
+    /** The wait for the response of a holder (a member that has the version), and then for the announcement of its transfer. */
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     /** A member that has just joined may not know the holder yet, or be known to it. */
@@ -163,6 +163,7 @@ public final class VersionSupply {
      * Requests a supply once, unless it is awaited already. Completes when its transfer has ended, or has not started in time. Never fails.
      *
      * @param contentId as in {@link Arrival}
+     * @param isAnnounced whether an announced transfer with this file name is the requested supply
      * @param request sends the request, and completes with whether a transfer can be expected
      */
     public CompletableFuture<Void> await(

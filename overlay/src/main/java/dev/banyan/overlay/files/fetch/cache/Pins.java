@@ -18,9 +18,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The named sets of cache entries that are exempt from eviction. An entry can be pinned before it arrives, and by several sets. Each set is a
- * file in the cache's subdirectory {@code pins}, with the lines {@code format 1}, its name, its version, and {@code ENTRY BYTES} for each entry.
- * Blocking; any thread.
+ * Stores the pins: named sets of cache entries that are exempt from eviction. An entry can be pinned before it arrives, and by several
+ * sets. Each set is a file in the cache's subdirectory {@code pins}, with the lines {@code format 1}, its name, its version, and
+ * {@code ENTRY BYTES} for each entry. Blocking; any thread.
  */
 public final class Pins {
     /** The most distinct entries in all pins of a node together. */

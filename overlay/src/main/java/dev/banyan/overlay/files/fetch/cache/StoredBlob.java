@@ -18,8 +18,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A file outside the cache that should have a certain digest. The node never writes it. It is hashed once, just ahead of its first reader, and its last
- * chunk is withheld unless the digest matches. Later reads are compared with the checksums of that pass. Blocking; thread-safe.
+ * A file outside the cache that should have a certain digest. The node never writes it. The file is hashed once, as it is first read, and its last
+ * chunk is withheld unless the digest matches. Later reads are verified with chunk checksums recorded during hashing. Blocking; thread-safe.
  */
 public final class StoredBlob {
     private static final Logger LOG = LoggerFactory.getLogger(StoredBlob.class);

@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
 
 /**
  * Finds blobs outside the cache, such as the layers of pushed images and of containerd. Anyone who knows a digest can get cached content, so a
- * blob is hidden until an authorized client has requested it. This exposes no more than caching that client's download would.
+ * blob is hidden until an authorized client has requested it. Sharing it then exposes no more than caching that client's download would.
  * Blocking; thread-safe.
  */
 public final class StoredBlobs {
@@ -51,7 +51,7 @@ public final class StoredBlobs {
         return Optional.empty();
     }
 
-    /** Returns whether an authorized call of {@link #find} would have a candidate. */
+    /** Returns whether a file is stored under the key, even if the file is hidden or damaged. */
     public boolean exists(String key) {
         return !candidates(key).isEmpty();
     }

@@ -7,9 +7,9 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * One node's attempt to get all parts of a {@link Bundle}, as a pure state machine. It receives them from a member, or
- * downloads each under the bundle's lease when a client requests it. Missing parts become ordinary downloads. Times are
- * monotonic.
+ * One node's attempt to get all parts of a {@link Bundle}, as a pure state machine. The node receives the parts from a member,
+ * or gets the bundle's lease (the right to supply it to the group) and downloads each part when a client requests that part.
+ * Parts that are still missing at the end become ordinary downloads. Times are monotonic.
  */
 public final class BundleJob {
     /** The longest wait for a lease or a transfer, and then for the end of that transfer. */
@@ -84,7 +84,7 @@ public final class BundleJob {
         return true;
     }
 
-    /** Returns whether the caller downloads the part. It must then call {@link #settled}. */
+    /** Returns whether the caller downloads the part. The caller must then call {@link #settled}. */
     public boolean beginDownload(String part) {
         return phase == Phase.LEASED && missing.contains(part) && downloading.add(part);
     }

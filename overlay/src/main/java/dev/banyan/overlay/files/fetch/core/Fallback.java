@@ -1,6 +1,6 @@
 package dev.banyan.overlay.files.fetch.core;
 
-/** What the readers of a shared copy do when the copy fails. */
+/** The action that clients take when content that they are reading through the cache or the group fails to arrive. */
 public enum Fallback {
     /** Fail too: another attempt would be no better now. */
     NONE,

@@ -17,8 +17,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The content that is on its way to one node, or complete and still offered to its group, as a pure state machine. Each
- * input returns its effects, in order. Times are monotonic.
+ * The pure state machine of one node's shared downloads. It tracks, by cache key, the content that is arriving at the node, or is
+ * complete and still offered to the group. Each input method returns its effects, in order. Times are monotonic.
  */
 public final class FetchCore {
     /** The maximum number of incomplete files that clients wait for. */
@@ -58,7 +58,7 @@ public final class FetchCore {
         TransferId transfer;
         /** The transfers that may still rename a file of the content: those that have started and not closed. */
         final List<TransferId> writers = new ArrayList<>();
-        /** Whether all of it is here and verified. */
+        /** Whether all of the content is here and verified. */
         boolean complete;
         /** Whether it has also been renamed into the cache. */
         boolean cached;
@@ -176,7 +176,7 @@ public final class FetchCore {
     public List<FetchEffect> lookedUp(String key, boolean found) {
         Entry entry = entries.get(key);
         if (entry == null || !entry.complete || entry.bytes == 0) {
-            // An empty entry may record a failed download, which only the shell can tell.
+            // An entry of length 0 may stand for a failed download, so rely on the result from the cache.
             respond(key, found && (entry == null || entry.complete));
         } else if (found || entry.cached) {
             respond(key, true);
@@ -265,7 +265,7 @@ public final class FetchCore {
         return effects.take();
     }
 
-    /** Returns this node's role in a transfer that has {@link #started}. */
+    /** Returns this node's role in a transfer that has {@linkplain #started started}. */
     public Role role(TransferHeader header) {
         if (entryOf(header) == null) {
             return Role.PASS_ON;
@@ -396,7 +396,7 @@ public final class FetchCore {
         return effects.take();
     }
 
-    /** A transfer that has {@link #started} has closed its files, so it has either renamed its copy into the cache or never will. */
+    /** A transfer that has {@linkplain #started started} has closed its files, so it has either renamed its copy into the cache or never will. */
     public List<FetchEffect> closed(TransferHeader header) {
         Entry entry = entries.get(keyOf(header));
         if (entry != null) {

@@ -2,7 +2,7 @@ package dev.banyan.overlay.files.fetch.core;
 
 import dev.banyan.overlay.engine.bulk.coordinator.TransferCoordinator;
 
-/** An effect of {@link FetchCore}. */
+/** An action that {@link FetchCore} asks its caller to perform. In all effects, {@code key} is a cache key and {@code grant} the epoch of a lease. */
 public sealed interface FetchEffect {
     void accept(Visitor visitor);
 

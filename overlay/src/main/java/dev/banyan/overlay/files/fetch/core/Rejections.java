@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Optional;
 
-/** Recent failures that the next requests for the same content must see: clients retry a broken response, and would start over otherwise. */
+/** A negative cache of recent failures, by cache key. Clients retry a broken response, and each retry would otherwise repeat the failed download. */
 final class Rejections {
     private static final Duration REMEMBERED = Duration.ofSeconds(10);
     private static final int COUNT_MAX = 100;

@@ -5,8 +5,9 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 
 /**
- * Holds back the fastest reader of a file that exceeds the cache, so that the members behind it need no download of their own. The reader evicts a
- * segment only once it has reached as many members as the previous segment did. Times are monotonic. Not thread-safe.
+ * Holds back the fastest reader of a file that exceeds the cache, so that slower members (followers) need no download of their own. The
+ * reader evicts a segment (a byte range of the file) only once that segment has reached as many members as the previous segment did. Times
+ * are monotonic. Not thread-safe.
  */
 public final class SegmentPace {
     /** The longest wait for one segment, which is below the read timeouts of clients. A slower member is left behind. */

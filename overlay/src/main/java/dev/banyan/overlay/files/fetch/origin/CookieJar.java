@@ -15,7 +15,7 @@ import org.apache.hc.core5.http.message.BasicHeader;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The cookies of one redirect chain (RFC 6265). One thread. */
+/** The cookies of one redirect chain (RFC 6265). Not thread-safe. */
 final class CookieJar {
     private static final Logger LOG = LoggerFactory.getLogger(CookieJar.class);
 

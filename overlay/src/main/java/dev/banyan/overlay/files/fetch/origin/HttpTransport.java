@@ -14,7 +14,7 @@ public interface HttpTransport extends AutoCloseable {
         /** Declares that the caller resumes the download if it stalls after the first byte, which allows a shorter read timeout. */
         void resumable() {}
 
-        /** Any thread; a blocked read fails. */
+        /** May be called from any thread, and makes a blocked read fail. */
         @Override
         public abstract void close();
     }

@@ -25,7 +25,7 @@ import org.apache.hc.client5.http.ClientProtocolException;
 import org.apache.hc.core5.http.HttpStatus;
 import org.apache.hc.core5.http.NoHttpResponseException;
 
-/** The HTTP client for origin servers. {@link SharingRules} decides what their responses prove. Blocking; any thread. */
+/** The HTTP client for origin servers. {@link SharingRules} decides from a response whether its content can be shared. Blocking; any thread. */
 public final class Origin implements AutoCloseable {
     /** Some servers never answer HEAD. A server that is merely slow gets the full timeout on the GET that follows. */
     private static final Duration HEAD_TIMEOUT = Duration.ofSeconds(5);
@@ -87,7 +87,7 @@ public final class Origin implements AutoCloseable {
     }
 
     /**
-     * Sets the content for which the digest that a hub states is trusted as its cache key. An untrusted server could state the digest
+     * Selects the content whose digest, as a Hugging Face hub states it, is trusted as its cache key. An untrusted server could state the digest
      * of any cached content, and its client would then receive that content.
      */
     public void trustLinkedDigests(Predicate<OriginContent> selection) {
@@ -217,7 +217,7 @@ public final class Origin implements AutoCloseable {
                         && response.header("Retry-After").isPresent());
     }
 
-    /** Other errors can be a reaction to the probe's range or precondition, so a plain GET follows them. */
+    /** These statuses are final. Other errors can be a reaction to the probe's range or precondition, so a plain GET follows them. */
     private static boolean isDenialOfRegistry(int status) {
         return status == HttpStatus.SC_UNAUTHORIZED || status == HttpStatus.SC_NOT_FOUND;
     }
@@ -264,8 +264,8 @@ public final class Origin implements AutoCloseable {
     }
 
     /**
-     * Identifies the file of a trusted hub by its digest, so that all revisions and {@code hf://} share one copy. The uploader states that
-     * digest, so it does not prove that the client may read content that has it.
+     * Identifies the file of a trusted hub by its digest, so that all revisions and {@code hf://} share one copy. Returns other content
+     * unchanged. The uploader states the digest, so the response does not prove that the client may read content with that digest.
      */
     public OriginContent linked(OriginContent plain, OriginAnswer answer) {
         OriginRequest request = plain.request();
@@ -345,7 +345,8 @@ public final class Origin implements AutoCloseable {
     }
 
     /**
-     * Checks that content can be downloaded in segments, and returns it as its validator identifies it. A digest cannot identify a segment.
+     * Checks that content can be downloaded in segments, and returns the content identified by its validator, because a digest cannot
+     * identify a segment.
      *
      * @throws OriginException with the reason if segments cannot be used
      */
@@ -397,7 +398,7 @@ public final class Origin implements AutoCloseable {
     }
 
     /**
-     * Like {@link #ask}, with headers that do not select the content.
+     * Sends one request with additional headers, such as a range. Follows redirects, and returns the response whatever its status.
      *
      * @param extra sent to every server of a redirect chain, so they must not contain credentials
      */

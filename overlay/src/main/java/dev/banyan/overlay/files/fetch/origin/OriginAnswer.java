@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/** A response. It holds its connection until it is closed. One thread reads it; any thread may close it. */
+/** An origin's HTTP response and preceding redirects. Holds its connection until closed. One thread reads it; any thread may close it. */
 public final class OriginAnswer implements AutoCloseable {
     private final ResponseHead head;
 
@@ -67,7 +67,7 @@ public final class OriginAnswer implements AutoCloseable {
         return head.status();
     }
 
-    /** The URL that answered, after redirects. Can hold secrets. */
+    /** The URL that responded, after redirects. It can contain secrets. */
     public URI uri() {
         return head.url().toUri();
     }

@@ -7,7 +7,7 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Content that an origin has offered to one client.
+ * Describes content that an origin server has agreed to serve to one client, with all that is needed to download it.
  *
  * @param request holds the client's credentials
  * @param representation the content as the response described it
@@ -28,7 +28,7 @@ public record OriginContent(
     public record Segment(long offset, int bytes, Optional<String> digest, Duration delay) {}
 
     /**
-     * A URL whose route has been checked.
+     * A request for the target of a redirect, with a route that {@link Routes} has checked.
      *
      * @param request has only the headers that this server has already received
      */

@@ -29,7 +29,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The CAs that origins are verified against: those of the JVM, of the operating system, and of {@code banyan.origin.ca-file}, and each server's
+ * Builds the TLS contexts for origins. They trust the CAs of the JVM, the operating system, {@code banyan.origin.ca-file} and each server's
  * own {@link TlsFiles}. The files are read again when they change. Blocking; any thread.
  */
 final class OriginTrust {
@@ -75,7 +75,7 @@ final class OriginTrust {
 
     /**
      * Restricts the caching of a response for which the server requested a client certificate, a fact that no request header shows. The response is never
-     * served without a check, and only a digest or a strong ETag proves that all clients get the same bytes.
+     * served without asking the origin, and only a digest or a strong ETag proves that all clients get the same bytes.
      */
     static void markIfAuthenticated(@Nullable SSLSession session, Map<String, List<String>> headers) {
         if (session != null && session.getLocalCertificates() != null) {

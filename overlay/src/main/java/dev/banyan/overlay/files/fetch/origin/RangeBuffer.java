@@ -7,7 +7,7 @@ import java.io.InterruptedIOException;
 import java.nio.channels.ClosedChannelException;
 import org.jspecify.annotations.Nullable;
 
-/** One range in memory. One thread downloads it while another reads it. */
+/** Buffers one byte range of a parallel download in memory. One thread downloads the range while another reads it. */
 final class RangeBuffer {
     private final RangeRequests requests;
     private final byte[] memory;
@@ -70,7 +70,7 @@ final class RangeBuffer {
         notifyAll();
     }
 
-    /** Waits for at least one byte. Bytes that arrived before a failure are returned first. Not to be called once consumed. */
+    /** Waits for at least one byte. Bytes that arrived before a failure are returned first. Requires {@code !isConsumed()}. */
     synchronized int read(byte[] into, int at, int length) throws IOException {
         while (readBytes == filledBytes) {
             if (failure != null) {

@@ -16,7 +16,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Requests parts of one version of some content. It reuses the target of a redirect until that fails, because hubs limit the rate of
+ * Sends HTTP range requests for one version of a file. It reuses the target of a redirect until that fails, because hubs limit the rate of
  * requests and their signed URLs expire. If the redirect no longer leads to that version, it asks the server that first offered the content. Blocking;
  * thread-safe.
  */
@@ -165,8 +165,8 @@ final class RangeRequests {
     }
 
     /**
-     * A chunked 206 could hold the whole file, and a 206 without a total length could belong to a longer file. Either
-     * would show only after wrong bytes were delivered, so one request for the last byte rules out both. Closes the part if it throws.
+     * Returns whether the extent of a 206 response can be trusted. A chunked 206 could hold the whole file, and a 206 without a total length could
+     * belong to a longer file. One request for the last byte rules out both before wrong bytes are delivered. Closes {@code part} on an exception.
      */
     private boolean isDelimited(OriginAnswer part, Representation found) throws OriginException {
         if (isEndConfirmed

@@ -17,7 +17,7 @@ import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One request with its redirects. The client's credentials go only to the requested server, and cookies last for this chain. One thread. */
+/** Sends one request and follows its redirects, with their cookies. Only the requested server gets the client's credentials. Not thread-safe. */
 final class RedirectChain {
     private static final Pattern HEADER_NAME = Pattern.compile("[\\w!#$%&'*+.^`|~-]+");
 

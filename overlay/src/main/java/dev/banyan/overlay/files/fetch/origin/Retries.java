@@ -23,7 +23,7 @@ public final class Retries {
     private final Duration retryAfterMax;
     private final boolean reportsEarly;
     private long position = -1;
-    /** When that position was reached, or the first failure occurred. */
+    /** The time of the last progress, or of the first failure. */
     private long sinceNanos;
 
     private int failures;
@@ -57,7 +57,7 @@ public final class Retries {
     }
 
     /**
-     * The wait before the next attempt; empty to give up.
+     * Records a failure, and returns the wait before the next attempt; empty to give up.
      *
      * @param bytes the number of bytes that have arrived
      * @param nowNanos monotonic time

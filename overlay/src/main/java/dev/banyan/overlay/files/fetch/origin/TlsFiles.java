@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The certificates that apply to one server only.
+ * The CA files and client certificates that apply to one origin server only.
  *
  * @param authorities CA files, which are trusted in addition to those for all origins
  * @param clients offered if the server requests a client certificate

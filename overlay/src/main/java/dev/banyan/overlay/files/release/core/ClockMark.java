@@ -25,7 +25,7 @@ public record ClockMark(long millis, long wallMillis) {
         return new ClockMark(isAhead ? readingMillis + SLACK_MILLIS : readingMillis, wallMillis);
     }
 
-    /** Whether this mark suffices for a reading. */
+    /** Whether a reading can be used without storing a new mark. */
     public boolean covers(long readingMillis, long nowMillis) {
         return readingMillis <= millis
                 || (readingMillis <= nowMillis + SLACK_MILLIS && readingMillis <= wallMillis + INTERVAL_MILLIS);

@@ -10,8 +10,8 @@ import java.util.Optional;
 /**
  * Decides which transfers of single files a member applies: each at most once, and none for which a later one of the same name was announced.
  *
- * <p>Stamps are compared only between transfers that are on offer at the same time. A sender knows the stamps of those and takes a
- * higher stamp, whereas it may not know the stamp of a transfer that has ended. Not thread-safe.
+ * <p>Stamps (logical clock readings) are compared only between transfers that are on offer at the same time. A sender knows those stamps
+ * and takes a higher stamp, whereas it may not know the stamp of a transfer that has ended. Not thread-safe.
  */
 public final class FileOrder {
     /**
@@ -91,7 +91,7 @@ public final class FileOrder {
         outcomes.put(key, outcome);
     }
 
-    /** Empty if the transfer is to be applied. */
+    /** Returns whether the transfer was finished or superseded; empty if it is still to be applied. */
     public Optional<Outcome> outcome(Key key) {
         return Optional.ofNullable(outcomes.get(key));
     }

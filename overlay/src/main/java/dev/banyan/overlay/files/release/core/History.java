@@ -9,12 +9,12 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The state of one directory name on one member, and the rules that change it. Immutable. The member stores all of it, so the rules hold
- * across restarts.
+ * The stored versions of one directory on one member, and the rules for releases, rollbacks and pruning. Immutable. The member stores all
+ * of it, so the rules hold across restarts.
  *
- * @param currentNumber the version that the name points to; {@link #NONE} if there is none
+ * @param currentNumber the number of the copy to which the directory's symbolic link points; {@link #NONE} if there is none
  * @param applied stamp of the last release or rollback that took effect
- * @param goodNumbers the last two versions whose hook succeeded, the latest first
+ * @param goodNumbers the numbers of the last two good versions (those whose hook succeeded), the latest first
  */
 public record History(List<Version> versions, int currentNumber, ReleaseStamp applied, List<Integer> goodNumbers) {
     public static final int NONE = 0;
@@ -159,7 +159,7 @@ public record History(List<Version> versions, int currentNumber, ReleaseStamp ap
      * The copies that are pruned once their {@link #GRACE} is over. These are kept: the current copy; one copy of each
      * of the {@code keepVersions} versions used last; and the last good version. If that version is current and
      * {@code keepVersions} is positive, the previous good one is kept too, so that failed releases cannot displace
-     * every rollback target. If the user has removed the name, nothing is kept.
+     * every rollback target. If the user has removed the directory's link, nothing is kept.
      */
     public List<Version> surplus() {
         Version current = current().orElse(null);

@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * The version that a rollback goes to, and how the members' results are to be read.
+ * The plan for a rollback of a directory: the version to restore, and the members on which it changes nothing.
  *
  * @param offer the part of the plan that the rollback's announcement carries, besides the manifest digest
  * @param unaffected selected members that do not have the directory; their failures do not count
@@ -46,7 +46,7 @@ public record RollbackPlan(VersionId version, RollbackTarget offer, List<String>
                 filter(running, member -> currentOf(survey.of(member)).id().equals(version)));
     }
 
-    /** Whether the latest release of the selected members is current on none of them, so that a rollback without a version would undo an earlier one. */
+    /** Whether the latest release of the selected members is current on none of them, so that a rollback without a version would go back a second time. */
     public static boolean isRolledBack(VersionSurvey survey, List<String> selection) {
         List<History> running = survey.members().stream()
                 .filter(member -> selection.isEmpty() || selection.contains(member))

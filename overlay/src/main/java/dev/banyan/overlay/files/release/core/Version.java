@@ -4,7 +4,7 @@ import dev.banyan.overlay.engine.bulk.transfer.ReleaseStamp;
 import java.util.Optional;
 
 /**
- * One copy of a version on one member. A member has two copies with the same ID after a modified copy was sent again.
+ * One member's copy of a version of a directory. A member has two copies with the same ID if it modified the first and received the version again.
  *
  * @param number unique among the member's copies of the directory; positive
  * @param replaced the version that was current when this one was last released

@@ -6,10 +6,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** The histories that the members of a group report for one name. Immutable. */
+/** The versions of one directory that each member of a group reports to have. Immutable. */
 public final class VersionSurvey {
     private final SortedMap<String, History> members = new TreeMap<>();
-    /** Content IDs by the transfer that delivered them. */
     private final SortedMap<String, VersionId> delivered = new TreeMap<>();
 
     /** @param reported the history of every member that answered */
@@ -32,7 +31,7 @@ public final class VersionSurvey {
         return new History(versions, history.currentNumber(), history.applied(), history.goodNumbers());
     }
 
-    /** The history of a member, with content IDs wherever the group knows them; empty if it did not answer. */
+    /** The history of a member, with content IDs wherever the group knows them; {@link History#EMPTY} if the member did not respond. */
     public History of(String member) {
         return members.getOrDefault(member, History.EMPTY);
     }

@@ -26,8 +26,8 @@ import java.util.List;
 import java.util.function.UnaryOperator;
 
 /**
- * The stream of a directory, read from its manifest and its files. Reading fails if the size or modification time of a file no longer
- * matches the manifest.
+ * Presents a directory as one byte stream: its manifest, followed by the contents of its files. Reading fails if the size or modification
+ * time of a file no longer matches the manifest.
  */
 public final class DirectoryContent implements SourceContent {
     /** The size above which {@link #flush} pays off. Rereading a smaller directory costs less than syncing the whole file system. */

@@ -4,7 +4,7 @@ import dev.banyan.overlay.base.platform.RawNames;
 import java.time.Instant;
 
 /**
- * One entry of a manifest.
+ * One file, directory or link in the manifest of a transferred directory.
  *
  * @param path below the directory, as {@link RawNames raw} bytes separated by '/'; empty for the directory itself
  * @param mode POSIX bits, 0..07777; -1 if the source has none

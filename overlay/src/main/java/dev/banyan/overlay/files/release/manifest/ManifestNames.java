@@ -10,7 +10,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/** Applies the {@link NameRules} to a valid manifest, before any of its files is created. */
+/** Checks with the {@link NameRules} that this file system can store all names in a manifest, before any file is created. */
 public final class ManifestNames {
     private ManifestNames() {}
 

@@ -12,7 +12,7 @@ import java.time.Instant;
 import java.util.HexFormat;
 
 /**
- * Writes the manifest of a directory.
+ * Writes the manifest of a directory: the list of its files, subdirectories and links, with their metadata.
  *
  * <p>An entry consists of its kind (one byte), the length of the prefix that its path shares with the previous one, the
  * rest of the path, mode + 1, the seconds and nanoseconds of its time, a file's size or a link's target, owner and

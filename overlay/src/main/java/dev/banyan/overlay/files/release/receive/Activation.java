@@ -7,26 +7,26 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A version that is about to become current through a release or rollback, or that already is.
+ * Describes a version of a directory that a release or rollback is about to make current, or has found to be current already.
  *
  * @param target the path in the receive directory that links to the current version
  * @param files the current location of the version's root directory, which may still move
  * @param version the version ID, as 64 digits
- * @param senders the nodes that released this version and the one that it replaces
+ * @param senders in a rollback, the nodes that released this version and the one that it replaces
  * @param damage in a rollback, how the copy differs from what was sent
  */
 public record Activation(
         Path target, Path files, String version, Change change, List<String> senders, Optional<String> damage) {
     public enum Change {
-        /** The name points to another copy from now on. */
+        /** The target links to another copy from now on. */
         SWITCH,
-        /** The name already points to this copy. */
+        /** The target already links to this copy. */
         NONE,
         /** This same transfer took effect earlier, so it has succeeded here even if its bytes cannot be stored or served again. */
         REPEAT
     }
 
-    /** Called before the name changes. Blocking; on the disk pool. */
+    /** Called before the target's link is switched. Blocking; on the disk pool. */
     @FunctionalInterface
     public interface Listener {
         /** Throws to prevent the change. */

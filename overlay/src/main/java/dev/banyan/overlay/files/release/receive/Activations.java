@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Applies one release or rollback to the versions of its name, as {@link History} decides. Blocking; any thread. */
+/** Applies one release or rollback to this member's stored versions of a directory, as {@link History} decides. Blocking; any thread. */
 record Activations(Versions versions, TransferHeader header, Activation.Listener listener, InstantSource clock) {
     static VersionId targetOf(TransferHeader rollback) {
         TransferKind.Rollback kind = TransferKind.Rollback.of(rollback);

@@ -232,7 +232,7 @@ final class DirectoryFinisher {
                 .setTimes(FileTime.from(entry.modified()), FileTime.fromMillis(System.currentTimeMillis()), null);
     }
 
-    /** Refuses a target behind a symbolic link, which would bring an outside file into the tree. */
+    /** Returns the target of a hard link. Refuses one behind a symbolic link, which would bring an outside file into the tree. */
     private Path target(ManifestEntry link) throws IOException {
         for (String parent = ManifestEntry.parentOf(link.target());
                 !parent.isEmpty();

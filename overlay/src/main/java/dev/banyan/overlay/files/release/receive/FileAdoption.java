@@ -86,7 +86,7 @@ record FileAdoption(TransferHeader header, Versions versions, ContentIndex store
     }
 
     /**
-     * Creates the files in a new directory.
+     * Links, clones or copies the reusable files into the new directory {@code staging}, and returns them.
      *
      * @param room see {@link DirectoryCopy#adoptFiles}
      */

@@ -44,8 +44,9 @@ import java.util.concurrent.locks.ReentrantReadWriteLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A directory that is being received. Until the manifest is complete, chunks are written to the stream file at their offsets. The contents
- * are then moved into their files, and later chunks are written there directly, so a release needs its size on disk only once.
+ * A directory that is being received. Until the manifest is complete, chunks are written at their offsets to one temporary
+ * stream file. The contents are then moved into their files, and later chunks are written there directly, so the directory needs its size
+ * on disk only once.
  *
  * <p>Links are created only after the last byte, and every subdirectory is created here, so no write can escape the directory.
  */
@@ -56,7 +57,7 @@ final class IncomingDirectory implements DirectoryCopy {
     /** The average disk overhead of a file or directory. */
     private static final int ENTRY_BYTES = 4096;
 
-    /** A candidate is not adopted if more than this many chunks of its file have already arrived. */
+    /** A local file is not reused (see {@link FileAdoption}) if more than this many chunks of its new version have already arrived. */
     private static final int CARRIED_CHUNKS_MAX = 4;
 
     private static final String ADOPTED = "adopted";
@@ -79,7 +80,7 @@ final class IncomingDirectory implements DirectoryCopy {
     /** Chunks that arrived before the manifest was complete. */
     private final BitSet inStream;
 
-    /** Chunks that this incarnation of the node has written into their files. */
+    /** Chunks that have been written into their files since the node started. */
     private final BitSet inFiles = new BitSet();
 
     private final Optional<FileAdoption> adoption;
@@ -114,7 +115,7 @@ final class IncomingDirectory implements DirectoryCopy {
 
     /**
      * @param holder will contain the manifest and the files
-     * @param storedChunks the chunks that an earlier incarnation has recorded; each is verified again
+     * @param storedChunks the chunks that were recorded before a restart; each is verified again
      * @param ownersAllowed whether files may get the owners of the originals
      */
     IncomingDirectory(
@@ -184,7 +185,7 @@ final class IncomingDirectory implements DirectoryCopy {
         id.add(position, bytes);
     }
 
-    /** Deletes the hard links to blobs that an earlier run made, so that no resumed transfer writes through them. An image relinks them. */
+    /** Deletes earlier hard links to image blobs, so that a resumed transfer cannot write through them. Adoption links them again. */
     private void unlinkBlobs(ManifestIndex known) throws IOException {
         for (ManifestReader entries = known.read(); entries.hasNext(); ) {
             ManifestEntry entry = entries.next();
@@ -251,7 +252,7 @@ final class IncomingDirectory implements DirectoryCopy {
         return chunks;
     }
 
-    /** Copies the chunks that have already arrived into a candidate. Returns false if there are too many. */
+    /** Copies the chunks that have already arrived into a local file that is about to be adopted. Returns false if there are too many. */
     private boolean carryOver(FileAdoption.Source source) throws IOException {
         long end = source.position() + source.entry().sizeBytes();
         int first = (int) (source.position() / header.chunkBytes());
@@ -312,8 +313,8 @@ final class IncomingDirectory implements DirectoryCopy {
     }
 
     /**
-     * Works backwards, truncating the stream file. In an update, the stream file holds nearly the whole release by now, because
-     * the chunks of the previous version are reused before the changed manifest arrives.
+     * Moves the chunks from the stream file into their files, last first, truncating the stream file. In an update, the stream file holds
+     * nearly the whole release by now, because the chunks of the previous version are reused before the changed manifest arrives.
      */
     private void moveContents(ManifestIndex known) throws IOException {
         int step = Math.max(1, MOVE_BYTES / header.chunkBytes());
@@ -432,7 +433,7 @@ final class IncomingDirectory implements DirectoryCopy {
             if (finishing) {
                 throw e;
             }
-            // An earlier incarnation has applied the final mode, which forbids reading.
+            // The final mode, which forbids reading, was applied before a restart.
             return PrivateFile.open(path, opener);
         }
     }
@@ -501,7 +502,7 @@ final class IncomingDirectory implements DirectoryCopy {
         }
     }
 
-    /** Whether a single chunk has delivered the whole file to this incarnation of the node. */
+    /** Whether a single chunk has delivered the whole file since the node started. */
     private boolean arrivedInOneChunk(ManifestEntry file, long contentAt) {
         long from = release.manifestBytes() + contentAt;
         long chunk = from / header.chunkBytes();

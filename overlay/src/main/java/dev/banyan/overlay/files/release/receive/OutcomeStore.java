@@ -15,7 +15,7 @@ import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Stores each {@link StoredOutcome} in a file of its own. I/O errors are only logged; a restart may then reapply a transfer. Blocking. */
+/** Stores the outcomes of file transfers, one per file. I/O errors are only logged; a restart may then reapply a transfer. Blocking. */
 record OutcomeStore(Path directory) {
     private static final Logger LOG = LoggerFactory.getLogger(OutcomeStore.class);
     private static final String SUFFIX = ".json";

@@ -78,7 +78,7 @@ final class PartialFiles {
         }
     }
 
-    /** The lock for a read of a file, whose read-ahead must not start during a direct write. */
+    /** Returns the lock to hold while reading a file, because the kernel's read-ahead must not start during a direct write. */
     Object lockOf(ManifestEntry file) {
         return Objects.requireNonNullElseGet(incomplete.get(file.path()), Object::new);
     }

@@ -14,7 +14,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The last steps of one transfer on this member: runs the hook and derives the result for the sender. Any thread. */
+/** Completes one incoming transfer on this member: checks the commit, runs the hook and derives the result for the sender. Any thread. */
 public final class ReceiveCompletion implements Activation.Listener {
     private final Hooks hooks;
     private final Reservations reservations;
@@ -43,7 +43,7 @@ public final class ReceiveCompletion implements Activation.Listener {
         delivery = file;
     }
 
-    /** The version may be stored only if it has this content ID. Call before the transfer runs. */
+    /** Allows the version to be stored only if it has this content ID. Call before the transfer runs. */
     public void requires(Optional<String> contentId) {
         requiredContent = contentId;
     }
@@ -100,7 +100,7 @@ public final class ReceiveCompletion implements Activation.Listener {
         activation = known;
     }
 
-    /** The name may have been deployed since the transfer was announced. */
+    /** Throws if a deployment has reserved the target, which may have happened since the transfer was announced. */
     private void requireNotDeployed(Path target) throws StoreException {
         Optional<String> refusal =
                 reservations.refusal(target.resolveSibling(""), String.valueOf(target.getFileName()));
@@ -118,7 +118,7 @@ public final class ReceiveCompletion implements Activation.Listener {
         }
     }
 
-    /** Whether the name had this content before the transfer. */
+    /** Whether the target had this content before the transfer. */
     public boolean isUnchanged() {
         return unchanged || repeatedFile().isPresent();
     }

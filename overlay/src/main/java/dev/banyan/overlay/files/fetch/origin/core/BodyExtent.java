@@ -4,7 +4,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * The bytes of a representation that a response carries.
+ * The byte range of the whole content that the body of a response carries.
  *
  * @param end the offset after the last byte
  */

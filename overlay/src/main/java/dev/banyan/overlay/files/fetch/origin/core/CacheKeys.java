@@ -4,10 +4,12 @@ import dev.banyan.overlay.base.digest.Sha256;
 import java.util.regex.Pattern;
 
 /**
- * The text of cache keys: {@code ADDRESS LENGTH VALIDATOR [variant HASH]}. Keys are stored on disk and sent to all members, so query strings and
- * request headers enter them only as hashes.
+ * Formats cache keys. Content that a validator identifies has the key
+ * {@code ADDRESS LENGTH VALIDATOR [variant HASH]}. Keys are stored on disk and sent to all members, so they contain query strings and
+ * request headers only as hashes. {@link Representation.ByValidator} explains the fields.
  *
- * <p>For a URL without query, redirect or variant the key is the one that earlier releases compute, so old and new nodes share such content.
+ * <p>For a URL without query, redirect or variant the key is the one that earlier Banyan versions compute, so old and new nodes share such
+ * content.
  */
 public final class CacheKeys {
     /** A longer key ends in a hash of the excess. In UTF-8 the result stays below the 1,024 bytes that members accept. */

@@ -50,7 +50,7 @@ public final class HubFiles {
                         request.digest().isEmpty() && responses.stream().allMatch(HubFiles::mayBeStored));
     }
 
-    /** Returns the validator of a file that is stored in Git: the name of its blob, which holds for every revision. */
+    /** Returns the validator of a file that is stored in Git: the object ID of its blob, which holds for every revision. */
     static Optional<Validator> blob(OriginRequest request, ResponseHead response) {
         return commit(request, response)
                 .filter(commit -> mayBeStored(response))

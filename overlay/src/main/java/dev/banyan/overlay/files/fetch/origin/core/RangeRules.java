@@ -4,7 +4,7 @@ package dev.banyan.overlay.files.fetch.origin.core;
  * Decides which downloads use parallel range requests, and how large the ranges are.
  *
  * @param connections per download; 1 to {@link #CONNECTIONS_MAX}, where 1 disables range requests
- * @param withCredentials whether clients' credentials are known to outlast their downloads
+ * @param withCredentials whether requests with credentials use parallel ranges too; the credentials must outlast the download
  * @param thresholdBytes smaller downloads use one connection; positive
  */
 public record RangeRules(int connections, boolean withCredentials, long thresholdBytes) {

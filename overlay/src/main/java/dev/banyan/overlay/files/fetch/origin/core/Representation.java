@@ -10,7 +10,7 @@ import java.util.OptionalLong;
  * @param identity identifies the bytes; empty if nothing in the response does
  * @param restriction why the content must not be cached or given to other clients; empty if it may be. Always present if length or identity is
  *     empty
- * @param formerKey the cache key that earlier releases derive from the same response; empty if it is the same
+ * @param formerKey the cache key that earlier Banyan versions derive from the same response; empty if it equals the current key
  */
 public record Representation(
         OptionalLong length, Optional<Identity> identity, Optional<String> restriction, Optional<String> formerKey) {
@@ -26,7 +26,7 @@ public record Representation(
     /**
      * A strong validator, and what it applies to.
      *
-     * @param address of the requested resource, as {@link SharingRules#address} gives it
+     * @param address the requested URL without secrets, as {@link SharingRules#address} gives it
      * @param variant a hash of the redirect target and of the request headers that select the content; empty if there are none
      */
     public record ByValidator(String address, Validator validator, String variant) implements Identity {}

@@ -86,7 +86,7 @@ public record SharingRules(SignatureParameters signatures) {
                 formerKey(request, response, validator.get(), selectors));
     }
 
-    /** Returns the key of earlier releases, if it differs. They had a separate key for each server to which a URL redirects. */
+    /** Returns the key of earlier Banyan versions, if it differs. They had a separate key for each server to which a URL redirects. */
     private Optional<String> formerKey(
             OriginRequest request, ResponseHead response, Validator validator, TreeMap<String, String> selectors) {
         TreeMap<String, String> former = new TreeMap<>(selectors);
@@ -98,7 +98,7 @@ public record SharingRules(SignatureParameters signatures) {
                         response.totalLength().orElse(-1)));
     }
 
-    /** A body that ends with its connection cannot be told from a truncated one, except by a digest. */
+    /** Returns the restriction for an unknown length. Only a digest can distinguish a body that ends with its connection from a truncated one. */
     private static String unknownLength(OriginRequest request, ResponseHead response) {
         boolean hasEnd = request.digest().isPresent()
                 || response.elements("Transfer-Encoding").contains("chunked");
@@ -115,7 +115,7 @@ public record SharingRules(SignatureParameters signatures) {
         return new Representation(length, Optional.empty(), Optional.of(reason));
     }
 
-    /** RFC 9111, 5.2.2.5 and 5.2.2.7. A {@code private} that lists header fields does not concern the body, but is treated like a plain one, as in most caches. */
+    /** Returns why {@code Cache-Control} forbids sharing (RFC 9111, 5.2.2.5 and 5.2.2.7). As in most caches, {@code private=FIELDS} forbids it too. */
     private static Optional<String> forbiddingDirective(ResponseHead response) {
         if (isPrivateByDefault(response)) {
             return Optional.empty();
@@ -143,7 +143,7 @@ public record SharingRules(SignatureParameters signatures) {
                 .toList();
     }
 
-    /** Everything besides URL and validator that selects the bytes. */
+    /** Returns everything besides URL and validator that determines which bytes are sent: the redirect target, encoding and request headers. */
     private TreeMap<String, String> selectors(
             OriginRequest request, ResponseHead response, Validator validator, boolean isPrivate) {
         TreeMap<String, String> selectors = new TreeMap<>();
@@ -208,7 +208,7 @@ public record SharingRules(SignatureParameters signatures) {
                 .isPresent();
     }
 
-    /** The current key of content that an earlier release cached under a key with the query in clear text. Other keys are unchanged. */
+    /** The current key of content that an earlier Banyan version cached under a key with the query in clear text. Other keys are unchanged. */
     public String upgradeKey(String key) {
         String[] parts = key.split(" ", 2);
         if (!key.startsWith("http") || parts.length < 2 || parts[0].contains(QUERY_HASH)) {
