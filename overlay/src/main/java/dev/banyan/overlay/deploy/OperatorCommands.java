@@ -50,7 +50,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** Executes the commands that change a ledger, after checking that the members would follow them. Thread-safe; no method blocks. */
+/** Executes the commands that change a ledger, such as deploy, if the members would follow them. Thread-safe; no method blocks. */
 final class OperatorCommands {
 
     private final DeployContext context;
@@ -60,13 +60,13 @@ final class OperatorCommands {
     private final PatchBases bases;
     private final RemoteRequests remote;
 
-    /** A generation that a command has started or continued, with warnings. */
+    /** The ID of the generation that a command has started or continued, and the warnings for the operator. */
     record Started(String generation, List<String> notes) {}
 
     /**
-     * A deployment that has passed the checks that do not need its content.
+     * A deploy command that has passed the checks that do not need the files of its version.
      *
-     * @param selector as given or inherited, and within the client's limit
+     * @param selector as given or inherited, and restricted to the members that the client may affect
      */
     record Request(CommandCall call, String selector, Inheritance inheritance, Survey survey) {
         DeploymentKey key() {
@@ -85,7 +85,7 @@ final class OperatorCommands {
     /** A version to deploy, with its history message and any warnings. */
     record Build(Content content, String fingerprint, long contentBytes, String message, List<String> notes) {}
 
-    /** Provides the version of a deployment. */
+    /** Provides the version to deploy: from a local path, an upload or another environment. */
     @FunctionalInterface
     interface Origin {
         CompletionStage<Build> get(Request request, boolean isDryRun);
@@ -386,7 +386,7 @@ final class OperatorCommands {
         });
     }
 
-    /** Rolls back. Fails if no member that responds has the version to return to. */
+    /** Starts or continues a rollback. Fails if the version to return to is not pinned, and no member that responds has it. */
     CompletableFuture<Started> rollback(CommandCall call, RollbackOptions options) {
         DeploymentKey key = call.key();
         Rollback.Request request = new Rollback.Request(

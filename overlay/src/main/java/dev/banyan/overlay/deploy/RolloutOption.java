@@ -6,7 +6,7 @@ import dev.banyan.overlay.deploy.core.Strategy;
 import java.time.Duration;
 
 /**
- * The table of rollout options. The command line, the project file, the admin API and inheritance iterate over it.
+ * The table of rollout options. The command line, the project file, the admin API and {@code Inheritance} iterate over it.
  * Values are numbers: milliseconds for a time, and 0 or 1 for a flag or a choice. {@link DeployOptions} has their
  * defaults and checks their ranges.
  *
@@ -136,7 +136,7 @@ public enum RolloutOption {
         return options.isSet(this == BATCH_PERCENT ? Option.BATCH : Option.valueOf(name()));
     }
 
-    /** The value of an omitted option. Relaxed tolerances are not inherited: one emergency must not weaken later deployments. */
+    /** The value of an omitted option. Relaxed failure limits are not inherited: one emergency must not weaken later deployments. */
     long inherit(long last, long byDefault) {
         return switch (this) {
             case MAX_FAILURES -> byDefault;

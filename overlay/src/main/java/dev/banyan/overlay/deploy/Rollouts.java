@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
 final class Rollouts {
     private static final Logger LOG = LoggerFactory.getLogger(Rollouts.class);
 
-    /** Multiplies the survey interval while a rollout is held, which can last for days. */
+    /** Multiplies the survey interval while a rollout awaits manual promotion, which can last for days. */
     private static final int HELD_SLOWDOWN = 5;
 
     /** The number of takeovers that are kept for the event log. */
@@ -58,7 +58,7 @@ final class Rollouts {
     }
 
     /**
-     * Watches for rollouts without a driver once the member has a position in the tree, and its damaged records have been replaced. May
+     * Watches for rollouts without a driver once this node has attached to the tree and its damaged records have been replaced. May
      * be called on any thread.
      */
     void watch(CompletionStage<?> attached) {
@@ -84,7 +84,7 @@ final class Rollouts {
         return takeovers;
     }
 
-    /** Records the result of a command, and drives it if necessary. */
+    /** Writes a generation to this node's record, and starts to drive its rollout if the rollout needs a driver. */
     void start(DeploymentKey key, Generation generation) {
         Run previous = runs.get(key);
         // Start driving before the record is written, so that no survey finds the rollout without a driver.

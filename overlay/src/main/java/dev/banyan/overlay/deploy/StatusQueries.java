@@ -36,7 +36,7 @@ final class StatusQueries {
         this.surveys = surveys;
     }
 
-    /** Returns the ledger, or throws {@link OverlayException} if it is empty. */
+    /** Returns the ledger to display, or throws {@link OverlayException} if it is empty. */
     Ledger ledger(DeploymentKey key) {
         Ledger ledger = context.displayed(key);
         if (ledger.head().isEmpty()) {

@@ -29,7 +29,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Converts a ledger and a survey to the types of the API.
+ * Converts a deployment's ledger and a survey of its members to {@link DeploymentStatus} and other types of the public API.
  *
  * @param isRecent whether the head has changed so recently that members may not have received it yet
  */
@@ -147,7 +147,7 @@ record StatusView(DeploymentKey key, Ledger ledger, Generation head, Survey surv
         return intent.removes() ? "remove" : intent.kind().name().toLowerCase(Locale.ROOT);
     }
 
-    /** The state as far as the ledger shows it. */
+    /** The state of a generation according to the ledger alone, without a survey. */
     private static DeploymentState state(Ledger ledger, Generation generation) {
         Generation winner = ledger.generations().stream()
                 .filter(one -> one.intent().number() == generation.intent().number())

@@ -25,7 +25,7 @@ public final class UploadedDeployments {
     /** The maximum number of bases. It is small, because the search for missing chunks may read each base completely. */
     private static final int BASES_MAX = 3;
 
-    /** A version in the history, read as the same byte stream that a transfer carries. */
+    /** An earlier version whose chunks an upload can reuse. It is read as the same byte stream that a transfer carries. */
     @FunctionalInterface
     public interface Base {
         /** Opens the version; empty unless this node has it. The caller closes the result. */
@@ -38,13 +38,13 @@ public final class UploadedDeployments {
         this.context = context;
     }
 
-    /** As {@link Deployments#deploy}, for a view of {@link DeploymentService#api}. */
+    /** As {@link Deployments#deploy}, for an upload. {@code view} must come from {@link DeploymentService#api}. */
     public CompletionStage<DeploymentStatus> deploy(
             Deployments view, UploadedVersion version, String name, DeployOptions options) {
         return ((DeploymentsView) view).deploy(version, name, options);
     }
 
-    /** As {@link Deployments#plan}, for a view of {@link DeploymentService#api}. */
+    /** As {@link Deployments#plan}, for an upload. {@code view} must come from {@link DeploymentService#api}. */
     public CompletionStage<DeploymentPlan> plan(
             Deployments view, UploadedVersion version, String name, DeployOptions options) {
         return ((DeploymentsView) view).plan(version, name, options);

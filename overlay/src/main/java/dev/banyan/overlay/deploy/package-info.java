@@ -1,7 +1,7 @@
 /**
  * Deployments: runs the state machines of {@code deploy.core} on a group.
  *
- * <p>From commands, durable records and queries, it writes records, transfers and switches versions, and runs hooks and health checks. Only
+ * <p>This package writes the records of deployments, transfers and switches versions, and runs hooks and health checks. Only
  * signed records decide which version runs; queries, which any member can forge, affect only timing and reports.
  *
  * <dl>

@@ -40,7 +40,7 @@ public final class ContentSupply {
     /** The time for other members to request the same version, and for a transfer to be announced. */
     private static final Duration BATCH_DELAY = Duration.ofMillis(300);
 
-    /** The number of query rounds after which the root stops waiting for undecided members. Those get a later transfer. */
+    /** The number of query rounds after which the root stops waiting for members whose need is undecided. They get a later transfer. */
     private static final int ROUNDS_MAX = 10;
 
     /** The maximum number of versions that the root plans, or a holder sends, at once. */
@@ -55,7 +55,7 @@ public final class ContentSupply {
     private final Questions<DeployMessages.SendRequest, String> sendQuery;
     private final Set<String> planning = ConcurrentHashMap.newKeySet();
 
-    /** One element for each transfer in progress. */
+    /** The name of each transfer in progress. A name occurs several times if the version is sent in several transfers. */
     private final Queue<String> sending = new ConcurrentLinkedQueue<>();
 
     /** @param demand returns this member's need for a version; must not block */
@@ -75,7 +75,7 @@ public final class ContentSupply {
         return demand.apply(want).need();
     }
 
-    /** Asks all members about a version. */
+    /** Asks all members whether they hold or need a version, and returns the responses by member. */
     public CompletionStage<SortedMap<String, SupplyPlan.Holding>> locate(DeployMessages.Want want) {
         return holdingQuery.ask(want, MemberSurveys.timeout(context.host())).thenApply(GatheredAnswers::byMember);
     }

@@ -17,7 +17,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 
 /**
- * The collaborators of the deployments of one group.
+ * The services that the deployments of one group share, with shortcuts for reading the group's ledgers and stored versions.
  *
  * @param ownStore where this node keeps the versions that it deploys, if it has no receive directory
  */

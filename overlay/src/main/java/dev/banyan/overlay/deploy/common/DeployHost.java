@@ -47,6 +47,6 @@ public interface DeployHost {
     /** Creates an unnamed temporary file. */
     FileChannel temporaryFile(String name);
 
-    /** This member's savings in the last transfer of this name; empty if the node remembers no such transfer. */
+    /** The bytes that compression, reuse and patches saved this member in the last transfer of this name; empty if none is remembered. */
     Optional<SavedBytes> saved(String transferName);
 }

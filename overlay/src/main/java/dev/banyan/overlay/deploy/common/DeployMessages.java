@@ -26,7 +26,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The queries between members, and their codecs. Any member can send them, so every text is bounded and every field validated. */
+/** The queries about deployments, and their codecs. Any member can send them, so every text is bounded and every field validated. */
 public final class DeployMessages {
     /** The maximum number of deployments in one query, so that the response fits into {@code banyan.state.value-limit}. */
     public static final int PROBES_MAX = 8;
@@ -40,7 +40,7 @@ public final class DeployMessages {
      * @param author the node whose record the member must follow
      * @param verify whether the member must verify its files
      * @param scope if the head is an abort or a rollback, the selector of the members that it applies to
-     * @param position if the survey is about an unfinished rollout, its state on the sender
+     * @param position if the survey is about an unfinished rollout, the progress that the sender's ledger shows
      */
     public record Probe(
             DeploymentKey key,
@@ -53,7 +53,6 @@ public final class DeployMessages {
             this(key, author, selector, verify, scope, Optional.empty());
         }
 
-        /** Returns a copy with another author. */
         public Probe from(String other) {
             return new Probe(key, other, selector, verify, scope, position);
         }

@@ -117,7 +117,7 @@ public final class DeploySource implements Closeable {
         }
     }
 
-    /** Validates an upload. The file system is not consulted. */
+    /** Validates an upload and returns it as a source. The file system is not consulted. */
     public static DeploySource of(UploadedVersion upload, DirectoryOptions options, List<String> shared)
             throws IOException {
         SentDirectory scanned = SentDirectory.ofStream(
@@ -172,7 +172,7 @@ public final class DeploySource implements Closeable {
         return scanned.notes();
     }
 
-    /** Reads all files to compute the version, and stores nothing. */
+    /** Reads all files to compute their digest, and stores nothing. */
     public Content identify() throws IOException {
         ContentId id = new ContentId();
         id.add(scanned.content()::read, 0, scanned.content().sizeBytes());

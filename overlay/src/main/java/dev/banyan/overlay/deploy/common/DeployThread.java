@@ -28,7 +28,6 @@ public final class DeployThread implements Executor {
 
     private final Map<Object, CompletableFuture<?>> pendingCalls = new ConcurrentHashMap<>();
 
-    /** The keys of the tasks that {@link #coalesce} has scheduled. */
     private final Set<Object> scheduled = ConcurrentHashMap.newKeySet();
 
     private volatile boolean stopped;

@@ -43,7 +43,7 @@ import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The versions of one deployed name in a receive directory. Blocking; thread-safe. */
+/** Inspects, activates and deletes the stored versions of one deployed name in a receive directory. Blocking; thread-safe. */
 public final class DeployedName {
 
     private static final Logger LOG = LoggerFactory.getLogger(DeployedName.class);
@@ -68,7 +68,7 @@ public final class DeployedName {
         return ReceivedDirectories.supplyName(name, idOf(content));
     }
 
-    /** Whether everything that the header of a supply announces agrees with a version of a name. */
+    /** Whether a transfer's header describes the supply of this version: its name, manifest, owners flag and size all agree. */
     public static boolean announces(TransferHeader header, String name, Content content) {
         DirectoryHeader announced = TransferKind.Directory.of(header).directory();
         return header.fileName().equals(supplyName(name, content))
@@ -145,7 +145,7 @@ public final class DeployedName {
     /**
      * Reports whether a version is present, intact and current.
      *
-     * @param hasHook whether the member has a hook; if so, a sent version counts only if its hook has succeeded
+     * @param hasHook whether the member has a hook; if so, the current version counts as the sent version only if its hook has succeeded
      */
     public Inspection inspect(Content content, boolean verify, boolean hasHook) throws IOException {
         VersionId id = idOf(content);
@@ -367,7 +367,7 @@ public final class DeployedName {
         }
     }
 
-    /** Opens a version to send it. The recipients verify it against its content ID; empty unless this member {@link #holds} it. The caller closes the content. */
+    /** Opens a version for recipients, which verify it; empty without an unmodified copy. The caller closes the content. */
     public Optional<SentDirectory> open(VersionId id, boolean withOwners) throws IOException {
         StoredVersion version =
                 versions.best(id).filter(best -> best.modification().isEmpty()).orElse(null);

@@ -80,7 +80,7 @@ public record DeploymentFile(
         return Files.exists(layout.deploymentFile()) && read(layout).isEmpty();
     }
 
-    /** Empty if the file is missing or damaged, in which case the state is rebuilt from the deployment's records. */
+    /** Reads the file. Returns empty if it is missing or damaged; the state is then rebuilt from the deployment's records. */
     static Optional<DeploymentFile> read(VersionLayout layout) throws IOException {
         Path file = layout.deploymentFile();
         try {

@@ -5,7 +5,7 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Logs the failed downloads of one follower. They are retried, so only repeated failures cause a warning. Thread-safe. */
+/** Logs the failed downloads of one deployment or image. They are retried, so only repeated failures cause a warning. Thread-safe. */
 public final class DownloadLog {
     private static final Logger LOG = LoggerFactory.getLogger(DownloadLog.class);
 
@@ -15,7 +15,6 @@ public final class DownloadLog {
     private WarningBackoff warnings = new WarningBackoff();
     private long failureCount;
 
-    /** Logs the end of a download; {@code content} describes it in the message. */
     public synchronized void ended(long nowNanos, String content, Optional<String> failure) {
         if (failure.isEmpty()) {
             failureCount = 0;

@@ -26,7 +26,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Asks all members for their reports, and responds to such queries on this member. Thread-safe; no method blocks. */
+/** Asks all members for their reports on a deployment, and answers such queries on this member. Thread-safe; no method blocks. */
 public final class MemberSurveys {
     private static final Duration TIMEOUT_MIN = Duration.ofSeconds(2);
     private static final Duration TIMEOUT_MAX = Duration.ofSeconds(8);
@@ -165,8 +165,8 @@ public final class MemberSurveys {
     }
 
     /**
-     * Marks the revoked targets as {@code OTHER}. A revocation from before the generation began is ignored, because that member must
-     * have been enrolled again.
+     * Adds a report of {@code OTHER} (not a target) for each absent target that has been revoked. A revocation from before the generation
+     * began is ignored, because that member must have been enrolled again.
      */
     private void excludeRevoked(Generation head, SortedMap<String, Report> reports) {
         for (String member : head.progress().targets().missed().keySet()) {

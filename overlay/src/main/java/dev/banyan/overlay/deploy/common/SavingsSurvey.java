@@ -20,13 +20,13 @@ import java.util.stream.Collectors;
 
 /** Asks members how many bytes they saved when they received a version, and responds to that query on this member. Thread-safe; no method blocks. */
 public final class SavingsSurvey {
-    /** A response: the components of {@link SavedBytes}. It is empty if the member remembers no transfer. */
+    /** Matches a response: the components of {@link SavedBytes}. A member that remembers no transfer responds with an empty string. */
     private static final Pattern RESPONSE = Pattern.compile("(\\d{1,15}) (\\d{1,15}) (\\d{1,15}) (.*)");
 
     /** The maximum number of member names that fit into a query. With more targets, the query goes to all members. */
     private static final int NAMES_MAX = 100;
 
-    /** Each transfer takes one query. Above this limit, all members count as unreported. */
+    /** The maximum number of transfers to ask about, with one query each. Above this limit, all members count as unreported. */
     private static final int TRANSFERS_MAX = 16;
 
     private final DeployHost host;
@@ -56,7 +56,7 @@ public final class SavingsSurvey {
                 current);
     }
 
-    /** Sums the savings of the named transfers. A member that used no patch counts once, under the first reason that it gave. */
+    /** Sums the savings of the named transfers. Of a member's reasons for not using a patch, only the first is counted. */
     public CompletionStage<Savings> ask(List<String> transfers, List<String> members) {
         List<String> targets = members.stream().filter(host.members()::contains).toList();
         if (targets.isEmpty() || transfers.size() > TRANSFERS_MAX) {

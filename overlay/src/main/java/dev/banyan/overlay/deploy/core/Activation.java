@@ -25,6 +25,7 @@ final class Activation {
         DRAINED,
         SWITCHING,
         CHECKING,
+        /** The after-healthy hook returns the member to service. */
         RETURNING,
         ENDED
     }
@@ -83,7 +84,7 @@ final class Activation {
         actions.activate(target, intent);
     }
 
-    /** Advances to the next step. */
+    /** Records the outcome of the running hook, and advances to the next step. */
     void hookEnded(long nowNanos, Follower.Result outcome) {
         result = cancelled ? CANCELLED : outcome;
         if (step == Step.DRAINING) {

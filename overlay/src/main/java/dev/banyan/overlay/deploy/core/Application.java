@@ -45,7 +45,6 @@ public record Application(SortedMap<String, List<String>> hooks, List<Image> ima
         images = List.copyOf(images);
     }
 
-    /** The key in {@link #hooks} of a program. */
     public static String key(Follower.Program program) {
         return program == Follower.Program.HOOK ? "activate" : program.key();
     }

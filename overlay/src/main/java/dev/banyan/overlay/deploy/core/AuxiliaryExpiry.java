@@ -25,7 +25,7 @@ public record AuxiliaryExpiry(Layouts layouts, Predicate<PushedImage> isNeeded) 
     }
 
     /**
-     * Returns the further images to remove.
+     * Returns the auxiliary images that expire in addition to {@code removed}.
      *
      * @param remaining the images of a repository and its side repositories after the change, the newest first
      * @param removed the images that the push or removal itself removes
@@ -60,7 +60,7 @@ public record AuxiliaryExpiry(Layouts layouts, Predicate<PushedImage> isNeeded) 
 
     /**
      * Whether an auxiliary image belongs to a live image. A tagged image of which this node has no copy is assumed to contain the subject,
-     * unless it was pushed long after the auxiliary image.
+     * unless it was pushed more than {@link #GRACE} after the auxiliary image.
      */
     private boolean isAttached(PushedImage image, List<PushedImage> live) {
         return live.stream().noneMatch(other -> other.replaces(image))

@@ -6,9 +6,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The names of manifests that are not tagged images: those pushed by digest, referrers, and the fallback tags of referrers.
+ * Generates and parses the names of auxiliary images: OCI manifests that are pushed by digest, referrers (manifests that describe another
+ * manifest, their subject, as a signature does), and the fallback tags that list referrers.
  *
- * <p>They are recorded like tags, so that every release of Banyan stores and relays them. Each kind is recorded in a side repository, such as
+ * <p>These images are recorded like tags, so that every release of Banyan relays them. Each kind is recorded in a side repository, such as
  * {@code shop/_referrers}, whose name is not valid in a registry. They are kept apart because the newest version of a repository is the base of
  * its next patch, and a signature or the image of another platform would be a useless base.
  */

@@ -8,7 +8,7 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * The commands of an operator. Each returns the generation to add to the ledger, or throws {@link CommandRefusedException}.
+ * An operator's commands on one deployment. Each returns the generation to add to the ledger, or throws {@link CommandRefusedException}.
  *
  * @param survey taken just before the command, with the selector that applies after the command
  */
@@ -18,7 +18,7 @@ public record Commands(String name, String self, Ledger ledger, Survey survey) {
     /**
      * The parts of an intent that do not follow from the ledger.
      *
-     * @param id unique
+     * @param id the unique ID of the new generation
      * @param createdMillis wall clock, for display
      */
     public record Stamp(String id, long createdMillis, String message) {}
@@ -150,7 +150,7 @@ public record Commands(String name, String self, Ledger ledger, Survey survey) {
     }
 
     /**
-     * Starts a rollout, which this node drives.
+     * Returns the generation of a new rollout, which this node drives.
      *
      * @param unshare the paths that stop being shared; all other currently shared paths are added to the shared paths of {@code version}
      */
@@ -180,7 +180,7 @@ public record Commands(String name, String self, Ledger ledger, Survey survey) {
                 strategy.waveSize(survey.targets().size()));
     }
 
-    /** Returns each member to a version that was stable for it. No driver is needed: members switch on their own. */
+    /** Makes each member revert to a version that was stable for it. No driver is needed: members switch on their own. */
     public Generation rollback(Stamp stamp, Rollback.Request request) {
         Generation head = live();
         Progress progress = head.progress();
@@ -299,7 +299,7 @@ public record Commands(String name, String self, Ledger ledger, Survey survey) {
     /**
      * Makes this node the driver. Promotes a rollout that is held after its canaries, and retries the failed members of a failed rollout.
      *
-     * @param forgetOffline whether the targets that do not respond stop counting towards the reachable share
+     * @param forgetOffline whether the targets that do not respond stop counting towards {@code --min-reachable}
      */
     public Generation resume(boolean forgetOffline, Migration.Decision decision) {
         Generation head = requireUnfinished("resume");
@@ -424,7 +424,7 @@ public record Commands(String name, String self, Ledger ledger, Survey survey) {
                 phase.isFinal() ? last.in(Migration.State.DONE) : last.planned(survey, targets, 0));
     }
 
-    /** The targets of a new generation. Absent targets age only after a successful rollout; otherwise they may be merely cut off, not gone. */
+    /** The targets of a new generation. Only a successful rollout counts as missed; after another, absent targets may be merely cut off. */
     private Targets targets() {
         return ledger.head()
                 .map(head ->
@@ -435,7 +435,6 @@ public record Commands(String name, String self, Ledger ledger, Survey survey) {
                 .updated(survey);
     }
 
-    /** Lists the first few members for a message. */
     public static String listed(List<String> members) {
         return NameList.abbreviated(members, NAMES_MAX);
     }

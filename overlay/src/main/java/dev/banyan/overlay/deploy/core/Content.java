@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * A deployable version.
+ * Identifies and describes a deployable version. The components are JSON fields on disk.
  *
  * @param manifest SHA-256 of the manifest, in hexadecimal digits
  * @param digest SHA-256 of the manifest and all contents; empty only for a version that a member received with an earlier release of Banyan

@@ -10,7 +10,7 @@ final class Download {
     /** The number of failed downloads after which the member reports a failure. It continues to try. */
     private static final int ERRORS_MAX = 3;
 
-    /** The number of unanswered requests after which a rollback uses a modified copy, and a pull turns to another source. */
+    /** The number of unanswered requests after which a rollback uses a modified copy, and an image pull tries another source. */
     private static final int EXPECTED_REQUESTS_MAX = 3;
 
     /** The number of unanswered requests after which the member reports that an image is unavailable. */

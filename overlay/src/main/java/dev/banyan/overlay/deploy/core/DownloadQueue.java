@@ -8,8 +8,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which repositories a member downloads concurrently. Repositories that share a layer, or whose layers are unknown, take turns, so that the layer
- * arrives only once. A repository whose download does not start loses its turn. A pure state machine; its methods synchronize on it.
+ * Decides which image repositories a member downloads concurrently. Repositories that share a layer, or whose layers are unknown, take
+ * turns, so that a layer arrives only once. A repository whose download does not start loses its turn. A pure state machine; thread-safe,
+ * by synchronizing on itself.
  */
 public final class DownloadQueue {
     /** The time after which a turn is lost if no download has started. It allows for a request and one retry. */

@@ -122,12 +122,12 @@ public final class Downloads {
         return read(content, Download::failure).flatMap(cause -> cause);
     }
 
-    /** Empty unless the version is wanted or arriving. */
+    /** The member's need for a version, as reported to the root; empty unless the version is wanted or arriving. */
     public Optional<SupplyPlan.Demand> demand(long nowNanos, Content content) {
         return read(content, download -> download.demand(nowNanos));
     }
 
-    /** Empty unless the version is wanted or arriving. */
+    /** Returns a property of a version's download; empty unless the version is wanted or arriving. */
     synchronized <T> Optional<T> read(Content content, Function<Download, T> property) {
         return Optional.ofNullable(downloads.get(key(content))).map(property);
     }

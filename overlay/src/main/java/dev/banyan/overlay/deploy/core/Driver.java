@@ -14,9 +14,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Advances one rollout for one epoch, from surveys of the members. It needs only the ledger to begin, so any deployer can take over.
+ * Decides from surveys of the members when a rollout starts its next wave, completes or stops. An instance serves one epoch of one
+ * rollout. It needs only the ledger to begin, so any deployer can take over.
  *
- * <p>A pure state machine: one thread, time and a survey in, the next progress out.
+ * <p>A pure state machine; not thread-safe.
  */
 public final class Driver {
     /** The time after which a member that does not activate or respond counts as failed. It exceeds the time to repair the tree. */
@@ -50,10 +51,9 @@ public final class Driver {
     private final Set<String> deployers;
     private final Map<String, Silence> silences = new TreeMap<>();
 
-    /** The targets of each record that this driver has seen. A successor counts the targets of whichever record it received last. */
+    /** The targets of each record that this driver has seen. A deployer that takes over counts those of its latest record. */
     private final List<Set<String>> targetSets = new ArrayList<>();
 
-    /** The members of the open wave, and those among them that have not finished. */
     private final Set<String> wave = new TreeSet<>();
 
     private final Set<String> pending = new TreeSet<>();
@@ -79,7 +79,7 @@ public final class Driver {
         this.deployers = deployers;
     }
 
-    /** Returns the progress to record; empty if the rollout has to wait. The generation must be in a phase that {@code isWatched()}. */
+    /** Returns the progress to record; empty if the rollout has to wait. The generation must be in a phase that needs a driver. */
     public Optional<Progress> step(long nowNanos, Generation head, Survey raw) {
         steps++;
         Survey survey = raw.relativeTo(head);
@@ -260,7 +260,7 @@ public final class Driver {
         return !gate.isReachable(responding, targets.known() - pending.size());
     }
 
-    /** Whether a silent deployer may have taken over, with the silent targets as its quorum. An abort would undo even its successful rollout. */
+    /** Whether a silent deployer may have taken over, with the silent targets as its quorum. An abort would undo its rollout. */
     private boolean mayHaveSuccessor(Quorum quorum, Survey survey) {
         return isDeployerSilent(survey) && quorum.others().mayTakeOver();
     }
@@ -351,7 +351,7 @@ public final class Driver {
         return head.progress().step(phase, head.progress().waves().closed(), targets, failures);
     }
 
-    /** Takes the next step. Requires that no wave is open, and that enough targets respond. */
+    /** Starts the migration or the next wave, or holds or ends the rollout, if due. Requires no open wave, and enough responding targets. */
     private Optional<Progress> advance(
             long nowNanos, Generation head, Survey survey, Targets targets, List<Failure> failures) {
         Progress progress = head.progress();

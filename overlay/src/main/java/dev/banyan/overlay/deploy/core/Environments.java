@@ -6,7 +6,7 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /**
- * The environments of one name, as one member sees them. Immutable.
+ * The ledgers of all environments of one deployed name, with a test of which selectors match one member. Immutable.
  *
  * @param ledgers by environment; the default environment has the empty name
  * @param matches whether a selector matches the member

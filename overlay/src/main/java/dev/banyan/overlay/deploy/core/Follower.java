@@ -13,9 +13,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Converges one member on one deployment: downloads the version, switches to it in its wave or with a permit, and watches its health.
+ * Makes one member follow one deployment: downloads the version, switches to it in its wave or with a permit, and watches its health.
  *
- * <p>A pure state machine: one thread, time and input in, calls of {@link Actions} out. Call {@link #reconcile} after every input.
+ * <p>A pure state machine, whose effects are calls of {@link Actions}; not thread-safe. Call {@link #reconcile} after every input.
  */
 public final class Follower {
     /** Executes the effects. Must not change the follower; results arrive later as input. */
@@ -51,7 +51,7 @@ public final class Follower {
         void forget(boolean deleteFiles);
     }
 
-    /** The programs in {@code banyan.receive}. */
+    /** The hooks and the health check, as configured in {@code banyan.receive}. {@code HOOK} is the hook that runs after the switch. */
     public enum Program {
         BEFORE_ROLLOUT,
         BEFORE_SWITCH,
@@ -65,7 +65,7 @@ public final class Follower {
     }
 
     /**
-     * The programs that the member has.
+     * The hooks and the health check that the member has configured.
      *
      * @param checkInterval the pause between health checks outside a rollout
      * @param checkThreshold the consecutive failed checks that make the member unhealthy
@@ -162,7 +162,7 @@ public final class Follower {
     private boolean isTarget;
     private @Nullable Goal goal;
 
-    /** The state for which the goal was computed; null if the records or labels have changed since. */
+    /** The stored state from which the goal was computed; null if the records or labels have changed since. */
     private @Nullable Stored planned;
 
     public Follower(long nowNanos, String self, Programs programs, Stored stored, Actions actions) {
@@ -198,7 +198,7 @@ public final class Follower {
         return environments.ledger(environment);
     }
 
-    /** As of the last {@link #reconcile}. */
+    /** Returns the state from which surveys are answered, as of the last {@link #reconcile}. */
     public FollowerSnapshot snapshot(long nowNanos) {
         return new FollowerSnapshot(environments, environment, isTarget, report(nowNanos));
     }

@@ -55,7 +55,7 @@ record FollowerReport(long nowNanos, Ledger ledger, Switcher switcher, Staging s
         if (last.outcome() == Installed.Outcome.FAILED) {
             return failed(last).with(Report.Flag.STRANDED, true);
         }
-        // A member with a version from another environment has not taken part.
+        // A member with a version from another environment has not taken part in the rollout that is being reverted.
         boolean tookPart = ledger.find(last.generation()).isPresent();
         return report(
                         Report.State.UNCHANGED,

@@ -3,7 +3,7 @@ package dev.banyan.overlay.deploy.core;
 import java.util.Comparator;
 import java.util.Optional;
 
-/** An intent and the progress of its rollout. */
+/** One entry of a {@link Ledger}: an operator's command (a deployment, rollback or removal), and the progress of its rollout. */
 public record Generation(Intent intent, Progress progress) {
     /** Of two concurrent deployments, the one that got further wins, so a deployer that was cut off cannot displace a finished rollout. */
     static final Comparator<Generation> ORDER = Comparator.comparingLong((Generation one) -> one.intent.number())
@@ -20,7 +20,7 @@ public record Generation(Intent intent, Progress progress) {
         return progress.phase();
     }
 
-    /** Changes whenever members must reconsider their state: with the generation, the attempt, and an abort. */
+    /** A string that changes whenever members must reconsider their state: with a new generation, a new attempt, or an abort. */
     public String token() {
         return id() + "." + progress.attempt() + (phase() == Progress.Phase.ABORTED ? "a" : "");
     }
@@ -58,7 +58,6 @@ public record Generation(Intent intent, Progress progress) {
         return Optional.of(intent.scope()).filter(scope -> reverts());
     }
 
-    /** Whether the member is in the open wave. */
     public boolean admits(String member) {
         return progress.waves().forEveryone() || progress.waves().open().contains(id(), member);
     }
@@ -77,7 +76,7 @@ public record Generation(Intent intent, Progress progress) {
                 Progress.ORDER.compare(progress, other.progress) < 0 ? other.progress : progress);
     }
 
-    /** Whether the driver of {@code started} is still in charge: the generation, epoch and driver are unchanged, and the phase is watched. */
+    /** Whether the driver of {@code started} is still in charge: generation, epoch and driver are unchanged, and a driver is needed. */
     public boolean isDrivenAs(Generation started) {
         Progress.Turn turn = started.progress.turn();
         return id().equals(started.id())

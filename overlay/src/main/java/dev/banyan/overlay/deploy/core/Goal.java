@@ -5,7 +5,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * The versions that one member should have and run.
+ * The versions that one member should have and run, as derived from the ledger of a deployment.
  *
  * @param stable the member's own stable version; empty if none was deployed to it
  * @param target the version that the member should end up running, and that its report describes; empty if an abort or a rollback leaves nothing to return to
@@ -13,6 +13,7 @@ import java.util.stream.Stream;
  * @param admitted whether a wave tells the member to activate the target
  * @param isRollout whether the target is still being rolled out
  * @param reverts whether a switch to {@code run} undoes a deployment
+ * @param token the {@link Generation#token} of the head
  */
 record Goal(
         Generation head,

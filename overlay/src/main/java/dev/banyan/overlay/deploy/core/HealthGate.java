@@ -23,7 +23,6 @@ final class HealthGate {
         this.threshold = threshold;
     }
 
-    /** Whether one more failure would fail the activation. */
     boolean isLastChance(long nowNanos) {
         return nowNanos >= deadlineNanos && failures + 1 >= threshold;
     }

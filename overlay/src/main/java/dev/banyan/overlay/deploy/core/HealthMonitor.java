@@ -34,7 +34,6 @@ final class HealthMonitor {
         makeCheckDue();
     }
 
-    /** Makes the next check due now. */
     void makeCheckDue() {
         checkedNanos = OptionalLong.empty();
     }
@@ -83,7 +82,6 @@ final class HealthMonitor {
         return failures >= programs.checkThreshold() ? Optional.of(last) : Optional.empty();
     }
 
-    /** Whether one more failure would be an outage. */
     boolean isLastChance() {
         return failures + 1 >= programs.checkThreshold();
     }

@@ -39,12 +39,12 @@ public final class ImageCatalog {
         return List.copyOf(repositories.keySet());
     }
 
-    /** By repository, the newest first. */
+    /** All images, grouped by repository, the newest of each repository first. */
     public List<PushedImage> all() {
         return repositories.values().stream().flatMap(List::stream).toList();
     }
 
-    /** The newest first. */
+    /** The images of a repository, the newest first. */
     public List<PushedImage> of(String repository) {
         return repositories.getOrDefault(repository, List.of());
     }
@@ -71,7 +71,7 @@ public final class ImageCatalog {
                 .toList();
     }
 
-    /** Whether the tag has moved, so that the image is available only by digest. */
+    /** Whether the tag has been pushed again with the same selector, so that the image is available only by digest. */
     public boolean isReplaced(PushedImage image) {
         return of(image.repository()).stream().anyMatch(other -> other.replaces(image));
     }
@@ -138,7 +138,7 @@ public final class ImageCatalog {
                         .toList();
     }
 
-    /** The images that expire. All tags of the newest {@code keep} digests stay, as do all images of the newest {@code keep} pushes. */
+    /** The images that expire under the limit. All tags of the newest {@code keep} digests stay, as do those of as many pushes. */
     private Stream<PushedImage> surplus(PushedImage newest, Retention retention) {
         int keep = retention.keep().orElse(newest.keep());
         List<PushedImage> series = series(newest.repository(), newest.selector())
@@ -172,7 +172,7 @@ public final class ImageCatalog {
     }
 
     /**
-     * The entries that a removal deletes. They include the earlier images of a tag, so that the tag cannot revert to them; see {@link #untagged}.
+     * The entries that a removal deletes. They include the earlier images of a tag, so that the tag cannot revert; see {@link #untagged}.
      *
      * @param reference a tag or a digest; empty for the whole repository
      */
@@ -190,7 +190,7 @@ public final class ImageCatalog {
     }
 
     /**
-     * The records that keep some of the removed images available by digest. Each stays in its repository and keeps its time, so no member downloads it again.
+     * New entries that keep removed images available by digest. Each keeps its repository and time, so no member downloads it again.
      *
      * @param keptByDigest the images among {@code removed} that stay available, the newest first
      * @param pushIds supplies random IDs

@@ -10,7 +10,7 @@ import java.util.Optional;
  * @param sent the version that the link points to, if its hook has succeeded or the member has no hook
  */
 public record Inspection(Presence presence, boolean isCurrent, String detail, Optional<Content> sent) {
-    /** The condition of the best copy. */
+    /** The condition of the member's copy of the version, or of the best copy if it has several. */
     public enum Presence {
         MISSING,
         INTACT,
@@ -21,7 +21,6 @@ public record Inspection(Presence presence, boolean isCurrent, String detail, Op
         BLOCKED
     }
 
-    /** The same files, with an obstacle to their activation. */
     public Inspection as(Presence other, String cause) {
         return new Inspection(other, isCurrent, cause, sent);
     }

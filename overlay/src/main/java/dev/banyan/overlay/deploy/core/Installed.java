@@ -27,7 +27,7 @@ public record Installed(
         Optional<Content> sent,
         String previous,
         boolean rollback) {
-    /** The names are part of the stored format. */
+    /** The result of the hook and the health gate. The names are part of the stored format. */
     public enum Outcome {
         PENDING,
         HEALTHY,
@@ -69,7 +69,7 @@ public record Installed(
         return new Installed(content, token, generation, run, result, cause, lines, sent, previous, rollback);
     }
 
-    /** The same activation, for a hook of another version. */
+    /** Returns a copy with another version, so that a hook of that version can run for this activation. */
     Installed of(Content other) {
         return new Installed(other, token, generation, run, outcome, detail, output, sent, previous, rollback);
     }

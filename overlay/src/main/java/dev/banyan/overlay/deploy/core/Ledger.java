@@ -7,7 +7,8 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * The last generations of one deployment. The order of merging does not matter, and wall clocks play no part. Immutable.
+ * The recent history of one deployment, merged from its authors' records. The result depends on neither the order of merging nor
+ * wall clocks. Immutable.
  *
  * @param generations newest first, starting with the head
  */

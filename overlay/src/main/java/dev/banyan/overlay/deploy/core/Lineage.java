@@ -18,7 +18,7 @@ public record Lineage(String generation, List<String> earlier) {
         earlier = List.copyOf(earlier);
     }
 
-    /** Whether the ledger has fallen back to a generation before the member's own. */
+    /** Whether the head of the ledger has fallen back to a generation before the one that the member last acted on. */
     boolean isAheadOf(Ledger ledger) {
         return ledger.find(generation).isEmpty()
                 && ledger.head().filter(head -> earlier.contains(head.id())).isPresent();

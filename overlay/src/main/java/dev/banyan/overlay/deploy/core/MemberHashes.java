@@ -8,12 +8,12 @@ import java.util.Collections;
 import java.util.List;
 
 /**
- * A compact set of member names, as 32-bit hashes. At the maximum size, the false-positive rate is 1 in 4 million.
+ * A compact set of member names, as 32-bit hashes. With {@link #SIZE_MAX} names, the false-positive rate is 1 in 4 million.
  *
  * @param hashes sorted
  */
 public record MemberHashes(List<Integer> hashes) {
-    /** The maximum size, so that a set fits into a record or a query. */
+    /** The maximum number of names in the set of a wave, so that the set fits into a record. */
     public static final int SIZE_MAX = 1024;
 
     public static final MemberHashes NONE = new MemberHashes(List.of());

@@ -13,7 +13,7 @@ public record Migration(State state, String member, int run) {
     /** The state of a rollout that an earlier release of Banyan drives. */
     public static final Migration UNSUPPORTED = new Migration(State.UNSUPPORTED, "", 0);
 
-    /** The names are part of the stored format. */
+    /** The progress of the migration. The names are part of the stored format. */
     public enum State {
         UNSUPPORTED,
         PLANNED,

@@ -6,7 +6,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** One member's side of {@link Permits}. Not thread-safe. */
+/** Requests, renews and returns a member's permit to switch versions outside a wave; see {@link Permits}. Not thread-safe. */
 final class PermitClient {
     private static final long RETRY_NANOS_MAX = TimeUnit.MINUTES.toNanos(1);
 
@@ -16,6 +16,7 @@ final class PermitClient {
     private Permits.@Nullable Request request;
 
     private long nextRequestNanos;
+    /** See {@link Permits.Reply#blocker}. */
     private String blocker = "";
 
     PermitClient(Consumer<Permits.Request> sendToRoot) {

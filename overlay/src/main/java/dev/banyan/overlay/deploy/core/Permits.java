@@ -9,7 +9,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Limits how many members switch at once outside a wave: when they catch up, are repaired, or roll back. It runs at the root of the tree, so it needs
- * no driver. A permit decides only when a member switches, never to which version, and so needs no signature.
+ * no driver. A permit controls the time of a switch, never the version, and so needs no signature.
  *
  * <p>Permits are leases. A new root learns of the existing ones from their renewals. A pure state machine; one thread.
  */
@@ -54,7 +54,7 @@ public final class Permits {
      */
     public record Reply(boolean granted, long retryNanos, String blocker) {}
 
-    /** For each use, the members with their expiry, earliest first. */
+    /** The leases of the members that share a limit: for each use, the expiry time by member, earliest first. */
     private static final class Queue {
         final Map<Use, LinkedHashMap<String, Long>> members = new EnumMap<>(Use.class);
 

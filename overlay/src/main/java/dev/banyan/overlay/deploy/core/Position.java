@@ -7,7 +7,7 @@ import java.util.Optional;
  * reports the result, so that the sender can detect that its records are stale before acting on them.
  */
 public record Position(long number, String id, Progress.Turn turn) {
-    /** Returns empty if the generation needs no driver. */
+    /** Returns the position of a generation; empty if the generation needs no driver. */
     public static Optional<Position> of(Generation head) {
         return head.phase().isWatched()
                 ? Optional.of(new Position(

@@ -8,7 +8,7 @@ import java.util.List;
  *
  * @param attempt raised to make failed members try again
  * @param repairs whether the attempt was raised by a repair, so that members also restore modified files
- * @param failures of this attempt
+ * @param failures the members that have failed in this attempt
  */
 public record Progress(
         Turn turn,
@@ -46,7 +46,7 @@ public record Progress(
          */
         private static final int EPOCHS_PER_COMMAND = 64;
 
-        /** Whether the driver has taken over without a command. Also true after a command of 0.2.0 or earlier. */
+        /** Whether the driver has taken over without a command. Also true after a command executed by Banyan 0.2.0 or earlier. */
         public boolean isTakeover() {
             return epoch % EPOCHS_PER_COMMAND != 1;
         }
@@ -56,7 +56,7 @@ public record Progress(
         }
     }
 
-    /** The names are part of the stored format. */
+    /** The stage of a rollout. The names are part of the stored format. */
     public enum Phase {
         /** The driver stages the version and starts waves. */
         RUNNING,
@@ -70,15 +70,15 @@ public record Progress(
         FAILED,
         /** The desired version is stable. */
         COMPLETE,
-        /** Too many members have failed, and all return to the stable version. */
+        /** Too many members have failed, or an operator has ended the rollout. All members return to their stable versions. */
         ABORTED;
 
-        /** Whether a driver is needed now. */
+        /** Whether the rollout proceeds without an operator, as soon as enough targets respond. */
         public boolean isDriven() {
             return this == RUNNING || this == UNREACHABLE;
         }
 
-        /** Whether failures of members stop the rollout now. */
+        /** Whether a driver must run, if only to stop the rollout when members fail. */
         public boolean isWatched() {
             return isDriven() || this == HELD || this == PAUSED;
         }

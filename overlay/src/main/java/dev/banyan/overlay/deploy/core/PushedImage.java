@@ -5,7 +5,7 @@ import java.util.Comparator;
 import java.util.HexFormat;
 
 /**
- * One tag of one push. It never changes; pushing the tag again adds another entry.
+ * An entry of the {@link ImageCatalog}: one tag of one image push. It never changes; pushing the tag again adds another entry.
  *
  * @param digest of the manifest or index, as {@code sha256:HEX}
  * @param content the OCI layout that holds only this image

@@ -3,8 +3,8 @@ package dev.banyan.overlay.deploy.core;
 import java.time.Duration;
 
 /**
- * Tracks whether a node may have missed a push. Its records may be stale after it starts, pauses, becomes a root or fails to reach its
- * root. They count as current again when other members confirm them; after {@link #GRACE}, the node relies on them even without
+ * Tracks whether a node may have missed an image push. Its records may be stale after it starts, pauses, becomes a root or fails to reach
+ * its root. They count as current again when other members confirm them; after {@link #GRACE}, the node relies on them even without
  * confirmation. A pure state machine; not thread-safe.
  */
 public final class RecordStaleness {

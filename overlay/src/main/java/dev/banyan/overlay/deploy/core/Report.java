@@ -6,7 +6,7 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * A member's state in one deployment.
+ * A member's state in one deployment, as it reports it in a survey.
  *
  * @param token the {@link Generation#token} that the state refers to; empty if the member follows no generation
  * @param version the version that the member has activated; empty if there is none
@@ -14,7 +14,7 @@ import java.util.TreeSet;
  * @param output the last lines of a failed hook or health check
  */
 public record Report(State state, String token, String version, String detail, List<String> output, Set<Flag> flags) {
-    /** The names are part of the wire format. */
+    /** How far the member has come with the version. The names are part of the wire format. */
     public enum State {
         /** The member does not match the selector. */
         OTHER,
@@ -36,7 +36,6 @@ public record Report(State state, String token, String version, String detail, L
         /** The member has no stable version to return to. It runs what it ran before or, if it is {@link Flag#STRANDED}, the withdrawn version. */
         UNCHANGED;
 
-        /** Whether the member is a target. */
         public boolean follows() {
             return this != OTHER && this != REFUSED;
         }
@@ -47,13 +46,13 @@ public record Report(State state, String token, String version, String detail, L
         }
     }
 
-    /** The names are part of the wire format. */
+    /** A fact that supplements the state. The names are part of the wire format. */
     public enum Flag {
         /** The member has a hook or a health check, so it is a meaningful canary. */
         CHECKED,
         /** The member has been waiting for content for too long. */
         STALLED,
-        /** The member is reading its files. */
+        /** The member is verifying its files or its health. */
         VERIFYING,
         /** The node is driving the rollout. */
         DRIVES,

@@ -4,8 +4,8 @@ import java.util.OptionalInt;
 import java.util.function.Predicate;
 
 /**
- * The expiry rules that one push applies instead of the recorded rules. Later pushes do not inherit {@code keep}, because {@code pins} is not
- * recorded and they would therefore let the exempt tags expire.
+ * The rules for the expiry of older images that one image push applies instead of the recorded rules. Later pushes do not inherit
+ * {@code keep}: {@code pins} is not recorded, so those pushes would let the exempt tags expire.
  *
  * @param keep the number of images to keep; empty for the recorded number
  * @param pins whether a tag is exempt from expiry, even if it was not pinned when it was pushed

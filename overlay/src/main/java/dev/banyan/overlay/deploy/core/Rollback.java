@@ -27,7 +27,7 @@ public record Rollback(String name, Ledger ledger, Generation head, Survey surve
     }
 
     /**
-     * The decision.
+     * The outcome of planning a rollback.
      *
      * @param stable the stable versions afterwards
      * @param target the stable version that becomes the rollback's desired version, and whose selector applies afterwards

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Compares selectors in the form of {@link Intent#selector} by their conditions, without any member's labels. */
+/** Compares selectors by their conditions, without any labels. A selector is a comma-separated list of {@code k=v} and {@code k!=v}. */
 public final class Selectors {
     private Selectors() {}
 
@@ -30,7 +30,6 @@ public final class Selectors {
         return condition.contains("!=") ? condition.replace("!=", "=") : condition.replace("=", "!=");
     }
 
-    /** Whether either selector implies the other. */
     static boolean nest(String one, String other) {
         return implies(one, other) || implies(other, one);
     }

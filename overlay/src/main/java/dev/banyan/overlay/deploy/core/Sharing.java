@@ -4,7 +4,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The shared paths of a deployment. A path stays shared until an operator unshares it. A trailing slash does not distinguish paths.
+ * The shared paths of a deployment, which are linked to storage outside the versions so that their data survives a switch. A path stays
+ * shared until an operator unshares it. A trailing slash does not distinguish paths.
  *
  * @param shared sorted; none contains another
  * @param unshared the paths that were unshared and not shared again, the latest first

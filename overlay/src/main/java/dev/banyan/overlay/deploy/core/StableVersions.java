@@ -85,7 +85,7 @@ public record StableVersions(List<Assignment> assignments) {
                 .toList());
     }
 
-    /** For each selector, the {@code count} newest versions with different bytes. */
+    /** For each selector, the {@code count} newest versions that differ in more than their file times. */
     Stream<Content> newest(int count) {
         Map<String, List<Assignment>> bySelector = new TreeMap<>();
         for (Assignment one : assignments) {

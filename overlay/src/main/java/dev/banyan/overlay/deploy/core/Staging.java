@@ -155,7 +155,6 @@ final class Staging {
                         .isPresent();
     }
 
-    /** Whether the version can be activated. */
     boolean has(Goal goal, Content content, Optional<Installed> installed) {
         return inspection(content)
                 .filter(found -> found.presence() == Inspection.Presence.INTACT

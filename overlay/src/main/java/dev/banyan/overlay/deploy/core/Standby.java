@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Decides when a deployer continues an unfinished rollout that it is not driving: after its own restart, or after the driver has stopped.
  *
- * <p>A pure state machine: one thread, time and a survey in, the generation to drive out.
+ * <p>A pure state machine; not thread-safe.
  */
 public final class Standby {
     /** A rollout is taken over after it has had no driver for this long. Most restarts and repairs of the tree are shorter. */
@@ -40,7 +40,7 @@ public final class Standby {
 
     /**
      * @param deployers the names in {@code banyan.deploy.from}, in upper or lower case
-     * @param hasFailed whether this node has just been unable to record a step, so that the other deployers go first
+     * @param hasFailed whether this node has just been unable to record a step; the other deployers then go first
      */
     public Standby(String self, Set<String> deployers, boolean hasFailed) {
         this.self = self;
@@ -51,7 +51,7 @@ public final class Standby {
     /**
      * Returns the generation to record and drive, which is the head itself if this node resumes its own rollout; empty if it has to wait.
      *
-     * @param head in a watched phase
+     * @param head in a phase that needs a driver
      * @param raw taken with this node as the author, and the head's {@link Position}; if the driver is still driving, its report alone suffices
      */
     public Optional<Generation> step(long nowNanos, Generation head, Survey raw) {

@@ -24,7 +24,7 @@ public final class SupplyPlan {
     }
 
     /**
-     * A member's need.
+     * A member's need for a version, with the holders to avoid.
      *
      * @param failedHolders members from which a download has failed recently
      */
@@ -33,7 +33,7 @@ public final class SupplyPlan {
     }
 
     /**
-     * A member's response to the root.
+     * A member's response when the root asks who has a version and who needs it.
      *
      * @param holds whether it has a copy that is not known to be modified
      * @param sending whether it is sending that copy now

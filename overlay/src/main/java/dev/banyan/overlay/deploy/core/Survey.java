@@ -21,7 +21,7 @@ public record Survey(
         List<String> silent,
         Map<String, String> sites,
         BiPredicate<String, String> matches) {
-    /** Marks the members whose reports refer to another generation or attempt as behind. */
+    /** Marks the reports that refer to another generation or attempt as {@code BEHIND}, and adds the flags for the hooks of the head. */
     public Survey relativeTo(Generation head) {
         String token = head.token();
         SortedMap<String, Report> relative = new TreeMap<>(reports);

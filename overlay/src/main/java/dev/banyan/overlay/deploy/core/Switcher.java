@@ -19,7 +19,7 @@ final class Switcher {
     private static final long FIRST_RETRY_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     /**
-     * The collaborators.
+     * The dependencies that the switcher and its activations receive from the {@link Follower}.
      *
      * @param save stores an activation on disk, synchronously
      * @param history finds a generation of the followed ledger by its ID
@@ -41,7 +41,7 @@ final class Switcher {
     private Optional<Installed> installed;
     private @Nullable Activation activation;
 
-    /** The activation that was not switched to because its drain failed. Cleared when the token changes. */
+    /** The activation that was abandoned because its drain failed. Cleared when the goal's {@link Generation#token} changes. */
     private Optional<Installed> refused = Optional.empty();
 
     /** The last version whose hook drained the member. Cleared when an activation succeeds. */
@@ -314,7 +314,7 @@ final class Switcher {
                 && !staging.has(to, run, installed);
     }
 
-    /** Whether the installed version must be activated again because it failed, is no longer linked, or is unhealthy. Requires a new token. */
+    /** Whether the installed version must be activated again, as it failed, is not linked or is unhealthy. False until the token changes. */
     private boolean needsReactivation(Goal to, Installed last) {
         boolean restarts = (to.admitted() || to.head().progress().repairs()) && isDown() && !health.isSuspect();
         return (to.admitted() || !to.isRollout())

@@ -12,8 +12,8 @@ import java.util.TreeSet;
 /**
  * The members that a deployment is known to apply to, whether they respond or not.
  *
- * <p>A member that has missed a whole rollout no longer counts towards the reachable share, so that decommissioned machines do not block later
- * rollouts. It is still listed as offline until it has missed {@value #MISSED_MAX} rollouts.
+ * <p>A member that has missed a whole rollout no longer counts towards the reachable share ({@code --min-reachable}), so that
+ * decommissioned machines do not block rollouts. It is listed as offline until it has missed {@value #MISSED_MAX} rollouts.
  *
  * @param missed by member name: 0 if the member responded to the last survey; 1 if it did not, but still counts towards the reachable share; and
  * one more for each further rollout that it has missed
@@ -53,9 +53,7 @@ public record Targets(SortedMap<String, Integer> missed, int unnamed, Set<String
         return names;
     }
 
-    /**
-     * Applies a survey: adds the targets in it, and forgets the members whose response shows that they are not targets.
-     */
+    /** Applies a survey: adds the targets in it, and forgets the members whose response shows that they are not targets. */
     public Targets updated(Survey survey) {
         SortedMap<String, Integer> next = new TreeMap<>();
         missed.forEach((member, count) -> next.put(member, Math.max(1, count)));

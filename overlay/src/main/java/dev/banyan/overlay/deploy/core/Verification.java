@@ -20,7 +20,7 @@ public final class Verification {
     private final Set<String> accepted = new TreeSet<>();
     private final long deadlineNanos;
 
-    /** Members that cannot verify yet are awaited for {@link Driver#SILENCE_TIMEOUT}. */
+    /** Starts a verification. Members that cannot verify yet are awaited for {@link Driver#SILENCE_TIMEOUT}. */
     public Verification(long nowNanos) {
         this.deadlineNanos = nowNanos + Driver.SILENCE_TIMEOUT.toNanos();
     }
@@ -30,7 +30,6 @@ public final class Verification {
         accepted.addAll(responses.where(Verification::canVerify));
     }
 
-    /** The members that need the request again. */
     public List<String> due(long nowNanos, Survey survey) {
         return nowNanos >= deadlineNanos
                 ? List.of()

@@ -8,7 +8,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** Chooses the members of waves. */
+/** Chooses which members of a rollout activate the version in which wave. */
 public final class WavePlanner {
     private WavePlanner() {}
 

@@ -1,7 +1,7 @@
 /**
  * The rules of deployments, as pure state machines.
  *
- * <p>{@link dev.banyan.overlay.deploy.core.Ledger} is the replicated state of one name. {@link dev.banyan.overlay.deploy.core.Driver} advances a
+ * <p>{@link dev.banyan.overlay.deploy.core.Ledger} is the replicated state of a deployment. {@link dev.banyan.overlay.deploy.core.Driver} advances a
  * rollout, {@link dev.banyan.overlay.deploy.core.Follower} converges one member, and {@link dev.banyan.overlay.deploy.core.Permits} paces the
  * members that switch outside a wave. This package must not use files, processes, signatures, clocks or threads.
  * The glossary is in {@link dev.banyan.overlay.deploy}.

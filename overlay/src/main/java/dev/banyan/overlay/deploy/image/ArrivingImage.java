@@ -23,7 +23,7 @@ final class ArrivingImage implements ContentSink {
     /** If no chunk arrives for this long, pulls use another source until the transfer continues. */
     static final Duration STALL_TIMEOUT = Duration.ofSeconds(30);
 
-    /** The length of the list of files with which the stream begins. */
+    /** The length of the transfer's manifest, the list of files with which the stream begins. It is not the OCI manifest. */
     private final long listBytes;
 
     private final LongSupplier nanoClock;
@@ -66,7 +66,7 @@ final class ArrivingImage implements ContentSink {
         return hasEnded;
     }
 
-    /** As {@link MemberImages#isStarting}. */
+    /** Whether the transfer is running, but its list of files has not arrived yet. */
     synchronized boolean isStarting() {
         return readableBytes < listBytes && isRunning();
     }
@@ -75,7 +75,7 @@ final class ArrivingImage implements ContentSink {
         return !hasEnded && nanoClock.getAsLong() - stallDeadlineNanos < 0;
     }
 
-    /** As {@link MemberImages#arriving}. */
+    /** Opens a blob of this image at a position; see {@link MemberImages#arriving}. */
     Optional<InputStream> open(String digest, long position, boolean mayWait) {
         VerifiedFile source;
         long available;

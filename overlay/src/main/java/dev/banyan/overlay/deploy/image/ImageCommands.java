@@ -70,7 +70,7 @@ public final class ImageCommands {
      * @param selector empty for all members
      * @param keep the number of images to keep; empty to inherit it from the last push
      * @param maxFailures the number of matching members that may refuse
-     * @param precondition runs beforehand and again atomically with the change, and throws to prevent it
+     * @param precondition runs before the images are stored, and again atomically with the change; throws to prevent the push
      */
     public record Options(
             String selector,
@@ -443,7 +443,7 @@ public final class ImageCommands {
     /**
      * Completes when every member takes this node's pushes so far into account before it resolves a tag. This takes a few seconds at most.
      *
-     * @return the members that run 0.3.0, and serve the previous image until they have the new one
+     * @return the members that run Banyan 0.3.0, which serve the previous image until they have the new one
      */
     public CompletableFuture<List<String>> announce() {
         return surveys.announce();
@@ -484,7 +484,7 @@ public final class ImageCommands {
                         && other.digest().equals(image.digest()));
     }
 
-    /** Waits until this node has received its own earlier records. After losing its state, it could otherwise overwrite the tags in them. */
+    /** Waits until this node has received its own earlier records. A node that has lost its state could otherwise overwrite their tags. */
     private CompletableFuture<SortedMap<String, ImageSurveys.Reply>> awaitOwnRecords(String selector) {
         return surveyUntilNonePending(
                 selector,

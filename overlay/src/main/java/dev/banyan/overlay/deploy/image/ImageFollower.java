@@ -36,7 +36,7 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Keeps the images of one repository on this member. Runs on the context's thread, unless a method states otherwise. */
+/** Downloads, verifies and deletes this member's copies of one repository's images. Runs on the deploy thread, unless stated otherwise. */
 final class ImageFollower {
     private static final Logger LOG = LoggerFactory.getLogger(ImageFollower.class);
 
@@ -44,6 +44,7 @@ final class ImageFollower {
      * The state that other threads read.
      *
      * @param inspected the wanted images that have been looked for on disk
+     * @param held the intact copies on disk
      */
     private record Published(Set<PushedImage> inspected, Map<Content, StoredVersion> held, Optional<String> failure) {}
 
@@ -75,7 +76,7 @@ final class ImageFollower {
 
     private Optional<Content> layersRequestedFor = Optional.empty();
 
-    /** Whether this member cannot receive images, so that the root must not wait for its demand. */
+    /** Set if this member cannot store images. It then reports no demand, so that the root does not wait for it. */
     private volatile boolean isRefusing;
 
     /** @param queueChanged runs when another repository may have got a turn in the queue, or its layers must be identified */
@@ -88,7 +89,7 @@ final class ImageFollower {
     }
 
     /**
-     * Applies the records and labels. Both lists have the newest image first.
+     * Sets the images of the repository and, if they have changed, calls {@link #refresh}. Both lists have the newest image first.
      *
      * @param all the images to keep if this node has them
      * @param selected the images that this node must also download if it lacks them
@@ -118,7 +119,7 @@ final class ImageFollower {
         refresh();
     }
 
-    /** Compares the disk with the records. */
+    /** Finds the stored copies, pins those of known images so that the others are pruned, and requests the wanted images that are missing. */
     void refresh() {
         Map<Content, StoredVersion> held = published.held();
         Optional<String> failure = Optional.empty();
@@ -245,7 +246,7 @@ final class ImageFollower {
     /** Verifies a version in the background, and downloads it again if it is modified. Any thread. */
     void verify(Content content) {
         if (verifying.add(content)) {
-            // Not on the context's thread, which all pushes need.
+            // Not on the deploy thread, which all pushes need.
             Callbacks.POOL.execute(() -> {
                 try {
                     new ImageVersions(context, context.directory().orElseThrow(), name).verify(content);
@@ -273,7 +274,7 @@ final class ImageFollower {
         return arriving.values();
     }
 
-    /** As {@link MemberImages#isExpected}. Any thread. */
+    /** Whether the download of an image is about to start, or has ended and the image is about to be served. Any thread. */
     boolean isExpected(PushedImage image) {
         synchronized (downloads) {
             ArrivingImage stream = arriving.get(image.content());
@@ -286,7 +287,7 @@ final class ImageFollower {
         return postponements.get() > 0 || (needsTurn() && !queue.hasTurn(name));
     }
 
-    /** As {@link MemberImages#postpone}. Any thread. */
+    /** Starts no download until the returned action is run; see {@link MemberImages#postpone}. Any thread. */
     Runnable postpone() {
         // With the lock, a concurrent transfer is either refused or already among the arriving ones.
         synchronized (downloads) {
@@ -300,7 +301,7 @@ final class ImageFollower {
         return Optional.ofNullable(published.held().get(content)).map(StoredVersion::files);
     }
 
-    /** Blocking; any thread. */
+    /** Returns this member's state for the content of an image. Blocking; any thread. */
     ImageState state(PushedImage image) {
         boolean isComplete = !verifying.contains(image.content()) && isComplete(image.content());
         synchronized (downloads) {
@@ -324,7 +325,7 @@ final class ImageFollower {
         }
     }
 
-    /** Empty if the member has not yet looked for the version. Any thread. */
+    /** Returns this member's need for a version; empty if the member has not yet looked for it. Any thread. */
     Optional<SupplyPlan.Demand> demand(Content content) {
         if (isRefusing) {
             return Optional.of(SupplyPlan.Demand.NONE);

@@ -53,7 +53,7 @@ public final class ImageFollowers implements MemberImages {
     /** The port of the member's registry mirror; 0 if it has none. */
     private volatile int mirrorPort;
 
-    /** Whether the stored records have been restored. Until then, a tag could resolve to an earlier image. */
+    /** Until the stored records have been restored, a tag could resolve to an earlier image. */
     private volatile boolean hasRecords;
 
     public ImageFollowers(DeployContext context, RootRequests root, TagChecks checks) {
@@ -83,7 +83,7 @@ public final class ImageFollowers implements MemberImages {
         context.records().images().unlisten(listener);
     }
 
-    /** Schedules an update after a change of the records or the labels. */
+    /** Call this after a change of the image records or of this member's labels. */
     public void changed() {
         if (hasRecords) {
             context.thread().coalesce(listener, Duration.ZERO, this::update);

@@ -1,14 +1,14 @@
 package dev.banyan.overlay.deploy.image;
 
 /**
- * A member's state in a push.
+ * A member's progress with one image push, as it reports it in a survey.
  *
  * @param detail the cause of a refusal, a failure or a wait; may be empty
  */
 public record ImageState(Kind kind, String detail) {
     private static final int DETAIL_CHARS_MAX = 300;
 
-    /** For a push with several tags, the constant declared last among their states applies. The names are part of the wire format and the admin API. */
+    /** The member's state. If a push's tags differ, the last constant applies. The names are part of the wire format and the admin API. */
     public enum Kind {
         /** Is not a target. */
         OTHER,

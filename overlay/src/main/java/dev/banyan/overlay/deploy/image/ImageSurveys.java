@@ -22,11 +22,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 
-/** Asks all members about a push, and responds to such queries. The queries are not signed, so they change nothing. Thread-safe; no method blocks. */
+/** Asks all members about an image push, and answers such queries, which are unsigned and change nothing. Thread-safe; no method blocks. */
 public final class ImageSurveys {
     /**
      * A query about one push.
      *
+     * @param push the ID of the push
      * @param tagCount the number of tags in the push; 0 to ask only whether the members would accept a push
      * @param byDigest whether a member is ready even if a later push has moved the tags
      */
@@ -40,7 +41,7 @@ public final class ImageSurveys {
      * A member's response.
      *
      * @param revision the author's {@link ImageRecords#revision} on the member
-     * @param needsCopy whether the member serves an image only after downloading it completely, as 0.3.0 does
+     * @param needsCopy whether the member serves an image only after downloading it completely, as Banyan 0.3.0 does
      */
     record Reply(ImageState state, long revision, boolean needsCopy) {}
 

@@ -29,7 +29,7 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The images of one repository on disk. Each image is an OCI layout, stored as a version of the repository's deployed name. Blocking; one thread. */
+/** The images of one repository on disk. Each is an OCI layout, stored like a version of a deployment. Blocking; not thread-safe. */
 final class ImageVersions {
     private static final Logger LOG = LoggerFactory.getLogger(ImageVersions.class);
 
@@ -70,7 +70,7 @@ final class ImageVersions {
         return missing.isEmpty();
     }
 
-    /** Verifies a version. If it is modified, {@link #find} no longer returns it. */
+    /** Verifies a version and records any modification, so that {@link #find} omits the version. Throws if that cannot be recorded. */
     void verify(Content content) throws IOException {
         Optional<String> unrecorded = deployed.verify(DeployedName.idOf(content));
         if (unrecorded.isPresent()) {
@@ -92,7 +92,8 @@ final class ImageVersions {
     }
 
     /**
-     * Pins these versions, so that all others can be pruned. Makes the first held version current, so that it is the base of the next transfer.
+     * Pins these versions, so that all others can be pruned. Makes the first held version current, so that it is the base of the next
+     * transfer. Does nothing if {@code held} is empty.
      *
      * @param damaged versions that the member has served, and must remember across a restart until they are repaired
      */
@@ -145,7 +146,7 @@ final class ImageVersions {
         }
     }
 
-    /** Whether {@code other} is a separate file with the name of the blob. The name excludes cache entries, which are not synced to disk. */
+    /** Whether {@code other} is a separate file with the name of the blob. Comparing names rules out cache entries, which are not synced. */
     private static boolean isLinkable(Path other, Path blob) {
         try {
             return Objects.equals(other.getFileName(), blob.getFileName()) && !Files.isSameFile(other, blob);

@@ -7,12 +7,12 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
-/** This member's pushed images, as its mirror uses them. Thread-safe. */
+/** Gives this member's registry mirror access to the images that have been pushed to the member. Thread-safe. */
 public interface MemberImages {
     /** The images of a repository that this member is to serve, the newest first. Does not block. */
     List<ServedImage> served(String repository);
 
-    /** Returns why {@link #served} may lack an acknowledged push; empty if it is up to date. Blocks for a few seconds at most. */
+    /** Waits up to a few seconds until {@link #served} includes every acknowledged push. Returns empty if it does, or else the reason. */
     Optional<String> awaitCurrent() throws InterruptedException;
 
     /**

@@ -16,7 +16,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 
-/** This member's copies of the images that deployed versions need. {@link ImageFollowers} downloads them. Thread-safe. */
+/** Checks that this member has the images that deployed versions need, which {@link ImageFollowers} downloads. Thread-safe. */
 public final class NeededImages {
     /** The time for which a missing push is awaited, because the push's record can arrive after the deployment's record. */
     private static final Duration RECORD_DELAY = Duration.ofSeconds(20);

@@ -28,8 +28,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Verifies that this member has the records of all acknowledged pushes before it resolves a tag. A member asks the root for the revisions of all authors,
- * and the root asks the authors. Thread-safe.
+ * Verifies that this member has the records of all acknowledged image pushes before its mirror resolves a tag. A member asks the root for
+ * the latest revision of each author's records, and the root asks the authors. Thread-safe.
  */
 public final class TagChecks {
     /**
@@ -86,7 +86,7 @@ public final class TagChecks {
         memberQuery.answerLater(any -> CompletableFuture.completedStage(new Revisions(isSettled(), own())));
     }
 
-    /** The wall clock minus the node's clock, which grows with each pause. A monotonic clock would miss a suspension of the machine. */
+    /** The wall clock minus the node's clock, which stops during pauses. A monotonic clock would miss a suspension of the machine. */
     private long pausedNanos() {
         return TimeUnit.MILLISECONDS.toNanos(System.currentTimeMillis()) - host.nowNanos();
     }
@@ -118,7 +118,7 @@ public final class TagChecks {
         }
     }
 
-    /** Returns why this member's tags may be out of date; empty if they are current. Blocks for a few seconds at most. */
+    /** Waits up to a few seconds until this member's tags are current. Returns empty if they are, or else the reason. */
     Optional<String> awaitCurrent() throws InterruptedException {
         long deadlineNanos = System.nanoTime() + TIMEOUT.toNanos();
         Optional<Map<String, Long>> required = Optional.empty();
@@ -167,7 +167,7 @@ public final class TagChecks {
                 : rootQuery.query("", TIMEOUT, List.of(root.get())).thenApply(result -> checked(ofRoot(result)));
     }
 
-    /** A root of 0.3.0 has no responder, which counts as a confirmation. */
+    /** Extracts the root's response. A root that runs Banyan 0.3.0 does not know the query, which counts as a confirmation. */
     private static Revisions ofRoot(QueryResult<Revisions> result) {
         return result.answers().byMember().values().stream()
                 .findAny()
@@ -190,7 +190,7 @@ public final class TagChecks {
         return current.thenApply(known -> merged(known.isSettled(), List.of(known)));
     }
 
-    /** A root whose records may be stale asks all members, because a member with settled records can respond in place of an absent author. */
+    /** Asks the authors for their revisions. A root that may be stale asks all members, since a current one can stand in for an author. */
     private CompletableFuture<Revisions> survey(boolean isSettled) {
         Set<String> authors = own().keySet();
         List<String> online = host.members().stream()

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
  * The settings of deployments on a member.
  *
  * @param from the nodes whose deployments the member follows, in lower case
- * @param commands the programs that are set, with their arguments
+ * @param commands the command line of each hook or health check that is configured
  * @param checkInterval the pause between health checks outside a rollout
  * @param checkThreshold the number of consecutive failed checks that make the member unhealthy
  * @param applicationHooks the deployment names whose versions may define their own hooks; {@code *} is a wildcard
@@ -73,7 +73,7 @@ public record DeploySettings(
         return commands.containsKey(Follower.Program.HOOK);
     }
 
-    /** The programs for one deployed name. */
+    /** The hooks and the health check that apply to one deployed name. */
     public Follower.Programs programs(String name) {
         boolean isListed = Wildcards.anyMatches(applicationHooks, name);
         return new Follower.Programs(commands.keySet(), checkInterval, checkThreshold, isListed);

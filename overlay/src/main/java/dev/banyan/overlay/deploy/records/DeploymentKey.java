@@ -45,7 +45,7 @@ public record DeploymentKey(String name, String environment) implements Comparab
         return name.equals(other.name) ? environment.compareTo(other.environment) : name.compareTo(other.name);
     }
 
-    /** The form in messages. */
+    /** The form that operators see. */
     @Override
     public String toString() {
         return environment.isEmpty() ? name : name + " (" + environment + ")";

@@ -31,7 +31,8 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The ledgers in a node's durable records, for all its groups. Thread-safe; only the writes and {@link #renewSignatures} block. */
+/** Reads and writes the ledgers and pushed images in a node's durable records, for all its groups. Thread-safe; only the writes and
+ * {@link #renewSignatures} block. */
 public final class DeploymentRecords {
     private static final Logger LOG = LoggerFactory.getLogger(DeploymentRecords.class);
 
@@ -136,7 +137,7 @@ public final class DeploymentRecords {
         return index.ledgers(group, name, id -> settings.follows(id.author()));
     }
 
-    /** The trusted ledgers, by environment. */
+    /** The ledgers merged from the records of this node and of the authors that it follows, by environment. */
     public SortedMap<String, Ledger> trusted(String group, String name) {
         return index.ledgers(group, name, id -> true);
     }
@@ -146,7 +147,7 @@ public final class DeploymentRecords {
         return index.heads(group, key, id -> settings.follows(id.author()));
     }
 
-    /** The ledgers to display: for each environment the trusted ledger or, if there is none, the ledger of the foreign authors. */
+    /** The ledgers to display: for each environment the trusted ledger or, if there is none, the ledger of the other authors. */
     public SortedMap<String, Ledger> displayed(String group, String name) {
         SortedMap<String, Ledger> all = foreign.index().ledgers(group, name, id -> true);
         all.putAll(trusted(group, name));
@@ -247,7 +248,7 @@ public final class DeploymentRecords {
         }
     }
 
-    /** On a deployer, signs a ledger again if new members would reject the record of its head, whose signer's CA is no longer trusted. */
+    /** On a deployer, signs a ledger again if the CA of its head's signer is no longer trusted, as new members would reject it. */
     public void renewSignatures(String group, DeploymentKey key) {
         if (settings.follows(self)
                 || !index.heads(group, key, id -> id.author().equals(self)).isEmpty()) {
