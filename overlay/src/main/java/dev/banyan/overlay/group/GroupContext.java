@@ -7,9 +7,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
 /**
- * A feature's access to one session of a group. The group's state is confined to one event loop: {@link #later}, {@link #enqueue} and
- * {@link #ask} submit work to it from any thread, and {@link #tell} passes input to the core on that loop. A task that throws fails
- * the session, and the node rejoins the group with a new one.
+ * The interface through which a feature, such as transfers or topics, uses one {@link GroupSession}.
+ * The group's state is confined to one event loop: {@link #later}, {@link #enqueue} and {@link #ask} submit work to it from any thread,
+ * and {@link #tell} passes input to the {@link GroupCore}. A task that throws fails the session, and the node rejoins with a new one.
  */
 public interface GroupContext {
     /** The reason for failing a request after this node has left the group. */
@@ -21,7 +21,6 @@ public interface GroupContext {
     /** The reason for failing the requests of a session that an internal error has ended. */
     String INTERRUPTED = "an internal error interrupted the group on this node, which rejoins automatically; try again";
 
-    /** An input for the core. */
     @FunctionalInterface
     interface CoreInput {
         void apply(GroupCore core, long nowNanos);

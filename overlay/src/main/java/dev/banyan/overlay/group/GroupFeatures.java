@@ -4,7 +4,7 @@ import dev.banyan.overlay.engine.state.core.StateActions;
 import dev.banyan.overlay.engine.state.core.StateMessage;
 import dev.banyan.overlay.net.route.PacketListener;
 
-/** The features of one session, as its event loop calls them. */
+/** The callbacks through which a {@link GroupLoop} reaches transfers, replicated state and the receivers of packets. */
 public interface GroupFeatures {
     /** Creates the features of each session. */
     @FunctionalInterface

@@ -27,7 +27,7 @@ public final class GroupLifecycle<F extends GroupFeatures> {
     /** A session that lasts this long is stable. By then its neighbours have announced all transfers that are still on offer. */
     private static final Duration STABLE_AFTER = Duration.ofMinutes(1);
 
-    /** Updates the state that outlives a session. Must not block. */
+    /** Notified when sessions fail and are replaced, so that it can update the state that outlives them. Must not block. */
     public interface Listener {
         /** An internal error has ended the current session, which has not been replaced yet. On its event loop. */
         void failing();
@@ -225,7 +225,7 @@ public final class GroupLifecycle<F extends GroupFeatures> {
         return Duration.ofNanos(REJOIN.delayNanos(rejoinAttempts++));
     }
 
-    /** The next session is created immediately, so that it queues the application's commands, and starts after the delay. */
+    /** Creates the next session immediately, so that it queues the application's commands, and starts it after the delay. */
     private void rejoin(ControlSystem system, String cause, Duration delay) {
         Optional<GroupSession<F>> next;
         try {
@@ -239,7 +239,7 @@ public final class GroupLifecycle<F extends GroupFeatures> {
         next.ifPresent(created -> wiring.sessions().later(delay, current -> restart(created, current, cause)));
     }
 
-    /** Empty if the group has been left meanwhile. */
+    /** Creates a session and makes it the current one; empty if the group has been left meanwhile. */
     private Optional<GroupSession<F>> replaceSession(ControlSystem system) {
         synchronized (this) {
             // The application may have left and joined again. A further incarnation would replace the one that the new

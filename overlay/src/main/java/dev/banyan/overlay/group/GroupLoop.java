@@ -41,8 +41,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the {@link GroupCore} of one session. The core, the tree links and the streaming actor share one event loop, so nothing here needs a lock.
- * Methods run on that loop unless noted.
+ * Runs the {@link GroupCore} of one session. The core, the tree links and the {@link StreamingActor} share one event loop, so nothing
+ * here needs a lock. Methods run on that loop unless noted.
  */
 final class GroupLoop<F extends GroupFeatures> implements GroupContext, GroupActions, StreamsOwner, Router.Tree {
     /** Connects the loop to the session's actors. Called on the loop unless noted; must not block. */
@@ -267,7 +267,7 @@ final class GroupLoop<F extends GroupFeatures> implements GroupContext, GroupAct
         settled();
     }
 
-    /** The application leaves the group, or the node stops; {@link Listener#over} follows. */
+    /** Starts leaving the group; {@link Listener#over} follows. {@code stops} is true if the node is stopping. */
     void leave(boolean stops) {
         leaving = true;
         nodeStops |= stops;
@@ -304,7 +304,7 @@ final class GroupLoop<F extends GroupFeatures> implements GroupContext, GroupAct
         transfers.close(peerReason, localReason, keepPartial, listener::over);
     }
 
-    /** After an internal error any component may be inconsistent; the others must still be closed. */
+    /** Logs an exception instead of throwing it, so that one inconsistent component does not keep the others open. */
     private void closeQuietly(Runnable part) {
         try {
             part.run();
@@ -371,7 +371,7 @@ final class GroupLoop<F extends GroupFeatures> implements GroupContext, GroupAct
         later(() -> tell(GroupCore::publishersClosed));
     }
 
-    /** The state may be inconsistent after any unexpected exception, so the session ends. */
+    /** Ends the session, because its state may be inconsistent after any unexpected exception. */
     @Override
     public void failed(RuntimeException fault) {
         if (!over) {

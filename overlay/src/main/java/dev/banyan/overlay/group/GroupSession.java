@@ -105,7 +105,7 @@ public final class GroupSession<F extends GroupFeatures> {
                 settings.builder().protocol(), settings.builder().create(host.member(), random));
     }
 
-    /** Whether to call {@link #start}; false if the session ended before it could start. Call once. */
+    /** Claims the right to call {@link #start}; false if the session ended before it could start. Call once. */
     boolean mayStart() {
         return !cut && startDecided.compareAndSet(false, true);
     }
@@ -218,7 +218,7 @@ public final class GroupSession<F extends GroupFeatures> {
             }
         }
 
-        /** The actors stop without waiting for a slow disk, so that other members stop counting this incarnation. */
+        /** Stops the actors without waiting for a slow disk, so that other members stop counting this incarnation. */
         @Override
         public void failed(String cause) {
             failed = true;

@@ -21,15 +21,15 @@ import java.util.SortedMap;
  * @param metered whether the link to the parent always stays in idle mode, with far less frequent keep-alives
  * @param builder the algorithm that finds nearby members
  * @param directory the settings of the transfer coordinator
- * @param live the message streams of topics
+ * @param live the settings of the message streams of topics
  * @param labels this node's labels, by name
  * @param siteLabel the label that holds the site
  * @param leaveTimeout how long a leaving node waits for its published messages to be acknowledged
  * @param receiveDirectory where received files are stored, unless the application chooses another directory
- * @param eventBuffer events that are buffered for a slow consumer
+ * @param eventBuffer the number of events that are buffered for a slow consumer
  * @param settle how long a node that knows no other member waits before it forms a tree alone
  * @param surveyTimeout how long a survey waits for the last response
- * @param rebuildMail messages that are buffered while the ActorSystem is replaced
+ * @param rebuildMail the number of actor messages that are buffered while the ActorSystem is replaced
  * @param controlBytesMax maximum size of a tree or transfer message on a link
  */
 public record GroupSettings(
@@ -53,7 +53,7 @@ public record GroupSettings(
     /** Maximum size of an announcement without inline content. */
     private static final int ANNOUNCEMENT_BYTES_MAX = 4096;
 
-    /** Reads {@code banyan}. */
+    /** Reads the settings from the configuration section {@code banyan}. */
     public static GroupSettings from(Section banyan) {
         Section tree = banyan.section("tree");
         Section bulk = banyan.section("bulk");

@@ -8,9 +8,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 
-/** A member's labels in the settings and on the wire, where each is a line such as {@code role=web}. */
+/** Reads a member's labels from the settings, and encodes them for the wire as lines such as {@code role=web}. */
 public final class LabelText {
-    /** Excludes the separators of command lines and of the encoding. */
+    /** A valid label name or value. It excludes the separators of command lines and of the encoding. */
     private static final Pattern PLAIN = Pattern.compile("[^=,\\p{Cntrl}]{1,100}");
 
     /** Small, because every member stores the labels of all members. */
@@ -35,7 +35,6 @@ public final class LabelText {
         return labels;
     }
 
-    /** One line for each label. */
     public static String encode(SortedMap<String, String> labels) {
         List<String> lines = new ArrayList<>();
         labels.forEach((name, value) -> lines.add(name + "=" + value));

@@ -67,7 +67,7 @@ public final class Recipients {
         return label.substring(end + 1).equals(labels.get(label.substring(0, end)));
     }
 
-    /** For messages, as in {@code stage=test among web-1,role=db}. */
+    /** Formats the receivers for a message, as in {@code stage=test among web-1,role=db}. */
     public static String describe(List<String> receivers) {
         String listed = String.join(",", Selector.namesAndLabels(receivers));
         return Selector.in(receivers)

@@ -36,8 +36,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Remembers the latest signed transfer of each source and name, and rejects replays. A position is needed only while its signature would be accepted,
- * which bounds the storage. Thread-safe; blocking.
+ * Rejects replays of signed transfers by remembering the latest transfer of each source and name. An entry is needed only while its
+ * signature would be accepted, which bounds the storage. Thread-safe; blocking.
  */
 final class SignedOrders {
     private static final Logger LOG = LoggerFactory.getLogger(SignedOrders.class);
@@ -77,7 +77,7 @@ final class SignedOrders {
             }
         }
 
-        /** The checksum is a further field, which earlier releases ignore. */
+        /** Formats the position as a line of the file. The checksum is the last field, which earlier Banyan releases ignore. */
         String line() {
             String fields =
                     id + " " + sentMillis + (done ? " done " : " started ") + until + " " + keyId + " " + certified;
@@ -180,7 +180,7 @@ final class SignedOrders {
         return locks.get(Math.floorMod(key.hashCode(), NAME_LOCKS));
     }
 
-    /** In the order in which the transfers took effect. Damaged lines are skipped, because they would block the name forever. */
+    /** A name's positions, in the order in which they took effect. Damaged lines are skipped, because they would block the name forever. */
     private List<Position> read(String key) throws StoreException {
         if (directory.isEmpty()) {
             synchronized (inMemory) {

@@ -47,7 +47,7 @@ public final class SourcePolicy {
 
     /**
      * @param tls empty if this node neither signs nor verifies
-     * @param directory for the positions of past transfers; empty to keep them in memory
+     * @param directory stores the state of {@link SignedOrders}; empty to keep that state in memory
      */
     public SourcePolicy(
             SourceSettings settings,
@@ -86,10 +86,10 @@ public final class SourcePolicy {
     }
 
     /**
-     * The receiver of an outgoing transfer's signatures.
+     * The parts of an outgoing transfer that {@link #keepSigned} needs.
      *
      * @param presigned the stored signature of a version that this node only supplies
-     * @param publish called on any thread
+     * @param publish sends a signature to the recipients; called on any thread
      * @param ended completes when the transfer needs no further signature
      */
     public record Outgoing(
@@ -114,7 +114,7 @@ public final class SourcePolicy {
         }
     }
 
-    /** This node must not vouch for a version whose source has been revoked. */
+    /** Whether this node may sign a stored version again. It must not vouch for a version whose signer has been revoked. */
     private static boolean mayRenew(TransferSignature stored, PeerTrust trust) {
         try {
             return trust.covering(Proof.decode(stored.proof()).signer()).isEmpty();
@@ -123,7 +123,7 @@ public final class SourcePolicy {
         }
     }
 
-    /** Returns why this node does not accept a file, release, rollback or dry run from the source that its header names. */
+    /** The reason why this node refuses a file, release, rollback or dry run from the header's source; empty if that source may send. */
     public Optional<String> refusal(TransferHeader header) {
         String source = header.source().name();
         return settings.from().contains(source)
@@ -162,7 +162,7 @@ public final class SourcePolicy {
             this.isRepeat = isRepeat;
         }
 
-        /** A signature has arrived; the caller passes at most {@link TransferSignature#PER_TRANSFER_MAX} different ones. */
+        /** Adds a signature that has arrived; the caller passes at most {@link TransferSignature#PER_TRANSFER_MAX} different ones. */
         public void signed(TransferSignature received) {
             if (signatures.add(received) && isAwaited && !isOfUntrustedAuthority(received)) {
                 decidable.complete(true);

@@ -28,7 +28,7 @@ import java.util.Set;
  * @param kind a tag for the kind, followed by the fields that are specific to that kind
  * @param digest the digest of all chunk digests, in hexadecimal digits; empty if there is no content
  * @param recipients the recipient names in the announcement
- * @param selected for a selection, a hash of each recipient's name, in Base64; otherwise empty
+ * @param selected if the recipients are too many for the announcement, a hash of each recipient's name, in Base64; otherwise empty
  * @param sentMillis the clock reading that orders the transfers of this name
  * @param validUntilMillis when the signer's certificate expires; signed, because a relay could attach a later certificate for the same key
  */
@@ -130,7 +130,7 @@ record Statement(
                 .toBytes();
     }
 
-    /** Names the first part in which a received transfer differs from this signed one. */
+    /** Names the first part in which a received transfer differs from this signed one; empty if they match. */
     Optional<String> difference(Statement received) {
         Map<String, Boolean> same = new LinkedHashMap<>();
         same.put("group", cluster.equals(received.cluster) && group.equals(received.group));
@@ -151,7 +151,7 @@ record Statement(
         return bytes == received.bytes && chunkBytes == received.chunkBytes && digest.equals(received.digest);
     }
 
-    /** Tests for a subset instead of equality, because a recipient of a selection knows only its own name. */
+    /** Whether the received recipients are a subset of the signed ones. A recipient of a selection knows only its own name. */
     private boolean selectsAllOf(Statement received) {
         Set<Integer> wanted = hashes(received.selected);
         return selected.isEmpty() == wanted.isEmpty() && hashes(selected).containsAll(wanted);
@@ -187,7 +187,7 @@ record Statement(
     }
 
     private static final class KindFields implements TransferKind.Visitor<List<String>> {
-        /** The fields after the tag that a supply has in common with its release. */
+        /** The number of fields after the tag that a supply has in common with its release. */
         static final int CONTENT_FIELDS = 4;
 
         static final String OWNERS = "with owners";

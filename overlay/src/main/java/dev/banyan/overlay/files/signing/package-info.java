@@ -1,7 +1,7 @@
 /**
  * Signed transfers: what a source signs, and how a recipient verifies it and rejects replays.
  *
- * <p>In: headers, digests and signatures. Out: signatures, and verdicts for the commit of a transfer. Must not be here: how signatures travel.
+ * <p>In: headers, digests and signatures. Out: signatures, and verdicts for the commit of a transfer. Not here: how signatures travel.
  */
 @NullMarked
 package dev.banyan.overlay.files.signing;

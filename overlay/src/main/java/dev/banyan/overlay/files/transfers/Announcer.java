@@ -3,7 +3,7 @@ package dev.banyan.overlay.files.transfers;
 import dev.banyan.overlay.engine.bulk.coordinator.InlineContent;
 import java.util.Optional;
 
-/** Starts the transfers whose source is this node. On the group's event loop. */
+/** Starts the transfers whose source is this node. Called on the group's event loop. */
 @FunctionalInterface
 public interface Announcer {
     /**

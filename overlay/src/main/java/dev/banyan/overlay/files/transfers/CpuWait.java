@@ -8,7 +8,7 @@ final class CpuWait {
     /** The file below /proc with three fields: the time on a CPU, the time on a run queue, and the number of time slices. */
     private static final String STATISTICS = "thread-self/schedstat";
 
-    /** A thread is busy if its wait for a CPU exceeds the elapsed time divided by this number. */
+    /** A thread is starved if its wait for a CPU exceeds the elapsed time divided by this number. */
     private static final int BUSY_PARTS = 8;
 
     private final LongSupplier nanoClock;

@@ -9,12 +9,12 @@ import dev.banyan.overlay.engine.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.engine.bulk.transfer.TransferId;
 import java.util.concurrent.CompletionStage;
 
-/** Supplies the source or the destination of transfers that carry downloaded content. On the group's event loop. */
+/** The callbacks through which {@link GroupTransfers} runs the transfers of shared downloads. On the group's event loop. */
 public interface FetchHandler {
     /** Called when the coordinator has chosen this node to supply content, from the origin or from its cache. */
     void granted(CoordinatorEffect.FetchOrigin grant);
 
-    /** Looks for content that another member is about to download: in the cache or, if that member's client is authorized, anywhere here. */
+    /** Looks for content that another member is about to download: in the cache or, if its client is authorized, in all local storage. */
     void lookUp(String key, boolean isAuthorized);
 
     /**

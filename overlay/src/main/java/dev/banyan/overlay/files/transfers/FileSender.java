@@ -56,8 +56,8 @@ import org.apache.pekko.util.ByteString;
 /** Opens the content that the application sends, builds its header and submits it to the group. Any thread. */
 public final class FileSender implements ReleaseSender {
     /**
-     * Larger chunks delay the start: sending waits for a page of chunk digests, and each chunk spans many small files. With 20,000 files and
-     * 8 members, chunks of 1 MiB took 8 % longer.
+     * The largest chunk size for a directory of small files, or one sent before. Larger chunks delay the start, because sending waits for
+     * a page of chunk digests. With 20,000 files and 8 members, chunks of 1 MiB took 8 % longer.
      */
     private static final int DIRECTORY_CHUNK_BYTES_MAX = 256 * 1024;
 
@@ -75,7 +75,7 @@ public final class FileSender implements ReleaseSender {
         /** The number of members, including this node. */
         int count();
 
-        /** Whether this node has no site label, and has links only to its own LAN. */
+        /** Whether the members appear to share one LAN: this node has no site label, and has links only to its own LAN. */
         boolean areOnLan();
 
         List<String> resolve(List<String> recipients);
@@ -206,7 +206,7 @@ public final class FileSender implements ReleaseSender {
         }
     }
 
-    /** A node counts as alone only if it is a core node: an edge node learns of members over its tree link. */
+    /** The stamp of a new single file. An edge node never counts as alone in the group, because it may not know the members yet. */
     private long fileStamp() {
         return stamps.nextForFile(members.count() <= 1 && !wiring.self().isEdge());
     }
@@ -389,7 +389,7 @@ public final class FileSender implements ReleaseSender {
         }
     }
 
-    /** Closes the content if it is refused. */
+    /** Fails and closes the content if it is empty, unless the options allow that. */
     private void requireContent(
             String fileName, SourceContent source, Optional<DirectoryHeader> directory, SendOptions options) {
         try {
@@ -408,7 +408,7 @@ public final class FileSender implements ReleaseSender {
         }
     }
 
-    /** A secret that comes through a pipe or a browser has lost its mode, and must not get the public default. */
+    /** Gives mode 0600 to a secret without a mode, as from a pipe or a browser. The default mode would let all users read it. */
     private FileMetadata withSecretMode(SourceContent source, FileMetadata metadata) {
         try {
             return !metadata.hasMode() && SecretCheck.isSecret(source)

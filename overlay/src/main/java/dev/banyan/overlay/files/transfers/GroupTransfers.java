@@ -56,8 +56,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The transfers of one session: starts and ends their runners, dials and accepts their links, and reports their progress to the group's core. Each
- * runner is assigned to one of the link event loops. This class runs on the group's event loop only.
+ * Runs this node's transfers in one group: starts and ends their runners, dials and accepts their links, and reports their progress
+ * to the {@link TransferCoordinator}. Each runner is assigned to one of the link event loops. This class runs on the group's event loop only.
  */
 public final class GroupTransfers implements TransferFeature, TransferActions, Announcer {
     private static final Logger LOG = LoggerFactory.getLogger(GroupTransfers.class);
@@ -237,7 +237,7 @@ public final class GroupTransfers implements TransferFeature, TransferActions, A
                         linkListener(run, peer, LinkRole.PARENT));
     }
 
-    /** The address was reported by a peer and may be invalid. */
+    /** Parses an address that a peer has reported; empty if it is invalid. */
     private static Optional<InetSocketAddress> parsed(NodeId peer, String address) {
         try {
             return Optional.of(DataAddress.parse(address));
@@ -463,7 +463,7 @@ public final class GroupTransfers implements TransferFeature, TransferActions, A
         private final ReceiveCompletion completion;
         private final Optional<SourcePolicy.Verification> verification;
         private final Optional<TransferSignature> presigned;
-        /** As {@link KindHandler.Start#settled}. */
+        /** Completes with empty when this node has the file, or else with the reason for the failure. */
         private final CompletableFuture<Optional<String>> settled = new CompletableFuture<>();
         /** Completes when the runner has released its resources. */
         private final CompletableFuture<Void> closed = new CompletableFuture<>();

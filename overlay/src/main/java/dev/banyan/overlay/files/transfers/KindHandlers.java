@@ -18,7 +18,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/** Selects the {@link KindHandler} of one transfer. This is where the kinds are connected to their features. */
+/** Selects the {@link KindHandler} for one transfer, and implements the handlers of all kinds. */
 record KindHandlers(
         TransferHeader header,
         TransferWiring wiring,
@@ -129,7 +129,7 @@ record KindHandlers(
                     CompletableFuture.allOf(wiring.factory().predecessorsClosed(header), ready));
         }
 
-        /** A send of an earlier incarnation is only relayed. Listing it would report a failure, although it may have been delivered. */
+        /** Omits this node's sends from before a restart: it only relays those, so they would be listed as failed even if delivered. */
         @Override
         public void record(boolean isSource) {
             if (isSource || !isOwn) {
@@ -166,7 +166,7 @@ record KindHandlers(
             return arrival.map(VersionSupply.Arrival::sink).orElse(ContentSink.NONE);
         }
 
-        /** Any holder may supply a version, because the version is authorised by its signature or its content ID. */
+        /** Never refuses: any member may supply a version, because the version is authorised by its signature or its content ID. */
         @Override
         Optional<String> refusal() {
             return Optional.empty();
@@ -189,7 +189,7 @@ record KindHandlers(
         }
     }
 
-    /** First obtains the version from another member, if necessary. */
+    /** Applies a rollback, after obtaining its version from another member if necessary. */
     private final class RollbackHandler extends PushHandler {
         @Override
         TransferRunner receive(Start start, Path path) {
@@ -228,7 +228,7 @@ record KindHandlers(
         }
     }
 
-    /** A patch is distributed like a download, but bypasses the cache. */
+    /** Handles a transfer that carries a patch, which is distributed like a download but bypasses the cache. */
     private final class PatchCarrier implements KindHandler {
         @Override
         public TransferRunner createRunner(Start start) {

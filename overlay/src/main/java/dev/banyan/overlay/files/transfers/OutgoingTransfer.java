@@ -75,6 +75,7 @@ public final class OutgoingTransfer implements Transfer {
         this.progress = new TransferProgress(fileBytes.getAsLong(), 0, 0, 0, 0, 0, false);
     }
 
+    /** See {@link RelayOnlyMembers#ahead}. */
     Set<NodeId> membersAhead() {
         return membersAhead;
     }
@@ -229,7 +230,7 @@ public final class OutgoingTransfer implements Transfer {
         return Optional.ofNullable(latest);
     }
 
-    /** Adjusts the results for the command: adds this node's rollback state and the expected members, and drops allowed hook skips. */
+    /** Adds this node's rollback state and the unreachable recipients to the results, and removes skipped hooks if those are allowed. */
     synchronized TransferOutcome counted(TransferOutcome others) {
         TransferOutcome all = rollback.map(known -> known.results(others, ownState))
                 .orElse(others)
@@ -258,7 +259,7 @@ public final class OutgoingTransfer implements Transfer {
         }
     }
 
-    /** The transfer has ended. If only this node's own part in a rollback is left, that is still awaited. */
+    /** Completes the result of a transfer that ended early. If all other members have finished, this node's own rollback is awaited. */
     synchronized void ended(TransferOutcome outcome, String reason) {
         if (result.isDone() || outcome.complete()) {
             return;

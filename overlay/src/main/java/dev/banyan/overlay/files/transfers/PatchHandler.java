@@ -14,7 +14,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
-/** Adds patches to the transfers of a session. On the group's event loop, except where noted. */
+/** The callbacks through which transfers offer and obtain patches against previous versions. On the group's event loop, except where noted. */
 public interface PatchHandler {
     /** The prefix of the cache key of a transfer that carries a patch. It names the patch format. */
     String KEY_PREFIX = "patch 1 ";
@@ -25,7 +25,7 @@ public interface PatchHandler {
         /** Whether this node retains a sent version of the name. */
         boolean hasSent(String name);
 
-        /** Opens the newest retained version that was sent under this name or its family. The caller closes it. Blocks. */
+        /** Opens the newest retained version of this name, ignoring version numbers in names. The caller closes it. Blocks. */
         Optional<SourceContent> lastSent(String name) throws IOException;
 
         /**
@@ -68,7 +68,7 @@ public interface PatchHandler {
     /** Called for every transfer whose rate limit changes. */
     void limited(TransferId id, long bitsPerSecond);
 
-    /** This node has received a transfer at this rate. */
+    /** Reports the network rates that this node has measured during a transfer. */
     void measured(AccessRate rate);
 
     /** Called for every transfer in which this node's state changes. */

@@ -15,7 +15,7 @@ final class PlannerThread {
 
     private PlannerThread() {}
 
-    /** The number of running transfers bounds the queue: each has at most one job at a time. */
+    /** The queue needs no limit, because each running transfer has at most one job at a time. */
     private static ExecutorService thread() {
         ThreadPoolExecutor thread = new ThreadPoolExecutor(
                 1,

@@ -14,9 +14,9 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * Members without a receive directory, which are not recipients of a transfer to all members. They report a failure, which nodes of
- * any Banyan release can relay, and the source omits that failure. The failure counts if the member was selected, or if no other
- * member could receive the transfer.
+ * Removes the members without a receive directory from the results of a transfer to all members. Such members report a failure, because
+ * nodes of every Banyan release can relay that result. The failure still counts if the transfer names its recipients, or if no
+ * member has a receive directory.
  */
 final class RelayOnlyMembers {
     private static final int LISTED_MAX = 20;
@@ -67,7 +67,7 @@ final class RelayOnlyMembers {
         return header.isForAll() && names.size() < outcome.membersCount() ? names : List.of();
     }
 
-    /** False for a node that started after the transfer, because its application may not have set the receive directory yet. */
+    /** Whether a member reported no receive directory. False if it started after the transfer, since it may not have set one yet. */
     private static boolean isRelayOnly(TransferHeader header, Set<NodeId> ahead, ResultEntry entry) {
         boolean startedLater = header.stamp().isKnown()
                 && entry.node().incarnation() > header.stamp().millis()

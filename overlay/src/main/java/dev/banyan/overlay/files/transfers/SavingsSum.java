@@ -40,7 +40,7 @@ public final class SavingsSum {
                 unreported);
     }
 
-    /** The key under which to count a reason. */
+    /** The key under which to count a reason: the reason itself, or a catch-all key once {@link #REASONS_MAX} are listed. */
     static String bounded(String reason, Set<String> listed) {
         return listed.size() < REASONS_MAX || listed.contains(reason) ? reason : "other reasons";
     }

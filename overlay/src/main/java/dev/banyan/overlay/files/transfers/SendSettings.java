@@ -18,19 +18,19 @@ public record SendSettings(SpoolSettings spool, int chunkBytesMax, int stripes, 
     /** Target number of chunks of a delta transfer, unless that would make them smaller than the minimum. */
     private static final int DELTA_CHUNKS_MAX = 16_384;
 
-    /** The minimum chunk size of a small group on a LAN. A freshly started node needs a quarter less CPU time than with 64 KiB. */
+    /** The minimum chunk size of a small group on a LAN. With it, a freshly started node needs a quarter less CPU time than with 64 KiB. */
     private static final int LAN_CHUNK_BYTES_MIN = 256 * 1024;
 
     /** Twice this size would save a little more CPU time, but double the memory that every recipient needs. */
     private static final int LAN_CHUNK_BYTES_MAX = 2 << 20;
 
-    /** With at most {@link #LAN_RECIPIENTS_MAX} recipients, four stripe trees have two levels, and filling the pipeline takes at most 5 %. */
+    /** The target number of chunks for a small group on a LAN. Its trees have two levels, so filling them takes at most 5 % of the time. */
     private static final int LAN_CHUNKS_MIN = 160;
 
-    /** Filling the pipeline with large chunks takes about 20 ms at 1 Gbit/s, which is more than these chunks save for a smaller file. */
+    /** The smallest file that gets large chunks on a LAN. They fill the pipeline in 20 ms at 1 Gbit/s, more than a smaller file saves. */
     private static final int LAN_FILE_BYTES_MIN = 8 << 20;
 
-    /** From this file size on, small chunks take seconds more on a fast LAN if the content is new, and save only milliseconds if it is not. */
+    /** From this size on, a resent file gets larger chunks on a fast LAN: small ones lose seconds if it is new, and save only milliseconds. */
     private static final int LAN_DELTA_FILE_BYTES_MIN = 160 << 20;
 
     private static final int LAN_RECIPIENTS_MAX = 20;
@@ -52,14 +52,14 @@ public record SendSettings(SpoolSettings spool, int chunkBytesMax, int stripes, 
     }
 
     /**
-     * The stripes of a transfer to all members. A small file has one, because it arrives sooner than a plan would. A larger one is striped even
-     * without recipients, so that members that join later download it from each other instead of from the source.
+     * The number of stripes of a transfer to all members. A small file has one, because it arrives sooner than a plan would. A larger one is
+     * striped even without recipients, so that members that join later download it from each other instead of from the source.
      */
     int stripesFor(long fileBytes, int recipients) {
         return fileBytes < STRIPED_BYTES_MIN ? 1 : StripePlanner.stripesFor(Math.max(2, recipients), stripes);
     }
 
-    /** The stripes of a transfer to selected members, which follows a plan however small it is. */
+    /** The number of stripes of a transfer to selected members, which follows a plan however small it is. */
     public int stripesForSome(long fileBytes, int recipients) {
         long chunks = 1 + fileBytes / TransferHeader.CHUNK_BYTES_MIN;
         return (int) Math.min(chunks, StripePlanner.stripesFor(recipients, stripes));
@@ -72,8 +72,7 @@ public record SendSettings(SpoolSettings spool, int chunkBytesMax, int stripes, 
 
     private long pipelinedBytes(long fileBytes, int stripes) {
         // depth x fan-out x chunk <= file / 10, for four levels. With stripes the bound is a quarter of that, because
-        // all stripes together take
-        // only as long as sending one copy.
+        // all stripes together take only as long as sending one copy.
         return fileBytes / (stripes == 1 ? 10L * 4 * Math.max(1, fanOut) : 40L * 4 * stripes);
     }
 
@@ -93,8 +92,8 @@ public record SendSettings(SpoolSettings spool, int chunkBytesMax, int stripes, 
     }
 
     /**
-     * The chunk size for recipients that may have a previous version. Each change costs a whole chunk, so chunks are small; but small chunks cost
-     * CPU, 1.6 times as much for a file of 1 GB.
+     * The chunk size for recipients that may have a previous version. The chunks are small, because each change costs a whole chunk.
+     * The price is CPU time: 1.6 times as much for a file of 1 GB.
      */
     int preferredChunkBytesAgain(long fileBytes, int stripes, boolean onFastLan) {
         long least = onFastLan && fileBytes >= LAN_DELTA_FILE_BYTES_MIN

@@ -10,7 +10,7 @@ import java.util.function.LongSupplier;
  * those copies would take up to four times as long, so the uplink must be known to be fast. Thread-safe.
  */
 final class SmallFiles {
-    /** The most that a member sends to all its children together; 160 ms at 1 Gbit/s. */
+    /** The most bytes of a small file that a member sends to all its children together; 160 ms at 1 Gbit/s. */
     private static final long UPLOAD_BYTES_MAX = 20_000_000;
 
     /** A smaller fan-out does not raise the size limit of small files, because it makes the tree deeper. */
@@ -30,7 +30,7 @@ final class SmallFiles {
         this.slowUntilNanos = nanoClock.getAsLong();
     }
 
-    /** Records this node's rates in one window of any transfer. A low rate proves nothing if the node was waiting for a CPU. */
+    /** Records the rates that this node has measured during any transfer. A low rate proves nothing if the node was waiting for a CPU. */
     void measured(AccessRate rate, boolean isBusy) {
         if (rate.up() >= SLOW_BITS_PER_SECOND) {
             wasFast = true;

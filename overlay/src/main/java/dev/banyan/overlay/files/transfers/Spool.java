@@ -69,10 +69,10 @@ final class Spool {
 
     /** Starts transfers; called on any thread, which it may block. */
     interface Sender {
-        /** The first chunk is complete, and the input has not ended. */
+        /** Starts a piped transfer, when the first chunk is complete and the input has not ended. */
         OutgoingTransfer begin(StreamedFile stream);
 
-        /** The input has ended within the first chunk. */
+        /** Starts an ordinary transfer, when the input has ended within the first chunk. */
         OutgoingTransfer begin(SourceFile whole);
     }
 

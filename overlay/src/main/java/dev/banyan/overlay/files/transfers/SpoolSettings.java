@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * Where piped input is buffered while it is sent, {@code banyan.bulk.spool}.
+ * The settings of the file that buffers piped input while it is sent, {@code banyan.bulk.spool}.
  *
  * @param directory empty for the temporary directory of the JVM
  * @param bytesMax the maximum size of one transfer

@@ -14,7 +14,7 @@ import java.util.function.LongSupplier;
 /** Tracks whether the running transfers of one node make progress, and sums their counters. Guarded by its owner's lock. */
 public final class TransferActivity {
     /**
-     * A snapshot.
+     * The current values of the counters.
      *
      * @param idle the longest time for which a running transfer has made no progress, on this node or, for a source, on any recipient;
      *     zero if none is running
@@ -53,12 +53,12 @@ public final class TransferActivity {
         this.nanoClock = nanoClock;
     }
 
-    /** A transfer has started, or has made progress. */
+    /** Records that a transfer has started, or has made progress. */
     void advanced(TransferId id) {
         advancedNanos.put(id, nanoClock.getAsLong());
     }
 
-    /** A recipient has reported on a transfer of this node. */
+    /** Counts a recipient's report as progress, if the transfer is still running. */
     void reported(TransferId id) {
         advancedNanos.computeIfPresent(id, (same, before) -> nanoClock.getAsLong());
     }
@@ -97,7 +97,7 @@ public final class TransferActivity {
         }
     }
 
-    /** A transfer that restarts after an internal error counts from 0 again. */
+    /** The increase of a counter, which starts from 0 again if its transfer restarts after an internal error. */
     private static long increase(long before, long after) {
         return after >= before ? after - before : after;
     }

@@ -18,6 +18,7 @@ import java.util.function.ToLongFunction;
 /**
  * The status of one transfer; immutable.
  *
+ * @param source whether this node is the source
  * @param directory where the file is stored; empty on the source and on a node that only relays
  * @param snapshot the runner's latest snapshot; empty before the first
  * @param results the recipients' results, on the source; empty before the first
@@ -64,18 +65,18 @@ record TransferEntry(
         return new TransferEntry(header, source, directory, stage, snapshot, results, bitsPerSecond, hook);
     }
 
-    /** This node has the whole file or, as the source, the results of all recipients. */
+    /** The entry after this node has obtained the whole file or, as the source, the results of all recipients. */
     TransferEntry completed() {
         Optional<Outcome> here = source ? Optional.empty() : Optional.of(Outcome.COMPLETE);
         return in(State.COMPLETE, "", here);
     }
 
-    /** This node cannot read or store the file. */
+    /** The entry after this node has failed to read or store the file. */
     TransferEntry failed(String reason) {
         return in(State.FAILED, reason, Optional.of(Outcome.FAILED));
     }
 
-    /** The transfer is no longer on offer. */
+    /** The entry once the transfer is no longer on offer. */
     TransferEntry over(String reason) {
         return switch (state()) {
             case SENDING, RECEIVING -> in(State.ENDED, reason, Optional.of(Outcome.CANCELLED));

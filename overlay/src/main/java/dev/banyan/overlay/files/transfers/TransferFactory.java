@@ -73,7 +73,7 @@ public final class TransferFactory {
     /**
      * Starts a transfer on the next link event loop.
      *
-     * @param closed the listener completes it in {@link TransferListener#ended}
+     * @param closed a future that the listener completes in {@link TransferListener#ended}
      */
     TransferRunner start(
             TransferListener listener,

@@ -191,7 +191,7 @@ public final class TransferHistory {
         return activity.metrics();
     }
 
-    /** A transfer has started or restarted on this node. */
+    /** Lists a transfer that has started or restarted on this node. */
     synchronized void started(TransferHeader header, boolean source, Optional<Path> directory) {
         interrupted.remove(header.id());
         TransferEntry known = entries.get(header.id());
@@ -204,7 +204,7 @@ public final class TransferHistory {
         forgetEnded();
     }
 
-    /** This node has become an extra relay of a transfer. Only its traffic is recorded. */
+    /** Starts recording the traffic of a transfer that this node relays without being a recipient. */
     synchronized void relayStarted(TransferId id) {
         relayed.putIfAbsent(id, Optional.empty());
     }
@@ -256,7 +256,7 @@ public final class TransferHistory {
         }
     }
 
-    /** The file was received earlier and has been modified since, so the application is not notified again. */
+    /** Marks a transfer as complete without notifying the application, because the file was received earlier and modified since. */
     synchronized void receivedEarlier(TransferId id) {
         change(id, entry -> entry.isOver() ? entry : entry.completed());
     }
@@ -286,7 +286,7 @@ public final class TransferHistory {
     }
 
     /**
-     * An internal error has ended the session, and with it this node's outgoing transfers. Incoming ones may resume in the next session.
+     * Ends this node's outgoing transfers after an internal error has ended the session. Incoming ones may resume in the next session.
      * Transfers that an earlier error interrupted, and that have not resumed, are ended now, so that they do not accumulate.
      *
      * @param reason why the outgoing transfers end
@@ -302,7 +302,6 @@ public final class TransferHistory {
         }
     }
 
-    /** Ends the interrupted transfers that have not resumed. */
     public synchronized void interruptionOver() {
         List.copyOf(interrupted).forEach(id -> ended(id, NOT_RESUMED));
         interrupted.clear();

@@ -13,8 +13,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * This node's spans in the traces of a group's transfers. A transfer is traced if its source traces it; a member without a tracer
- * forwards the context that it received. Any thread.
+ * Starts and ends this node's spans in the distributed traces of a group's transfers. A transfer is traced if its source traces it;
+ * a member without a tracer forwards the context that it received. Any thread.
  */
 final class TransferTraces {
     /** A span. It is retained after its end, for members that join late. */
@@ -87,7 +87,7 @@ final class TransferTraces {
         return span == null ? message : announce.tracedAs(span.context);
     }
 
-    /** Records the first received byte and repairs. */
+    /** Adds events to the span for the first received byte, and for repairs: late chunks and changes of upstream. */
     synchronized void advanced(TransferId id, TransferSnapshot now) {
         Span span = spans.get(id);
         if (span == null || span.ended) {
@@ -128,7 +128,7 @@ final class TransferTraces {
         }
     }
 
-    /** The transfer is no longer announced by this node. */
+    /** Discards the span of a transfer that this node no longer announces. */
     synchronized void forget(TransferId id) {
         spans.remove(id);
     }

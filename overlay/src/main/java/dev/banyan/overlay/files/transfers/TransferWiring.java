@@ -15,9 +15,10 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
 /**
- * The collaborators of the transfers of one session. Any thread.
+ * The services and settings that all transfers of one group session share. Any thread.
  *
  * @param numbers the counter that numbers the node's transfers
+ * @param sources signs outgoing transfers, and verifies incoming ones
  * @param members returns the members that this node knows
  */
 public record TransferWiring(

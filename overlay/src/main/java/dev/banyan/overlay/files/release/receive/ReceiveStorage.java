@@ -12,7 +12,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Supplier;
 
 /**
- * Where one group stores the files and directories that it receives on this node, and the hooks that run for them. Any thread.
+ * The storage for the files and directories that one group receives on this node, and the hooks that run for them. Any thread.
  *
  * @param currentDirectory returns the receive directory, which may change
  */
@@ -34,7 +34,7 @@ public record ReceiveStorage(
         return currentDirectory.get();
     }
 
-    /** Why a file, release or rollback must not change a name. */
+    /** The reason why no file, release or rollback may change a name, which is unsafe or reserved; empty if it may be changed. */
     public Optional<String> refusal(String name) {
         return directory()
                 .flatMap(path -> SafeName.refusal(NameRules.current(), name)

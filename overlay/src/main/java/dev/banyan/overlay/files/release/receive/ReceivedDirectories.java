@@ -36,7 +36,7 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The directories that a node receives, with their {@link Versions}. Blocking; any thread. */
+/** Stores the directories that a node receives as {@link Versions}, and applies releases and rollbacks to them. Blocking; any thread. */
 public final class ReceivedDirectories implements DirectoryStore {
     private static final Logger LOG = LoggerFactory.getLogger(ReceivedDirectories.class);
     /** The number of characters that a message shows of an overlong name. */
@@ -44,8 +44,8 @@ public final class ReceivedDirectories implements DirectoryStore {
     /** The longest name that common file systems accept. */
     private static final int NAME_BYTES_MAX = 255;
     /**
-     * The digits of the version ID in a supply's name. With the '@', they add no more to a name than its hidden versions directory does,
-     * so the supply name of every valid directory fits the length limit.
+     * The number of version ID digits in a {@link #supplyName}. With the '@', they lengthen a name no more than the name of its hidden
+     * versions directory does, so the supply name of every valid directory fits the length limit.
      */
     private static final int SUPPLY_DIGITS = 9;
 
@@ -79,13 +79,13 @@ public final class ReceivedDirectories implements DirectoryStore {
         this.verifiedLayout = verifiedLayout;
     }
 
-    /** The same directories for one transfer, whose listener is called before the name changes. */
+    /** Returns a copy of this store for one transfer, which calls the given listener before it activates a version. */
     public ReceivedDirectories reportingTo(Activation.Listener other) {
         return new ReceivedDirectories(ownersAllowed, opener, pruning, budget, reservations, other, verifiedLayout);
     }
 
     /**
-     * The same directories for storing an image from an OCI layout on this node. Its blobs are hard-linked without being
+     * Returns a copy of this store that takes the blobs of an image from a local OCI layout. The blobs are hard-linked without being
      * read, so they must match their digests, and must never be written again.
      */
     public ReceivedDirectories linkingFrom(Path layout) {
@@ -93,7 +93,7 @@ public final class ReceivedDirectories implements DirectoryStore {
                 ownersAllowed, opener, pruning, budget, reservations, listener, Optional.of(layout));
     }
 
-    /** The reason why this node cannot store a version as it was sent; empty if it can. */
+    /** The reason why this node refuses a version that was sent with its files' owners; empty if it accepts the version. */
     public Optional<String> ownersRefusal(boolean withOwners) {
         return withOwners && !ownersAllowed
                 ? Optional.of(
@@ -109,7 +109,7 @@ public final class ReceivedDirectories implements DirectoryStore {
         return reservations;
     }
 
-    /** The file name of a {@link TransferKind.Supply}. It differs from the directory's name, so that a supply does not end a release. */
+    /** The file name of a {@link TransferKind.Supply}. It differs from the directory's name, so that it supersedes no release. */
     public static String supplyName(String name, VersionId version) {
         return supplyName(name, version.text());
     }
@@ -123,7 +123,7 @@ public final class ReceivedDirectories implements DirectoryStore {
         return new Versions(receiveDirectory.resolve(TransferHeader.requireFileName(name)), opener);
     }
 
-    /** The pruning of all names, to be scheduled after a change to their {@link #versions}. */
+    /** Deletes surplus versions. Callers schedule it after they have changed the {@link #versions} of a name. */
     public Pruning pruning() {
         return pruning;
     }
@@ -193,7 +193,7 @@ public final class ReceivedDirectories implements DirectoryStore {
                 .isPresent();
     }
 
-    /** Checks that the longer name of the versions directory fits too. */
+    /** Fails if the name of the target's versions directory, which is longer than the target's own, would exceed the length limit. */
     private static void requireLength(Path target) throws StoreException {
         String name = String.valueOf(target.getFileName());
         int bytes = name.getBytes(StandardCharsets.UTF_8).length;
@@ -320,9 +320,9 @@ public final class ReceivedDirectories implements DirectoryStore {
     }
 
     /**
-     * Protects a version from pruning until the hook succeeds for another one.
+     * Records that the hook succeeded for a version, which is then not pruned until the hook succeeds for another version.
      *
-     * @param version the 64 digits that the hook was given
+     * @param version the version ID that the hook was given, in 64 hexadecimal digits
      */
     public void hookSucceeded(Path target, String version) {
         try {

@@ -23,9 +23,12 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 
-/** Admits the single files that a node receives, as {@link FileOrder} decides, and stores the outcomes for a restart. Any thread. */
+/**
+ * Lets a node commit each transfer of a single file at most once, and not at all if a later transfer supersedes it. {@link FileOrder}
+ * decides; this class stores the outcome of each transfer, so that the decisions survive a restart. Any thread.
+ */
 public final class ReceivedFiles {
-    /** Far more than the transfers that are on offer at once. */
+    /** The number of outcomes that are kept: far more than the transfers that are on offer at once. */
     static final int OUTCOMES_MAX = 1024;
 
     private static final int NAME_LOCKS = 64;
@@ -119,7 +122,7 @@ public final class ReceivedFiles {
                         hooks.get(key)));
     }
 
-    /** Size, time and permissions of a regular file; empty for anything else. */
+    /** The size, modification time and permissions of a regular file; empty for anything else. */
     private static String fingerprint(String target) {
         try {
             Path file = Path.of(target);
@@ -188,7 +191,7 @@ public final class ReceivedFiles {
             }
         }
 
-        /** Whether this member finished the transfer earlier; known once the copy was opened. */
+        /** Whether this member finished the transfer earlier; valid after {@link #require} or {@link #commit}. */
         public boolean isRepeat() {
             return repeat;
         }
@@ -197,7 +200,7 @@ public final class ReceivedFiles {
             return key.target();
         }
 
-        /** A hook will run for the file. Call within the step of {@link #commit}. */
+        /** Records that a hook will run for the file. Call within the step of {@link #commit}. */
         public void hookIsDue() {
             hookDue = true;
         }
@@ -220,7 +223,7 @@ public final class ReceivedFiles {
             }
         }
 
-        /** The transfer is no longer on offer. Does not block. */
+        /** Records that the transfer is no longer on offer. Does not block. */
         public void ended() {
             synchronized (ReceivedFiles.this) {
                 // A repeated call must not end a new offer of the same transfer.

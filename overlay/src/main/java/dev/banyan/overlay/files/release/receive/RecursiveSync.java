@@ -46,7 +46,7 @@ final class RecursiveSync {
         this.opener = opener;
     }
 
-    /** Counts bytes that were written to the files. Does not wait for the disk; any thread. */
+    /** Counts bytes that were written to the files, and starts a background sync if one is due. Does not wait; any thread. */
     synchronized void wrote(int bytes) {
         unsyncedBytes += bytes;
         boolean due = unsyncedBytes >= BACKGROUND_SYNC_BYTES && System.nanoTime() - beganNanos >= BACKGROUND_SYNC_NANOS;

@@ -12,7 +12,7 @@ public final class Reservations {
     /** The deployed names of one group. */
     @FunctionalInterface
     public interface Source {
-        /** Whether a name in a receive directory, given as an absolute and normalized path, follows a deployment. Must not block. */
+        /** Whether a name in a receive directory, given as an absolute and normalized path, is managed by a deployment. Must not block. */
         boolean follows(Path directory, String name);
     }
 

@@ -7,7 +7,7 @@ import java.io.IOException;
 /**
  * The receiving end of a rollback, which is a transfer without bytes.
  *
- * @param after runs when the name has been switched
+ * @param after runs after the rollback has activated its version
  */
 record RollbackCopy(Activations activations, Runnable after) implements DirectoryCopy {
     @Override

@@ -42,7 +42,7 @@ record Skeleton(Path holder, ManifestIndex index) {
         try {
             Files.createDirectory(directory, attributes);
         } catch (FileAlreadyExistsException e) {
-            // An earlier incarnation created it, and may have applied its final mode.
+            // This node created it before a restart, and may have applied its final mode.
             if (!Files.isDirectory(directory, LinkOption.NOFOLLOW_LINKS)) {
                 throw e;
             }

@@ -16,8 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stores one {@link ClockMark} for all groups of a node, so that a send after a restart is ordered after all sends that the node knew before.
- * I/O errors are only logged, and void that guarantee. Any thread.
+ * Stores the highest reading of a node's hybrid logical clocks as one {@link ClockMark} for all its groups, so that a send after a
+ * restart is ordered after all sends that the node knew before. I/O errors are only logged, and void that guarantee. Any thread.
  */
 public final class StoredClock {
     private static final Logger LOG = LoggerFactory.getLogger(StoredClock.class);

@@ -70,7 +70,6 @@ public final class DirectoryScan {
             return true;
         }
 
-        /** Records an excluded path. */
         default void skip(String path) {}
 
         /** Examines a readable regular file that is sent. */
@@ -207,7 +206,7 @@ public final class DirectoryScan {
         manifest.add(entry(ManifestEntry.Kind.FILE, file, path, status, ""));
     }
 
-    /** The path under which the same file was found earlier; null if there is none. */
+    /** Records a path of a file, and returns the path under which the same file was found first; null if this is the first. */
     private @Nullable String firstName(FileStatus status, String path) {
         FileStatus.Identity identity = status.identity();
         if (identity == null) {

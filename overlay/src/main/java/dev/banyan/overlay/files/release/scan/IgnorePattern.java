@@ -9,7 +9,7 @@ import java.util.regex.Pattern;
  * One line of a {@code .gitignore} (https://git-scm.com/docs/gitignore). Names are raw, so a character is a byte.
  *
  * @param regex matches the path below the ignore file's directory if {@code isPath}, and otherwise its last component
- * @param isException whether matches are included again
+ * @param isException whether the pattern starts with "!", so that it includes its matches instead of excluding them
  * @param isAnyName whether the last component of the pattern is only a wildcard
  * @param suffix the literal end of every match, which rules out most paths faster than the regex
  */

@@ -15,9 +15,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rules that exclude files from a directory: options, and files named {@value #FILE}, which work like {@code .gitignore}. Options take precedence,
- * then the nearest file, and within each the last matching line. Without a matching line, version control metadata is left out, and
- * {@linkplain SecretCheck secrets} fail the scan.
+ * The rules that exclude files from a send: {@code --exclude} and {@code --include}, and files named {@value #FILE}, which work like
+ * {@code .gitignore}. The options take precedence, then the nearest file, and within each the last matching pattern. Without a matching
+ * pattern, version control metadata is left out, and {@linkplain SecretCheck secrets} fail the scan.
  */
 final class IgnoreRules implements DirectoryScan.Selection {
     static final String FILE = ".banyanignore";
@@ -51,7 +51,7 @@ final class IgnoreRules implements DirectoryScan.Selection {
     }
 
     /**
-     * The rules of the options.
+     * Creates the outermost rules from the values of {@code --exclude} and {@code --include}.
      *
      * @param root real path of the directory that is sent
      * @param include exceptions to {@code exclude}

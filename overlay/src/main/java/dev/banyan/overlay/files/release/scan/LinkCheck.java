@@ -12,13 +12,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Finds symbolic links that will not lead where they do on the sender, since recipients keep each version in a directory of its own. */
+/** Finds symbolic links that will resolve differently on the recipients, which keep each version in a directory of its own. */
 final class LinkCheck {
     /** The maximum number of links followed in one path, as in Linux. More indicate a loop. */
     private static final int HOPS_MAX = 40;
 
     private final Path root;
-    /** Directories that exist only on the sender. */
     private final List<Path> local;
 
     private final Set<String> excluded;
@@ -59,7 +58,10 @@ final class LinkCheck {
         }
     }
 
-    /** Resolves name by name, as the kernel does: behind another link, ".." is not the directory that the text suggests. */
+    /**
+     * Returns the findings to which a relative link belongs; empty if it is harmless. Resolves the target name by name, as the kernel
+     * does, because ".." after another link leads to the parent of that link's target.
+     */
     private Optional<Examples> follow(ManifestEntry link) throws IOException {
         String at = link.parent();
         Deque<String> rest = new ArrayDeque<>(List.of(link.target().split("/")));

@@ -16,7 +16,7 @@ final class PatternCheck {
     /** The maximum number of patterns with a path that are kept for checking at the end of the scan. */
     private static final int ANCHORED_MAX = 1000;
 
-    /** A form that other tools accept and that has another meaning here. */
+    /** A pattern syntax that other tools accept, but that has another meaning in {@code .gitignore} syntax. */
     private record Mistake(Pattern form, String advice) {
         Mistake(String regex, String advice) {
             this(Pattern.compile(regex), advice);
@@ -36,7 +36,7 @@ final class PatternCheck {
             new Mistake("^([\"']).*\\1$|^[\\p{Pi}„‚].*[\\p{Pi}\\p{Pf}] *$", "quotes are part of the pattern"),
             new Mistake("(?<!\\\\)\\{[^}]*,[^}]*}", "braces are not expanded; write one pattern for each alternative"));
 
-    /** @param path raw pattern of a whole path below the directory that is sent */
+    /** A pattern that contains a directory. {@code path} is raw, and relative to the directory that is sent. */
     private record Anchored(String location, String path, boolean isException, boolean isOption) {}
 
     private final Examples doubtful = new Examples();

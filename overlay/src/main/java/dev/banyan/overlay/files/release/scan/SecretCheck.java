@@ -50,7 +50,7 @@ public final class SecretCheck {
 
     private final Path root;
     private final Path checkout;
-    /** By ignore file, last line first. */
+    /** The patterns of each of Git's ignore files, last line first. */
     private final Map<Path, List<IgnorePattern>> gitPatterns = new HashMap<>();
 
     private final Examples found = new Examples();
@@ -120,7 +120,7 @@ public final class SecretCheck {
         return false;
     }
 
-    /** A file in the repository is shared on purpose. */
+    /** Whether Git tracks the file, in which case it is shared on purpose. */
     private boolean isTracked(Path file) throws IOException {
         if (tracked == null) {
             tracked = GitIndex.paths(checkout.resolve(".git/index"));

@@ -16,9 +16,9 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Chooses the modes that are sent. The sender can name executable files. Where its system has no modes, scripts and Linux programs are recognized by
- * their first bytes, and everything gets the mode that the usual umask would give it. These modes are written into the manifest, so they are the same on
- * all recipients, whichever Banyan release they run. Used for one scan, on one thread.
+ * Chooses the POSIX modes of the files that are sent. The sender can mark files as executable. Where its system has no modes, scripts
+ * and Linux programs are recognized by their first bytes, and everything gets the mode that the usual umask would give it. These modes are
+ * written into the manifest, so they are the same on all recipients, whichever Banyan release they run. Used for one scan, on one thread.
  */
 final class SentModes {
     private static final int DIRECTORY = 0755;

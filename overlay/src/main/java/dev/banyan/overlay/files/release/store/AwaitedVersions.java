@@ -7,12 +7,12 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The versions that have just been stored, or chosen by {@link Versions#take}, and are not yet current or pinned. Eviction spares both kinds.
- * Pruning spares a chosen version because its last use is recent. A stored version needs this list, because its time comes from the
- * file system's clock, which may differ from the node's. Shared by all nodes of the JVM; thread-safe.
+ * Protects versions from deletion until they become current or pinned: those just stored, and those returned by {@link Versions#take}.
+ * Eviction skips all of them. Pruning checks only for those just stored, whose last use comes from the file system's clock, which may
+ * differ from the node's; the others are safe because their last use is recent. Shared by all nodes of the JVM; thread-safe.
  */
 final class AwaitedVersions {
-    /** By the directory of the version. Entries expire after {@link History#GRACE}. */
+    /** By the directory of the version; {@code hasArrived} marks those just stored. Entries expire after {@link History#GRACE}. */
     private static final Map<Path, Entry> ENTRIES = new ConcurrentHashMap<>();
 
     private record Entry(long sinceNanos, boolean hasArrived) {

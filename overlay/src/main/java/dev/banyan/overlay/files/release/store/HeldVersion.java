@@ -12,13 +12,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A member's report of one of its versions. The fields are those of {@link VersionMetadata}.
+ * A member's report of one version that it stores. {@link VersionMetadata} describes the components that are not listed here.
  *
  * @param present whether it is the current version
  * @param names the number of entries below the directory
  * @param sinceMillis when it arrived or was replaced, in milliseconds since 1970
- * @param content empty if unknown; the same for {@code beforeContent}
- * @param keepVersions empty from a node of 0.3.0
+ * @param content the content ID; empty if unknown, as is {@code beforeContent}
+ * @param keepVersions empty if the member runs Banyan 0.3.0
  */
 public record HeldVersion(
         String name,
@@ -72,7 +72,7 @@ public record HeldVersion(
         return held;
     }
 
-    /** One member's reports about one name as a history, whose versions are in the order of the list. */
+    /** Converts one member's reports about one name to a history, numbering the versions in the order of the list. */
     public static History historyOf(List<HeldVersion> held) {
         List<Version> versions = new ArrayList<>();
         int current = History.NONE;

@@ -12,15 +12,15 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Finds the files that a version has changed, and that its application does not see because shared storage takes precedence. Blocking. */
+/** Finds the new or changed files of a version that its application does not see, because their path links to shared storage. Blocking. */
 public final class HiddenFiles {
     private static final int NAMED_MAX = 3;
 
     private HiddenFiles() {}
 
     /**
-     * Names the files for an operator; empty if there are none. A file that the replaced version has shipped too is not named, because it is usually a
-     * template that the operator has filled in.
+     * Lists the files for an operator; empty if there are none. A file that is identical in the replaced version is omitted, because it is
+     * usually a template that the operator has filled in.
      *
      * @param version a version whose shared paths are linked
      */
@@ -60,7 +60,7 @@ public final class HiddenFiles {
                 .isPresent();
     }
 
-    /** A secret may be unreadable for the node. It then counts as different. */
+    /** Whether two files have the same content. False if the node cannot read one, as may happen with a secret. */
     private static boolean isCopy(Path file, Path other) {
         try {
             return Files.isRegularFile(other)

@@ -15,8 +15,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Files that an application wrote to a version after their path had been copied to the shared storage, and before the application
- * restarted. They are set aside rather than merged, because the new version may have the shared file open. Blocking.
+ * Saves the files that an application wrote to a version after their path had been copied to the shared storage, and before the
+ * application restarted. They are set aside rather than merged, because the new version may have the shared file open. Blocking.
  *
  * @param holder the directory of the version
  */
@@ -31,7 +31,7 @@ record LateWrites(Path holder, SharedStorage storage) {
     /** @param sinceMillis for each copied path, a time before the start of its first copy */
     record Copies(int format, Map<String, Long> sinceMillis) {}
 
-    /** Records that a path is about to be copied. */
+    /** Records the time at which a path is about to be copied to the shared storage. */
     void expect(Path relative) {
         try {
             Map<String, Long> since = new TreeMap<>(read(holder));
@@ -54,7 +54,7 @@ record LateWrites(Path holder, SharedStorage storage) {
         return Files.exists(file) ? JsonFile.read(file, Copies.class, FORMAT).sinceMillis() : Map.of();
     }
 
-    /** Saves the files, and returns whether the version can be deleted. Idempotent. */
+    /** Copies the late writes to the shared storage under other names, and returns whether the version can be deleted. Idempotent. */
     boolean save() {
         try {
             for (Map.Entry<String, Long> copy : read(holder).entrySet()) {
@@ -78,7 +78,7 @@ record LateWrites(Path holder, SharedStorage storage) {
         }
     }
 
-    /** A path below a directory that cannot be searched only seems to be missing. */
+    /** Fails if the node may not search a parent of the path, because the path may then exist although it cannot be seen. */
     private static void requireSearchable(Path files, Path relative) throws AccessDeniedException {
         Path parent = files;
         for (Path name : relative) {

@@ -4,7 +4,7 @@ import dev.banyan.overlay.files.release.core.VersionId;
 import java.io.IOException;
 import java.util.List;
 
-/** The source of the versions that must not be pruned. */
+/** Tells which versions of a name are pinned, which protects them from pruning and eviction. */
 @FunctionalInterface
 public interface Pins {
     Pins NONE = layout -> List.of();

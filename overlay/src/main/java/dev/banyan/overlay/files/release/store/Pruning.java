@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
  *
  * @param clock a wall clock, because it is compared with file times
  * @param disk runs the deletions; may reject a task
- * @param discarded see {@code banyan.storage.discard}
+ * @param discarded the file names that are deleted with a version instead of being saved ({@code banyan.storage.discard})
  */
 public record Pruning(InstantSource clock, Executor disk, Pins pins, List<String> discarded) {
     private static final Logger LOG = LoggerFactory.getLogger(Pruning.class);
@@ -35,7 +35,7 @@ public record Pruning(InstantSource clock, Executor disk, Pins pins, List<String
         runLater(versions);
     }
 
-    /** Blocking. */
+    /** Prunes on this thread, which blocks, and again in the background after the grace period. */
     public void runNowAndLater(Versions versions) {
         run(versions);
         runLater(versions);

@@ -24,7 +24,7 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The versions, images, files, shared data and partial copies in a node's receive directories. Blocking; any thread. */
+/** Lists everything in a node's receive directories for the disk budget, and finds reusable files there. Blocking; any thread. */
 public final class ReceivedArea implements StorageArea {
     private static final Logger LOG = LoggerFactory.getLogger(ReceivedArea.class);
 

@@ -44,7 +44,7 @@ public record SharedPaths(Path holder) {
     private static final String LIST = "shared";
     private static final String DISPLACED = "displaced-";
 
-    /** Where the sent copy of a manifest path is: in {@code shipped} if a link has replaced it, and otherwise in {@code files}. */
+    /** The location of the file that was sent for a manifest path: in {@code shipped} if a link has replaced it, else in {@code files}. */
     Path original(Path relative) {
         Path shipped = holder.resolve(SHIPPED);
         boolean isMoved = shipped.toFile().exists()
@@ -106,7 +106,7 @@ public record SharedPaths(Path holder) {
                 });
     }
 
-    /** Fails if a link or a file below the root of a version is where a shared path needs a directory. */
+    /** Fails if a parent of a shared path is a link or a file instead of a directory. {@code files} is the version's root. */
     public static void requireParents(Path files, List<String> paths) throws StoreException {
         for (String path : paths) {
             for (Path parent = Path.of(path).getParent(); parent != null; parent = parent.getParent()) {
@@ -136,7 +136,7 @@ public record SharedPaths(Path holder) {
     }
 
     /**
-     * Links exactly these paths.
+     * Links these paths to the shared storage, and restores all other paths that were linked.
      *
      * @param running the current version, whose data at these paths is carried over
      */
@@ -145,8 +145,8 @@ public record SharedPaths(Path holder) {
     }
 
     /**
-     * Links these paths for a migration. A path that the running version does not share yet is linked into that version, because a
-     * copy would diverge before the switch. {@link #link} replaces such links.
+     * Links these paths for a hook that runs before the activation, such as a migration. A path that the running version does not share
+     * yet is linked into that version, because a copy would diverge before the activation. {@link #link} replaces such links.
      */
     public void linkProvisionally(SharedStorage shared, List<String> paths, Optional<StoredVersion> running)
             throws IOException {

@@ -30,7 +30,10 @@ import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The directory {@code NAME.shared}, which holds the data of the shared paths. The operator may replace it, or a shared path in it, with a link. Blocking. */
+/**
+ * The directory {@code NAME.shared}, which holds the data that outlives the versions of a name; see {@link SharedPaths}. The operator
+ * may replace it, or a shared path in it, with a link. Blocking.
+ */
 public final class SharedStorage {
     public static final String SUFFIX = ".shared";
 
@@ -55,7 +58,7 @@ public final class SharedStorage {
         return root;
     }
 
-    /** Fails if a path cannot be shared without losing data or using data from a sender, who need not be a deployer. */
+    /** Fails if sharing a path would lose data, or if the storage is itself a received directory, whose sender need not be a deployer. */
     public void require(String path, Optional<StoredVersion> running) throws IOException {
         Path files = running.map(StoredVersion::files).orElse(null);
         if (files != null
@@ -73,7 +76,7 @@ public final class SharedStorage {
     }
 
     /**
-     * Makes a shared path ready to be linked. Idempotent.
+     * Creates or updates the shared copy of a path from the running version, or else from the new one. Idempotent.
      *
      * @param path relative; it ends with a slash if it is known to be a directory
      * @param running the current version. If the path is not shared in it, the application's data is there
@@ -130,14 +133,14 @@ public final class SharedStorage {
         return Files.exists(files.resolve(relative));
     }
 
-    /** The version's unmodified files, which are not merged into existing storage. Empty if a narrower path was shared before. */
+    /** The version's unmodified files, which are not merged into existing storage. Empty if the version shares a path below this one. */
     private Set<Path> ignored(StoredVersion version, Path relative) throws IOException {
         boolean isWidened = new SharedPaths(version.directory())
                 .linked().stream().anyMatch(path -> Path.of(path).startsWith(relative));
         return isWidened ? Set.of() : Integrity.untouched(version, relative, opener);
     }
 
-    /** Adds what the application has written while the path was not shared, as after a rollback. Follows no link. */
+    /** Copies to the storage the files that the application wrote while the path was not shared, as after a rollback. Follows no link. */
     private void merge(Path files, Path relative, Path to, Set<Path> ignored) throws IOException {
         Path from = files.resolve(relative);
         boolean isDirectory = Files.isDirectory(from, LinkOption.NOFOLLOW_LINKS);
@@ -269,7 +272,7 @@ public final class SharedStorage {
         }
     }
 
-    /** Returns false for a socket, pipe or device, and for a file that the application has just deleted. */
+    /** Copies recursively. Returns false for a socket, pipe or device, and for a file that the application has just deleted. */
     private boolean copy(Path from, Path to) throws IOException {
         BasicFileAttributes attributes;
         try {

@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The names and layout of pushed images on disk. A repository is one name, and each image is a version of it that holds an OCI layout. */
+/** The names and layout of pushed images on disk. A repository is stored like a directory, with an OCI layout as each version. */
 public final class StoredImages {
     public static final String BLOBS = "blobs/sha256";
 

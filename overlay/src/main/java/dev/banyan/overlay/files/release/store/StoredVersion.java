@@ -29,10 +29,10 @@ import org.slf4j.LoggerFactory;
 public record StoredVersion(int number, Path directory, VersionMetadata metadata, Instant lastUse) {
     private static final Logger LOG = LoggerFactory.getLogger(StoredVersion.class);
 
-    /** Contains the name of the only file, if the version was deployed as a single file. */
+    /** A marker file with the name of the only file, if the version was deployed as a single file. */
     private static final String FILE = "file";
 
-    /** Describes a modification that a verification has found. */
+    /** A marker file that describes the modification that a verification has found. */
     private static final String MODIFIED = "modified";
 
     public Path files() {
@@ -62,7 +62,7 @@ public record StoredVersion(int number, Path directory, VersionMetadata metadata
         return open(opener, () -> {});
     }
 
-    /** The stream for a recipient that verifies it against the content ID, so that changed modification times do not matter. */
+    /** Opens the stream for a recipient that verifies it against the content ID, so that changed modification times do not matter. */
     public DirectoryContent openIgnoringTimes(FileOpener opener) throws IOException {
         return open(opener).located(new SharedPaths(directory)::original, false);
     }
@@ -98,7 +98,7 @@ public record StoredVersion(int number, Path directory, VersionMetadata metadata
         }
     }
 
-    /** The modification that the last verification has found. */
+    /** Describes the modification that the last verification has found; empty if it found none. */
     public Optional<String> modification() {
         try {
             return Files.exists(directory.resolve(MODIFIED))

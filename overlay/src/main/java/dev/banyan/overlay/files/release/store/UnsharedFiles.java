@@ -29,14 +29,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The files that an application has added to a version or changed in it, outside the shared paths. They are set aside when the version is pruned.
- * Follows no link. Blocking; one thread.
+ * Finds the files that an application has added to a version or changed in it, outside the shared paths, and saves them when the
+ * version is pruned. Follows no link. Blocking; one thread.
  */
 public final class UnsharedFiles {
     private static final Logger LOG = LoggerFactory.getLogger(UnsharedFiles.class);
     private static final int NAMED_MAX = 3;
 
-    /** A directory of the manifest whose entries are being read. */
+    /** A manifest directory whose entries are being read. {@code isExamined} is false if it is no longer on disk as it was sent. */
     private record OpenDirectory(String rawPath, Path relative, boolean isExamined, Set<Path> sentNames) {}
 
     private final Path holder;
@@ -64,7 +64,7 @@ public final class UnsharedFiles {
     /**
      * Names the files for an operator; empty if there are none.
      *
-     * @param discarded see {@code banyan.storage.discard}
+     * @param discarded the file names that are deleted with a version instead of being saved ({@code banyan.storage.discard})
      */
     public static Optional<String> describe(StoredVersion version, List<String> discarded, FileOpener opener)
             throws IOException {

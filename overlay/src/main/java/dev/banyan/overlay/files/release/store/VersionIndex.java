@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The blobs and large files of all stored versions, read from their manifests on first use. Blocking; thread-safe. */
+/** Finds files in the stored versions for reuse: image blobs by digest, and large files by length. Built lazily. Blocking; thread-safe. */
 final class VersionIndex {
     private static final Logger LOG = LoggerFactory.getLogger(VersionIndex.class);
 

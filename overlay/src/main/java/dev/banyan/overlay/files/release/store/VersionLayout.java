@@ -37,7 +37,7 @@ import org.slf4j.LoggerFactory;
  * </pre>
  */
 public final class VersionLayout {
-    /** The prefix of the link that is about to replace the name. */
+    /** The name prefix of the temporary link that is renamed to NAME in order to activate a version. */
     static final String NEXT = "next";
 
     private static final Logger LOG = LoggerFactory.getLogger(VersionLayout.class);
@@ -51,7 +51,7 @@ public final class VersionLayout {
     private final Path visible;
     private final Path hidden;
 
-    /** The part of a {@link History} that belongs to no single version. */
+    /** The part of a {@link History} that belongs to no single version: the last applied stamp, and the good versions' numbers. */
     record State(int format, long appliedMillis, String appliedTransfer, List<Integer> good) {
         static final int FORMAT = 1;
         static final State INITIAL = of(History.EMPTY);
@@ -86,7 +86,6 @@ public final class VersionLayout {
                 .toList();
     }
 
-    /** The directory for new versions. */
     private Path home() throws IOException {
         boolean isFree = !Files.exists(visible, LinkOption.NOFOLLOW_LINKS)
                 || (isDirectory(visible)
@@ -114,7 +113,7 @@ public final class VersionLayout {
         return directories;
     }
 
-    /** @throws StoreException if something else has the name, or versions would be written through a link */
+    /** Fails if a file that Banyan does not manage occupies the name, or if versions would be written through a link. */
     void requireName() throws IOException {
         if (Files.isSymbolicLink(home())) {
             throw StoreException.refused("cannot receive the directory " + target + ": its version directory " + home()
@@ -145,7 +144,7 @@ public final class VersionLayout {
         AtomicFile.at(directory).withSetup(VersionLayout::openToAll).createDirectories();
     }
 
-    /** Ignores the node's umask, so that only the modes of the sent files decide who may read them. */
+    /** Makes a directory readable for all despite the umask, so that only the modes of the sent files decide who may read them. */
     static void openToAll(Path directory) throws IOException {
         Permissions.set(directory, "rwxr-xr-x");
     }

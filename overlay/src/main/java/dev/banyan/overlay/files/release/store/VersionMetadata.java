@@ -13,8 +13,8 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * The metadata file of a version. Its modification time is the version's last use. Files written by older nodes end
- * with {@code before}.
+ * The metadata file of a version. Its modification time is the version's last use. Files written by older nodes lack
+ * the fields after {@code before}.
  *
  * @param version SHA-256 of the manifest
  * @param transfer the ID of the transfer that delivered the version

@@ -36,8 +36,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stores the {@link History} of one directory name in its {@link VersionLayout}. A version is complete when it gets its number. Blocking; a
- * caller that changes something after reading the history holds {@link #lock} across the read and the change.
+ * Adds, activates and deletes the versions of one directory name in its {@link VersionLayout}, and reads their {@link History}. Only complete
+ * versions have a number. Blocking; a caller that changes something after reading the history holds {@link #lock} across both steps.
  */
 public final class Versions {
     private static final Logger LOG = LoggerFactory.getLogger(Versions.class);
@@ -45,7 +45,7 @@ public final class Versions {
     private static final List<Object> LOCKS =
             Stream.generate(Object::new).limit(64).toList();
 
-    /** Held while the retired versions of a name are deleted, which takes long. Never held together with one of {@link #LOCKS}. */
+    /** Held while the marked versions of a name are deleted, which takes long. Never held together with one of {@link #LOCKS}. */
     private static final List<Object> DELETION_LOCKS =
             Stream.generate(Object::new).limit(64).toList();
 
@@ -126,7 +126,7 @@ public final class Versions {
         return new StoredVersion(numberOf(directory), directory, VersionMetadata.read(metadata), lastUse);
     }
 
-    /** The directories of all versions, including damaged and retired ones. */
+    /** The directories of all versions, including damaged ones and those marked for deletion. */
     List<Path> directories() throws IOException {
         return layout.entries(ANY_NUMBER);
     }
@@ -339,7 +339,7 @@ public final class Versions {
      * Deletes the {@link History#prunable} versions, those with damaged metadata, and the remains of an interrupted
      * deletion.
      *
-     * @param discarded see {@code banyan.storage.discard}
+     * @param discarded the file names that are deleted with a version instead of being saved ({@code banyan.storage.discard})
      * @return false if a version was left because a process uses it
      */
     public boolean sweep(Instant now, Pins pins, List<String> discarded) throws IOException {
@@ -373,8 +373,8 @@ public final class Versions {
     }
 
     /**
-     * Moves times of use from the future to the present, in their order. Each use is recorded as later than all others, so a clock that
-     * was once ahead would otherwise stop all pruning until that time.
+     * Resets last-use times that lie in the future to the present, keeping their order. Each use is recorded as later than all others,
+     * so a clock that was once ahead would otherwise stop all pruning until that time.
      */
     private static void resetFutureUses(List<StoredVersion> all, Instant now) throws IOException {
         if (all.stream().noneMatch(version -> version.lastUse().isAfter(now.plus(History.GRACE)))) {
@@ -441,7 +441,7 @@ public final class Versions {
         return true;
     }
 
-    /** Whether the name is a repository. Its blobs may be hard links to cache entries, whose times differ from those in the manifest. */
+    /** Whether the name is an image repository. Its blobs may be hard links to cache entries, whose times differ from those in the manifest. */
     public boolean holdsImages() {
         return StoredImages.isName(String.valueOf(target.getFileName()));
     }
@@ -463,7 +463,7 @@ public final class Versions {
         return unclaimed;
     }
 
-    /** The copy of a deployed version to use: one that is not known to be modified, then the current one, then the newest. */
+    /** Chooses among the stored copies of a version, preferring one that is not known to be modified, then the current, then the newest. */
     public Optional<StoredVersion> best(VersionId id) throws IOException {
         return bestOf(all(), id);
     }
