@@ -64,7 +64,7 @@ final class CertificateRenewal {
         renewal.ifPresent(own -> own.useLocal(issuer));
     }
 
-    /** Applies a record that contains an {@link IssuerLocation}. */
+    /** Passes the issuer's announced {@link IssuerLocation}, which is the record's body, to the {@link Renewal}. */
     void issuerAnnounced(DurableRecord record) {
         renewal.ifPresent(own -> own.announced(
                 IssuerLocation.decode(record.body()),

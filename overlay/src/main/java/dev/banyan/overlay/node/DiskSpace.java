@@ -32,7 +32,7 @@ final class DiskSpace {
         this.directories = directories;
     }
 
-    /** Completes within {@link #TIMEOUT}. Any thread. */
+    /** Completes within {@link #TIMEOUT}. Thread-safe. */
     CompletionStage<List<NodeStatus.Disk>> measure() {
         if (!isMeasuring.compareAndSet(false, true)) {
             return CompletableFuture.completedStage(last);

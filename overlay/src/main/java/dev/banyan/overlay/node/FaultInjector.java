@@ -72,7 +72,7 @@ public final class FaultInjector {
         partition((one, other) -> false);
     }
 
-    /** Like {@link OverlayNode#crash}, but also suppresses the notice that Artery sends when its ActorSystem terminates. */
+    /** Like {@link OverlayNode#crash}, but also suppresses the notice that Pekko remoting sends when its ActorSystem terminates. */
     public void kill(OverlayNode node) {
         synchronized (cores) {
             ActorSystem<?> dying = node.isStopped() ? null : cores.remove(node.name());

@@ -118,7 +118,7 @@ final class NodeFeatures {
                         InstantSource.system()));
     }
 
-    /** Schedules pending hooks, the pruning of stored versions and the migration of the cache. Blocking. */
+    /** Starts the services that have files from an earlier run, and schedules their pending work, such as hooks and pruning. Blocking. */
     static void resume(NodeSettings settings, NodeServices services) {
         Optional<Path> received = settings.group().receiveDirectory();
         if (hasFiles(received)) {

@@ -46,7 +46,7 @@ public final class NodeThreads {
         }
     }
 
-    /** Pekko's default type of dispatcher. */
+    /** Configures Pekko's default type of dispatcher with these thread names. */
     public static final class Dispatcher extends DispatcherConfigurator {
         /** Called by Pekko by reflection. */
         public Dispatcher(Config config, DispatcherPrerequisites prerequisites) {
@@ -54,7 +54,7 @@ public final class NodeThreads {
         }
     }
 
-    /** A dispatcher with a thread for each of its actors. */
+    /** Configures a pinned dispatcher, which has one thread per actor, with these thread names. */
     public static final class PinnedDispatcher extends PinnedDispatcherConfigurator {
         /** Called by Pekko by reflection. */
         public PinnedDispatcher(Config config, DispatcherPrerequisites prerequisites) {

@@ -37,8 +37,8 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Connects a node's durable records with its {@link CertificateRenewal}, {@link RecordExchange} and {@link Revocations}, and runs their periodic
- * maintenance. Thread-safe.
+ * Owns a node's durable records ({@link RecordService}), such as revocations, and the components that use them:
+ * {@link CertificateRenewal}, {@link RecordExchange} and {@link Revocations}. Runs their periodic maintenance. Thread-safe.
  */
 public final class NodeTrust {
     /**
@@ -114,7 +114,7 @@ public final class NodeTrust {
         return exchange;
     }
 
-    /** See {@link RecordService#importFiles}. */
+    /** Verifies and adds the records of CAs that a command has written to the node's directory. Blocks. */
     public void importRecords() {
         try {
             records.importFiles();
@@ -149,7 +149,7 @@ public final class NodeTrust {
     }
 
     /**
-     * Makes this node the issuer.
+     * Makes this node the certificate issuer of its cluster.
      *
      * @param own handles this node's own certificate requests, and may block
      * @param nodes the enrolled nodes, all of which a revocation must reach, regardless of their groups

@@ -474,7 +474,7 @@ public final class OverlayNode implements Overlay {
         return Callbacks.handOver(control.view());
     }
 
-    /** Whether the other core nodes have responded to this one; on an edge node, whether any seed is responding. */
+    /** Whether the other core nodes have responded to this node; on an edge node, whether any seed is responding. */
     public CompletionStage<Boolean> hasResponses() {
         return cluster.isPresent()
                 ? CompletableFuture.completedStage(!cluster.get().awaitsResponses())
@@ -559,7 +559,7 @@ public final class OverlayNode implements Overlay {
         return member;
     }
 
-    /** The incarnations of this node in one group. */
+    /** Supplies the {@link GroupHost} for each session of this node in one group, with a new incarnation for every rejoin. */
     private final class Incarnations implements SessionSource {
         private final String group;
         private volatile NodeId current = self;

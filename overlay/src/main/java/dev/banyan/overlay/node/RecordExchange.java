@@ -138,7 +138,7 @@ final class RecordExchange {
         }
     }
 
-    /** If other nodes cannot dial this node, visits them to confirm that it has stored a revocation. */
+    /** If this node cannot be dialled, confirms its stored revocations by visiting the anchors or, if none responds, other members. */
     void confirmIfUndialable() {
         if (wiring.linkAddress().isEmpty() || wiring.links().isBehindNat()) {
             var unused = visitAnchors().thenAccept(responded -> {

@@ -26,7 +26,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
-/** Spreads revocations to all known nodes, and tracks their confirmations. Thread-safe. */
+/** Delivers certificate revocations to all known nodes, and tracks which nodes have confirmed storing them. Thread-safe. */
 public final class Revocations {
     /** A revocation, and the progress of its delivery. */
     public record Spread(Revocation revocation, RevocationSweep.Progress progress) {
@@ -55,7 +55,7 @@ public final class Revocations {
         this.exchange = exchange;
     }
 
-    /** Adds the issuer's enrolled nodes to the targets. */
+    /** Sets the source of the nodes that the issuer has enrolled, all of which a revocation must reach. */
     void includeEnrolled(Supplier<List<Target>> nodes) {
         enrolled = nodes;
     }
@@ -98,7 +98,7 @@ public final class Revocations {
 
     /**
      * Delivers a new revocation directly to other nodes if the revoked node could block its replication along the tree. This is the
-     * duty of the revoked node's parent ({@code cutsTree}) and of the group's sentinels; see {@link RevocationPaths}.
+     * duty of the revoked node's parent ({@code cutsTree} is true there) and of the sentinels, which {@link RevocationPaths} chooses.
      */
     void received(DurableRecord record, Revocation revocation, boolean cutsTree) {
         List<RevocationPaths> watched = wiring.paths()

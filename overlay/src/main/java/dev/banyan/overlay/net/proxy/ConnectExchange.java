@@ -10,8 +10,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * One CONNECT request and its response (RFC 9110, 9.3.6). Error messages quote only the response's status code. Performs no
- * I/O; not thread-safe.
+ * Encodes one CONNECT request to an HTTP proxy and parses the response (RFC 9110, 9.3.6). Error messages quote only the response's
+ * status code. Performs no I/O; not thread-safe.
  */
 public final class ConnectExchange {
     /** The maximum total size of the response headers, including those of interim responses. */
@@ -24,7 +24,7 @@ public final class ConnectExchange {
     private final InetSocketAddress target;
     private final StringBuilder line = new StringBuilder();
 
-    /** 0 until the status line is complete. */
+    /** The HTTP status code; 0 until the status line is complete. */
     private int status;
 
     private int responseBytes;

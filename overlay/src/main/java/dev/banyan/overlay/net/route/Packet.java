@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A routed packet, which fills one frame. See {@code protocol.md} for the format.
  *
+ * @param bulk whether the packet has low priority
  * @param to the recipient of a {@link #TO_MEMBER} packet; null for other kinds
  * @param ahead the links still to be followed, if the packet follows a recorded path
  * @param back the links that lead back to the packet's sender

@@ -11,14 +11,14 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Forwards packets on one member. A packet to a member climbs the tree until it reaches a node whose subtree contains
- * that member, and then descends. The packet records the links that it crosses, so a reply can retrace them. On the group's event loop only.
+ * Routes packets over one member's tree links. A packet climbs the tree until it reaches a node whose subtree contains the recipient, and
+ * then descends. The packet records the links that it crosses, so a reply can retrace them. Confined to the group's event loop.
  */
 public final class Router {
     /** The maximum total size of the packets queued for one link. Further packets are dropped. */
     static final int QUEUED_BYTES_MAX = 16 << 20;
 
-    /** The queued bytes to write whenever a link becomes writable, before live streams can fill the link again. */
+    /** The number of queued bytes to write whenever a link becomes writable, before live streams can fill the link again. */
     private static final int TURN_BYTES = 32 << 10;
 
     /** This member's view of the tree. */
@@ -100,13 +100,13 @@ public final class Router {
         this.listener = listener;
     }
 
-    /** Greets a new neighbour. Call it before anything else is written to the link. */
+    /** Registers a link and sends a HELLO packet on it. Call it before anything else is written to the link. */
     public void linkOpened(int link, NodeId peer, Wire wire) {
         neighbours.put(link, new Neighbour(peer, wire));
         wire.write(new Packet(Packet.HELLO, false, null, List.of(), List.of(), new byte[0]).encode());
     }
 
-    /** Drops the packets that wait for a link. */
+    /** Unregisters a link, and drops the packets queued for it. */
     public void linkClosed(int link) {
         neighbours.remove(link);
     }

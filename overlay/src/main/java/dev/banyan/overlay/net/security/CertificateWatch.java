@@ -48,7 +48,7 @@ public final class CertificateWatch {
         this.lastSeen = lastRead;
     }
 
-    /** Polls the files. Reloads changed files only once two successive calls find them equal, because they may be copied one by one. */
+    /** Polls the files. Reloads changed files only after they are unchanged for one poll, because they may be copied one by one. */
     public synchronized void look() {
         FileStamps now = FileStamps.of(files);
         if (!now.equals(lastRead) && now.equals(lastSeen)) {

@@ -36,9 +36,9 @@ import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the facts that Banyan needs from certificates. */
+/** Utilities that parse and inspect X.509 certificates, validate their chains and generate keys. */
 public final class Certificates {
-    /** The organizational unit in the subject of an edge node's certificate. Without it, a certificate also suits a core node. */
+    /** The organizational unit in the subject of an edge node's certificate. Only other certificates are valid for core nodes. */
     public static final String EDGE_UNIT = "banyan-edge";
 
     /** Larger certificates are parsed each time, so that a peer cannot fill the heap with them. */

@@ -9,7 +9,7 @@ import javax.net.ssl.SSLSession;
 import org.apache.pekko.remote.artery.tcp.SSLEngineProvider;
 import scala.Option;
 
-/** TLS of the control channel, which accepts any valid certificate of a core node. Unlike links, it does not check the peer's name. */
+/** Provides TLS for the control channel (Pekko remoting). Accepts any core node's valid certificate, without checking the peer's name. */
 final class ControlTls implements SSLEngineProvider {
     private final Supplier<TlsContexts> contexts;
 

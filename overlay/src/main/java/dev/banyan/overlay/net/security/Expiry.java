@@ -65,7 +65,7 @@ public record Expiry(String subject, Instant since, Instant at) {
                 Duration.between(now, at).toSeconds(), Duration.ofDays(1).toSeconds());
     }
 
-    /** Whether renewal is due. */
+    /** Whether less than 30 days, and less than a third of the validity, remain. */
     public boolean isNear(Instant now) {
         Duration part = Duration.between(since, at).dividedBy(NEAR_DIVISOR);
         return now.isAfter(at.minus(part.compareTo(NEAR) < 0 ? part : NEAR));

@@ -20,7 +20,7 @@ final class FastEcdsa {
     /** This many operations take the JDK about half as long as loading Bouncy Castle does. */
     private static final int USES_BEFORE_LOADING = 128;
 
-    /** An implementation of ECDSA. Signatures are in DER, as the JDK's are. */
+    /** An implementation of ECDSA on one curve. Signatures are in DER, as the JDK's are. */
     interface Curve {
         /** Whether the key is on this curve. */
         boolean contains(ECKey key);

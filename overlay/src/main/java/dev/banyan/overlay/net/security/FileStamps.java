@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * The metadata by which changes to files are detected without reading them. Symbolic links are followed.
+ * The modification time, size and inode of the credential files, which reveal changes without a read. Symbolic links are followed.
  *
  * @param all one stamp per file; a stamp is empty if the file's attributes cannot be read
  */

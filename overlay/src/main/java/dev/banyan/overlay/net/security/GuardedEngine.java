@@ -9,7 +9,7 @@ import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSession;
 
 /**
- * An engine that fails instead of passing data to or from a peer that is no longer trusted. It is needed because Artery
+ * An {@link SSLEngine} that fails instead of passing data to or from a peer that is no longer trusted. It is needed because Pekko remoting
  * offers no way to close a connection, and does not verify a resumed session in every case. Used by one thread at a time.
  */
 final class GuardedEngine extends SSLEngine {

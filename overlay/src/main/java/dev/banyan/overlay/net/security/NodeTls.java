@@ -124,7 +124,7 @@ public final class NodeTls implements AutoCloseable {
         return current.links().dial(allocator);
     }
 
-    /** Returns the engines for the control channel, which use the same credentials with the JDK's TLS. */
+    /** Returns the engines for the control channel (Pekko remoting), which use the same credentials with the JDK's TLS. */
     public SSLEngineProvider control() {
         hasControl = true;
         current().credentials().jdkContexts(); // Reports unusable credentials before the first connection.

@@ -47,7 +47,7 @@ public final class PeerTrust {
         var unused = until.whenComplete((result, failure) -> watchers.remove(watcher));
     }
 
-    /** Increases whenever fewer peers are accepted than before. */
+    /** A counter that increases whenever a revocation is added or a trusted CA is removed. */
     long version() {
         return version.get();
     }
@@ -89,7 +89,7 @@ public final class PeerTrust {
                 .toList();
     }
 
-    /** The number of names that have been revoked. */
+    /** The number of node names that have at least one revocation. */
     public int revocationCount() {
         return revocations.size();
     }
@@ -129,7 +129,7 @@ public final class PeerTrust {
                 false, "the CA of " + CertificateNames.of(chain.get(0)) + " is no longer in banyan.security.trusted"));
     }
 
-    /** Whether the statement was signed by a certificate of a trusted CA. Checks neither expiry nor revocation. */
+    /** Whether the proof signs these bytes with a certificate from a trusted CA. Checks neither expiry nor revocation. */
     public boolean verifies(Proof proof, byte[] statement) {
         return proof.signs(statement) && isAnchored(proof.chain());
     }

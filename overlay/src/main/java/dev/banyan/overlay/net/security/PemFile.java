@@ -153,7 +153,7 @@ public record PemFile(Path file, List<Block> blocks) {
     }
 
     /**
-     * Returns the private key in the file.
+     * Returns the first private key in the file.
      *
      * @throws IOException if there is no key that can be read without a password; the message says what to do
      */
@@ -198,10 +198,10 @@ public record PemFile(Path file, List<Block> blocks) {
     }
 
     /**
-     * Returns one part per private key, consisting of that key and the rest of the file. During a renewal, the file holds both the
-     * old and the new key.
+     * Returns one view of this file per private key, each starting at its key. During a renewal, the file holds both the old and the
+     * new key. A file with fewer than two keys is returned unchanged.
      *
-     * @return the parts, starting with the first whose key matches a certificate; all parts if none matches
+     * @return the views in file order, omitting those before the first key that matches a certificate; all views if no key matches
      */
     public List<PemFile> keysFrom(List<X509Certificate> certificates) throws IOException {
         List<PemFile> parts = IntStream.range(0, blocks.size())

@@ -49,7 +49,7 @@ public final class Proof {
         return signature.clone();
     }
 
-    /** Whether the signer's key has signed the statement, regardless of its CA. */
+    /** Whether the signer's key has signed these bytes. Does not check the signer's CA. */
     public boolean signs(byte[] statement) {
         return Signer.verifies(signer().getPublicKey(), statement, signature);
     }

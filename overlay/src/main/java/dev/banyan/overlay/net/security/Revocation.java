@@ -7,7 +7,7 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * Invalidates the certificates that a node has had so far.
+ * A decision that invalidates the certificates issued to a node so far.
  *
  * @param name the node, {@linkplain CertificateNames#normalized normalized}
  * @param at the time of the revocation; informational

@@ -53,7 +53,7 @@ public record Signer(PrivateKey key, List<X509Certificate> chain) {
         return chain.get(0);
     }
 
-    /** Signs a statement. The statement must start with a type tag, so that it cannot be mistaken for a statement of another type. */
+    /** Signs a statement, which is any byte string that starts with a type tag. The tag prevents confusion between types of statement. */
     public Proof sign(byte[] statement) {
         return new Proof(chain, sign(key, statement));
     }

@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
 /**
  * An HTTP or HTTPS URL, parsed as leniently as curl and browsers do. {@link #toString} omits the parts that can hold secrets.
  *
- * @param scheme {@code http} or {@code https}
+ * @param scheme {@code http} or {@code https}; for a proxy, also {@code socks5}
  * @param userInfo percent-encoded; empty if there is none
  * @param host lower-case ASCII; an IPv6 address has brackets
  * @param port 1 to 65535; the scheme's default if the URL omits the port

@@ -17,7 +17,7 @@ public final class PercentEncoding {
         return encode(text.getBytes(StandardCharsets.UTF_8), FORBIDDEN + alsoForbidden);
     }
 
-    /** Encodes the non-ASCII bytes of a header value, which has one character for each byte. */
+    /** Percent-encodes spaces, control characters, stray percent signs and non-ASCII bytes in a header value decoded as ISO-8859-1. */
     static String encodeBytes(String header) {
         return encode(header.getBytes(StandardCharsets.ISO_8859_1), "");
     }

@@ -4,14 +4,14 @@ import dev.banyan.tree.config.Section;
 import java.util.List;
 
 /**
- * The role of a node.
+ * A node's role (core or edge), and the settings that only an edge node uses.
  *
  * @param isEdge whether {@code banyan.role} is {@code edge}
  * @param seeds {@code host:port} of the link ports at which an edge node asks for members; not used by core nodes
  * @param inbound whether the node accepts links; false only for an edge node
  */
 public record EdgeSettings(boolean isEdge, List<String> seeds, boolean inbound) {
-    /** Enough for the peers of a cluster leader in all layers of the NICE protocol, plus the probes of a search for a parent. */
+    /** Enough for a leader's peers in all layers of the NICE tree protocol, plus the probes of a search for a parent. */
     private static final int EDGE_MAIL_LINKS_MAX = 64;
 
     /** Higher, because core nodes are the seeds and the first contacts of all edge nodes. */

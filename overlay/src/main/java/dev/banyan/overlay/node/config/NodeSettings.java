@@ -44,7 +44,7 @@ import java.util.function.UnaryOperator;
  * @param logLevel the log level of a standalone node
  * @param hook the program that runs after a delivery
  * @param sources the senders whose transfers the node accepts
- * @param authorized the deployers, who may also send files, purge topics and query responders unless a more specific list
+ * @param authorized the deployers, who may also send files, purge topics and send queries unless a more specific list
  *     applies. Empty if all members may do so, because the node has no certificates or its configuration names no deployers
  * @param closeTimeout maximum duration of leaving the cluster gracefully
  * @param localPause the process counts as paused if no thread of the node has run for this long

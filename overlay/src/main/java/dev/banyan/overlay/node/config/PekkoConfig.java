@@ -127,12 +127,12 @@ public final class PekkoConfig {
         return own;
     }
 
-    /** Returns the {@code pekko.*} keys set with {@link OverlaySettings#with}. Unlike other such keys, they must be meant for this node. */
+    /** Returns the {@code pekko.*} keys set with {@link OverlaySettings#with}. Keys from other sources may be for another ActorSystem. */
     private static Config setInCode(Config config) {
         return setInCode(config.withOnlyPath("pekko").root()).toConfig();
     }
 
-    /** Walks the tree, because listing Pekko's thousand keys with their paths takes a tenth of a node's start-up time. */
+    /** Walks the configuration tree, because listing Pekko's thousand keys with their paths takes a tenth of a node's start-up time. */
     private static ConfigObject setInCode(ConfigObject section) {
         ConfigObject selected = ConfigFactory.empty().root();
         for (Map.Entry<String, ConfigValue> entry : section.entrySet()) {

@@ -309,6 +309,7 @@ final class ClusterControlPlane implements ControlPlane {
                     Membership.ACTOR_NAME));
         }
 
+        /** Whether the core node at these addresses runs a release before 0.3.0. */
         private CompletionStage<Boolean> predatesBaseline(String controlAddress, String linkAddress) {
             try {
                 return Baseline.isOlderCoreNode(node.links(), DataAddress.parse(linkAddress), controlAddress);

@@ -13,7 +13,8 @@ import java.util.Optional;
 
 /**
  * The format of the file {@code contacts} in a state directory: a line with the format version, a line with the edge seeds that were configured,
- * and a line {@code NAME HOST:PORT} for each contact. A node behind NAT adds the line {@code public address ADDRESS}, which release 0.2.0 skips.
+ * and a line {@code NAME HOST:PORT} for each contact (a member to try if the seeds are unreachable).
+ * A node behind NAT adds the line {@code public address ADDRESS}, which release 0.2.0 skips.
  */
 final class ContactsFile {
     private static final String FORMAT = "banyan-contacts 1";

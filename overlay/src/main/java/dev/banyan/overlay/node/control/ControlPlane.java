@@ -26,8 +26,9 @@ import org.apache.pekko.actor.typed.ActorSystem;
 /** Owns a node's ActorSystem: on a core node, a member of a Pekko cluster; on an edge node, a purely local system. Thread-safe. */
 public interface ControlPlane {
     /**
-     * The parts of a started node.
+     * The parts of a started node that the control plane uses.
      *
+     * @param starved whether the node is short of CPU time
      * @param groups a live view of the node's groups
      * @param giveUp stops the node after a fatal error; the argument is the reason
      */

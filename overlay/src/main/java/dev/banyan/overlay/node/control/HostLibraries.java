@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
 /**
- * Checks the libraries other than Pekko ({@link Dependencies}) that a node shares with its application. Many mixtures of versions work, so a
- * mixture is tested instead of refused. The test runs before the node starts any thread, because Pekko would exit the JVM on a
+ * Checks the Netty, Jackson and SLF4J that a node shares with its application; {@link Dependencies} checks Pekko. Many mixtures of versions
+ * work, so a mixture is tested instead of refused. The test runs before the node starts any thread, because Pekko would exit the JVM on a
  * {@link LinkageError}.
  *
  * <p>This class must load without any of these libraries.

@@ -13,8 +13,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stores a node's last incarnation. Earlier releases accept only a number in the file, so the checksum is
- * kept in a second file, the <em>copy</em>, which repeats the number. Earlier releases do not update the copy. Blocking.
+ * Stores a node's last incarnation. Earlier releases accept only a number in the file, so a second file, the <em>copy</em>, holds the
+ * same number with a checksum. Earlier releases do not update the copy. Blocking.
  */
 record IncarnationFile(Path file) {
     private static final Logger LOG = LoggerFactory.getLogger(IncarnationFile.class);

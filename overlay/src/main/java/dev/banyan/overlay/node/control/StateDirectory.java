@@ -271,7 +271,7 @@ public final class StateDirectory implements AutoCloseable {
         }
     }
 
-    /** Returns what {@link #rememberEdgeEpoch} has saved; 0 if the file is missing or unreadable. Other core nodes then supply the epoch. */
+    /** Returns the saved {@link CoreGreeting#edgeEpoch}; 0 if the file is missing or unreadable. Other core nodes then supply the epoch. */
     long edgeEpoch() {
         Path file = directory.resolve("edges");
         try {
@@ -293,13 +293,13 @@ public final class StateDirectory implements AutoCloseable {
         return 0;
     }
 
-    /** Saves whether the cluster has admitted edge nodes; see {@link CoreGreeting#edgeEpoch}. A failure is only logged. */
+    /** Saves the {@link CoreGreeting#edgeEpoch}, which is odd once the cluster has admitted edge nodes. A failure is only logged. */
     void rememberEdgeEpoch(long epoch) {
         // Add a checksum: the highest epoch wins, so a damaged number would spread to the whole cluster.
         save("edges", "", Checksum.append((EDGES_FORMAT + "\n" + epoch).getBytes(StandardCharsets.US_ASCII)));
     }
 
-    /** Returns what {@link #rememberCores} has saved; none if the file is missing or unreadable. */
+    /** Returns the saved link addresses of the other core nodes; none if the file is missing or unreadable. */
     public List<String> cores() {
         Path file = directory.resolve("cores");
         try {

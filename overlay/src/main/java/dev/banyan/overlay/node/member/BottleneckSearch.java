@@ -13,14 +13,15 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * Infers the {@link Bottleneck} of one recipient from samples. It follows the data upstream from the recipient to the first place where data waits,
- * and needs no knowledge of the plan. Pure; not thread-safe.
+ * Infers what slows a file transfer to one recipient, from the {@link TransferSample}s of nodes. It walks from the recipient through its
+ * <em>suppliers</em> (the peers that send it chunks) to the first place where data waits, without knowing the transfer's plan. Pure; not
+ * thread-safe.
  */
 final class BottleneckSearch {
     /** At most this many of a node's peers are sampled. */
     static final int SUPPLIERS_MAX = 16;
 
-    /** A supplier is ahead if its lead exceeds this many chunks plus {@link #LEAD_SECONDS} of reception. */
+    /** A supplier is ahead of a node if it has this many more chunks, plus the data that the node receives in {@link #LEAD_SECONDS}. */
     private static final int LEAD_CHUNKS = 8;
 
     /** Allows for the data that arrives between two rounds of samples. */
@@ -44,7 +45,7 @@ final class BottleneckSearch {
 
     /** A supplier of the node under examination, its sample, and its view of the link between the two. */
     private record Supply(String name, TransferSample sample, Peer link) {
-        /** If so, neither the supplier's uplink nor a bandwidth limit explains the low rate, because all links share both equally. */
+        /** Whether another peer gets over twice the rate. That rules out the supplier's uplink and limits, which all links share equally. */
         boolean servesOthersFaster() {
             return sample.peers().stream()
                     .anyMatch(other ->

@@ -5,7 +5,7 @@ import dev.banyan.overlay.net.route.Destination;
 import dev.banyan.overlay.net.route.PacketSender;
 import java.util.function.Supplier;
 
-/** Sends packets through a group's current session, for durable topics, which outlive sessions. Any thread. */
+/** Delegates to a group's current {@link GroupSession}, so that durable topics can send after the session is replaced. Thread-safe. */
 record CurrentPackets(Supplier<GroupSession<?>> current, int payloadBytesMax) implements PacketSender {
     @Override
     public void send(Destination to, byte[] payload, boolean bulk) {

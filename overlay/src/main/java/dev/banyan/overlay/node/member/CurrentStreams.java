@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
-/** The message streams of a group's current session, for topics, which outlive sessions. Any thread. */
+/** Delegates to the {@link LiveStreams} of a group's current session, so that topics work after the session is replaced. Thread-safe. */
 record CurrentStreams(Supplier<LiveStreams> current) implements LiveStreams {
     @Override
     public OutgoingStream publish(String topic, PublisherListener listener) {

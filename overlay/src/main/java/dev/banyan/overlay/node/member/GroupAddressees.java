@@ -11,7 +11,7 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /**
- * Resolves the recipients of queries and messages. Any thread.
+ * Resolves the names and labels to which a query or message is addressed into member names. Thread-safe.
  *
  * @param self the name of this member
  * @param members the names of all known members

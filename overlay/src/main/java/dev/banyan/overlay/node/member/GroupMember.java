@@ -46,7 +46,6 @@ import dev.banyan.overlay.group.membership.ControlChannel;
 import dev.banyan.overlay.group.membership.ControlSystem;
 import dev.banyan.overlay.group.status.Bottleneck;
 import dev.banyan.overlay.group.status.NodeStatus;
-import dev.banyan.overlay.topic.Topics;
 import dev.banyan.overlay.topic.store.DurableTopics;
 import dev.banyan.tree.config.NonBlockingThread;
 import dev.banyan.tree.protocol.Connectivity;
@@ -71,7 +70,7 @@ import org.apache.pekko.NotUsed;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
-/** Exposes the {@link MemberFeatures} as a {@link Group}, and to the node and its admin API. Any thread. */
+/** A node's membership of one group: a facade over {@link MemberFeatures} for the application, the node and its admin API. Thread-safe. */
 public final class GroupMember implements Group {
     private final MemberFeatures features;
     private final CompletionStage<Group> joined;
@@ -84,8 +83,8 @@ public final class GroupMember implements Group {
     /**
      * Joins a group, without waiting for a position in its tree.
      *
-     * @param host for the first session
-     * @param sessions for the sessions after an internal error
+     * @param host the identity and resources of the first session
+     * @param sessions supplies the host of each new session that replaces one after an internal error
      */
     public static GroupMember join(
             String name,
@@ -99,7 +98,7 @@ public final class GroupMember implements Group {
         return member;
     }
 
-    /** See {@link Topics#finishListeners}. */
+    /** Call before the node leaves. Completes when the node has left and the topic listeners have handled all received messages. */
     public CompletableFuture<?> finishListeners() {
         return features.topics.finishListeners();
     }
@@ -232,7 +231,7 @@ public final class GroupMember implements Group {
                         .toList());
     }
 
-    /** See {@link MemberList#versions}. */
+    /** The version of Banyan that each member runs, by name; see {@link MemberList#versions}. */
     public Map<String, String> memberVersions() {
         return features.members.versions();
     }
@@ -260,7 +259,7 @@ public final class GroupMember implements Group {
         return features.state.tables().names();
     }
 
-    /** See {@link Surveys#why}. */
+    /** Asks a member for the last change of its position in the tree; see {@link Surveys#why}. Empty if the member is unknown. */
     public Optional<CompletionStage<Optional<OverlayEvent>>> why(String member) {
         return features.surveys.why(member).map(Callbacks::handOver);
     }

@@ -8,9 +8,9 @@ public final class FrameTypes {
     public static final int WELCOME = 1;
     /** Acceptor to dialler: the link is refused. Carries a reason, a text and other nodes to try. */
     public static final int REFUSED = 2;
-    /** Asks for a PONG with the same 8 bytes. */
+    /** Requests a PONG that echoes its 8-byte payload. */
     public static final int PING = 3;
-    /** Answers a PING. Also sent unsolicited, as a keep-alive or status report, with special values of its 8 bytes. */
+    /** Answers a PING. Also sent unsolicited, with a reserved payload, as a keep-alive or status report. */
     public static final int PONG = 4;
     /** The last frame of a graceful close. Carries the code of the {@link LinkReason} and a text. */
     public static final int BYE = 5;

@@ -31,7 +31,7 @@ public sealed interface LinkKind {
     }
 
     /**
-     * A bulk link.
+     * A bulk link, which carries the chunks of one file transfer.
      *
      * @param transferId identifies the transfer; 1 to {@value #MAX_TRANSFER_ID_CHARS} characters
      */
@@ -65,14 +65,14 @@ public sealed interface LinkKind {
     }
 
     /**
-     * A mail link, which serves both directions and all groups, and has no pings. Its handshake verifies the names of
-     * the nodes, but not their incarnations, because a node can have a different incarnation in each group.
+     * A mail link, which carries the control messages of an edge node in both directions and for all groups. It has no pings. Its
+     * handshake verifies the names of the nodes, but not their incarnations, because a node's incarnation can differ between groups.
      */
     record Mail() implements LinkKind {
         /** The group name in the handshake of a mail link. No real group can have this name. */
         public static final String NO_GROUP = "*";
 
-        /** The group name in the handshake of a dial-back. */
+        /** The group name in the handshake of a dial-back: a mail link that only tests whether a node is reachable. */
         public static final String DIAL_BACK = "*dial-back";
 
         /** The peer to dial when only its address is known. Any node of the cluster may respond. */

@@ -7,7 +7,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.EventLoop;
 
 /**
- * Subjects one link to the limit on its node's receive rate. After a read, the link pauses until the {@link Pacer} has
+ * Applies the node's receive rate limit to one link. After a read, the link pauses until the {@link Pacer} has
  * granted those bytes, and TCP flow control then slows the peer. A link thus waits only for its own bytes, however much
  * other links read. Confined to the link's event loop.
  */

@@ -11,7 +11,7 @@ import java.util.function.LongSupplier;
  * thread.
  */
 public final class Pacer {
-    /** A link that requests permission to send. */
+    /** A link that requests permission to send or, under a receive limit, to continue reading. */
     public interface Sender {
         /** The loop on which {@link #granted} is called. */
         EventLoop loop();
