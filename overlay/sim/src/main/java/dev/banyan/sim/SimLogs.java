@@ -27,7 +27,6 @@ final class SimLogs {
         append(stream, bytes);
     }
 
-    /** Returns the offset at which the log ends. */
     long have(StreamId stream) {
         return log(stream)[1];
     }
@@ -57,6 +56,7 @@ final class SimLogs {
         return log;
     }
 
+    /** Describes an overuse of the streams' shared memory, or else the latest invalid read or append; empty if there is neither. */
     Optional<String> violation(LiveInspection streams) {
         long used = streams.sharedBytesUsed();
         long shared = streams.sharedBytes();

@@ -32,7 +32,7 @@ final class SimMembership {
         changed |= oldestFirst.remove(node);
     }
 
-    /** Whether a node has joined or left since the last call. */
+    /** Returns whether a node has joined or left since the last call, and clears that flag. */
     boolean takeChanged() {
         boolean taken = changed;
         changed = false;

@@ -42,7 +42,8 @@ public final class SimNode implements SimProcess {
         void changed(long nowNanos, NodeId node, TreeEvent event);
     }
 
-    // The scenario's commands; see the methods of SimGroup.
+    // The commands that a test or another scenario gives to a node. The methods of SimGroup that send them describe
+    // them.
     record SendFile(long fileBytes, int chunkBytes, int stripes, RecipientSet recipients) {}
 
     record LimitCrossSite(long bitsPerSecond) {}
@@ -58,7 +59,7 @@ public final class SimNode implements SimProcess {
     /**
      * The collaborators that all nodes of a group share.
      *
-     * @param calm whether the network is quiescent
+     * @param calm whether the network is free of faults and limits, so that routine pings and heartbeats need not be simulated
      * @param indexOf maps the id of any current or former node to its index
      * @param liveFactory creates the live streams of a node that publishes, subscribes or forwards messages
      */
@@ -87,7 +88,7 @@ public final class SimNode implements SimProcess {
     private final @Nullable SimFirewall firewall;
 
     private final Surroundings surroundings;
-    /** The parent through which this node follows a heartbeat stream; null if beacons arrive as messages. */
+    /** The parent through which this node follows a {@link RootHeartbeatStream}; null if root heartbeats arrive as messages. */
     private @Nullable SimNode carrier;
 
     private long lastPlaceTurns;
@@ -188,7 +189,7 @@ public final class SimNode implements SimProcess {
         return shell.index;
     }
 
-    /** Follows a heartbeat stream through a parent, and returns whether the node's children must be updated too. */
+    /** Reads root heartbeats from a shared stream, as if {@code from} forwarded them. Returns whether to repeat this on the children. */
     boolean hear(RootHeartbeatStream stream, SimNode from) {
         boolean changed = attachment().hear(stream, from.id(), from.attachment().delayNanos());
         if (changed) {

@@ -75,7 +75,7 @@ public final class SimOrigin {
         fetchCount++;
     }
 
-    /** Returns the time that a download takes for this many bytes. */
+    /** Returns the time that sending this many bytes takes at the member's download rate. */
     long nanosFor(NodeId member, long bytes) {
         return (long) (bytes * (1e9 / slowRates.getOrDefault(member, bytesPerSecond)));
     }

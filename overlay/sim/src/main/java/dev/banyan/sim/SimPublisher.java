@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** A simulated publishing application, with its unwritten messages, its credit and its receipts. */
+/** A simulated publishing application. It queues its messages until it has credit to append them to the stream's log. */
 public final class SimPublisher {
     final StreamId stream;
     private final List<LiveEffect.ReceiptReady> receipts = new ArrayList<>();

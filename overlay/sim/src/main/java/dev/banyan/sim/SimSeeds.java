@@ -15,8 +15,8 @@ import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
 /**
- * Runs the {@link SeedCore} of a simulated node. Its messages are simulated as datagrams, so a request to a node that
- * is down or unreachable gets no response.
+ * Runs a simulated node's {@link SeedCore}, the protocol by which edge nodes join through core nodes. Its messages are
+ * simulated as datagrams, so a request to a node that is down or unreachable gets no response.
  */
 final class SimSeeds implements SeedCore.Actions {
     /**

@@ -18,8 +18,8 @@ import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 
 /**
- * One file transfer at one node. Runs the real {@link TransferCore}, and simulates its bulk links and the chunks in
- * memory and in the file.
+ * One file transfer at one node. Runs the real {@link TransferCore} over simulated bulk links, and tracks which chunks
+ * are in memory and which are in the file.
  */
 public final class SimTransfer implements SimLinks.Owner {
     private static final class BulkLink {
@@ -159,7 +159,7 @@ public final class SimTransfer implements SimLinks.Owner {
         return core;
     }
 
-    /** The chunks that this node has verified; for a pure relay, the chunks in memory. */
+    /** The chunks that this node has verified; for a node that relays the file without storing it, the chunks in memory. */
     public Bitmap verifiedChunks() {
         return inspection.verifiedChunks();
     }

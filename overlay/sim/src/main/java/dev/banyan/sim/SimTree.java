@@ -27,8 +27,8 @@ import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs a simulated node's builder, manages its tree links, and executes the actions that its {@code GroupCore}
- * requests.
+ * Runs a simulated node's tree builder, which finds candidate parents. Also manages the node's tree links, and executes
+ * the actions that the node's {@code GroupCore} requests.
  */
 final class SimTree implements GroupActions, TransferActions, StateActions, SimLinks.Owner {
     /** A visitor of the peers of tree links, with their indices. */

@@ -106,7 +106,7 @@ sealed interface SimWire {
         }
     }
 
-    /** Data of a live stream that begins at the offset {@code from}, on a tree link. */
+    /** Data of a live stream from the offset {@code from}, on a tree link. {@code alias} identifies the stream on that link. */
     record LiveData(int alias, long from, int bytes) implements SimWire {
         int wireBytes() {
             return FRAME_BYTES + LiveCodec.DATA_HEADER_BYTES + bytes;

@@ -16,7 +16,7 @@ import org.springframework.core.env.Environment;
 final class AutoJoin {
     static final String TIMEOUT = "banyan.auto-join-timeout";
 
-    /** Twice the default of {@code banyan.membership.found-after}, so that any seed can found the cluster in time. */
+    /** Twice the default of {@code banyan.membership.found-after}, so that any seed has time to start a new cluster. */
     private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(60);
 
     private AutoJoin() {}

@@ -36,7 +36,7 @@ public final class BanyanAutoConfiguration {
         return settings;
     }
 
-    /** These beans are never lazy, because a node receives and relays even if no bean refers to it. */
+    /** The node and its group are never lazy beans, because a node receives and relays even if no bean refers to it. */
     @Configuration(proxyBeanMethods = false)
     @Conditional(Switches.Enabled.class)
     @ConditionalOnMissingBean(Overlay.class)

@@ -34,7 +34,7 @@ record NodeHealth(String status, Map<String, Object> details) {
         return probe(node).get();
     }
 
-    /** Returns a reusable probe. It converts {@link Overlay#ended} to a future only once, because the node retains each such future. */
+    /** Returns a reusable health check. It makes only one future from {@link Overlay#ended}, because the node retains each one. */
     static Supplier<NodeHealth> probe(Overlay node) {
         CompletableFuture<?> ended = node.ended().toCompletableFuture();
         return () -> of(node, ended);

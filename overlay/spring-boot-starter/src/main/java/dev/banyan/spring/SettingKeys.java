@@ -102,7 +102,7 @@ final class SettingKeys {
                 .map(SettingKey::name);
     }
 
-    /** Returns the key for the elements of a property name; an unknown key ends at its first unknown element. */
+    /** Returns the key for the elements of a property name. The path of an unknown key is cut off after its first unknown element. */
     SettingKey ofProperty(List<String> elements) {
         SettingKey key = new SettingKey(List.of(ROOT), Kind.SECTION);
         for (int i = 1; i < elements.size(); i++) {
@@ -123,7 +123,7 @@ final class SettingKeys {
         return key;
     }
 
-    /** Returns the key for the lower-case words of an environment variable; empty if it is not a setting. */
+    /** Returns the key for the lower-case words of an environment variable's name; empty if the variable is not a setting. */
     Optional<SettingKey> ofVariable(List<String> words) {
         for (int end = words.size(); end > 1; end--) {
             SettingKey key = byFlattenedName.get(withoutSeparatorsOrCase(String.join("", words.subList(0, end))));

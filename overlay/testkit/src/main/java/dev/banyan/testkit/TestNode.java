@@ -27,7 +27,7 @@ final class TestNode {
         this.joined = overlay.join(group).toCompletableFuture();
     }
 
-    /** The application's settings, with those of node.conf on top. */
+    /** Returns a test node's settings: the application's own, overridden by the testkit's node.conf. */
     static OverlaySettings settings(String name, Path directory) {
         return NodeFreeze.prepare(OverlaySettings.of(ConfigFactory.parseResources(TestNode.class, "node.conf")))
                 .withName(name)
@@ -60,7 +60,7 @@ final class TestNode {
         return isRunning() && freeze == null;
     }
 
-    /** Empty until the node has a position in the tree. */
+    /** Returns the joined group; empty until the node has a position in the tree, or if joining has failed. */
     Optional<Group> group() {
         return joined.isCompletedExceptionally() || !joined.isDone() ? Optional.empty() : Optional.of(joined.join());
     }

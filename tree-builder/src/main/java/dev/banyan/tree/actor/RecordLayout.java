@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** The components of a record class, looked up once per class. Thread-safe. */
+/** Reflective access to the components and the constructor of a record class. Cached for each class. Thread-safe. */
 final class RecordLayout {
     private static final ClassValue<RecordLayout> LAYOUTS = new ClassValue<>() {
         @Override

@@ -18,7 +18,7 @@ import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /**
- * The actor that runs the tree builder of one group. It also forwards control messages to the
+ * The actor that runs one group's tree builder ({@link BuilderCore}), which finds candidate parents. It forwards attach messages to the
  * {@link dev.banyan.tree.attach.Attachment}, which selects the parent. The attachment and the group's connections run
  * on the group's event loop, so slow work in this actor does not delay them.
  */

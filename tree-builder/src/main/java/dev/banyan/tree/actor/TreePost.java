@@ -2,7 +2,7 @@ package dev.banyan.tree.actor;
 
 import dev.banyan.tree.protocol.NodeId;
 
-/** The control channel. Delivers at most once, and in order for each pair of nodes. Thread-safe. */
+/** Carries tree messages between nodes. Delivers at most once, and in order for each pair of nodes. Thread-safe. */
 @FunctionalInterface
 public interface TreePost {
     /** Sends the message to the {@link TreeBuilder} of the same group on the node {@link TreeMail#to}. */

@@ -10,10 +10,10 @@ import dev.banyan.tree.protocol.Site;
 import java.util.List;
 import java.util.Optional;
 
-/** Responds to probes and attach requests. Every request is accepted, redirected, or refused with a reason. */
+/** Responds to peers that want this node as their parent. Each attach request is accepted, redirected, or refused with a reason. */
 final class Admission {
     /**
-     * The delay that a metered member other than the root adds to its advertised delay. It is half the penalty for
+     * The delay that a member on a metered connection adds to its advertised delay, unless it is the root. It is half the penalty for
      * another site, so that others prefer an unmetered parent to this member unless that parent's site is more distant.
      */
     private static final long METERED_DELAY_NANOS = ParentCost.SITE_STEP_NANOS / 2;
@@ -109,7 +109,7 @@ final class Admission {
                 : Optional.empty();
     }
 
-    /** Responds after a handover. Unless the request is refused, the requester may take a slot that is kept for orphans. */
+    /** Responds once a displaced child has vacated its slot ({@link Handover}). The requester may then take a slot kept for orphans. */
     void answerAfterHandover(NodeId from, AttachRequest request) {
         if (refusal(from, request).isEmpty() && children.freeOrphanSlots() > 0) {
             accept(from, request);

@@ -32,7 +32,7 @@ final class AttachContext {
     /** Whether voluntary moves are suspended during a transfer. A node behind NAT may still seek a local parent. */
     boolean movesHeld;
 
-    /** When this node last ceased to be starved. */
+    /** When {@link #starved} last became false. */
     long recoveredNanos = Long.MIN_VALUE;
 
     private long nowNanos;

@@ -354,7 +354,7 @@ public sealed interface AttachMessage extends TreeMessage {
         }
     }
 
-    /** The sender's failover plan. If child A is to attach to its sibling B, the entry for B precedes that for A. */
+    /** Assigns each child a new parent in case the sender fails. If child A is assigned to its sibling B, B's entry precedes A's. */
     record FailoverPlan(List<Assignment> assignments) implements AttachMessage {
         public FailoverPlan {
             assignments = List.copyOf(assignments);

@@ -7,7 +7,7 @@ import java.time.Duration;
 /**
  * The settings in {@code banyan.tree.attach}. The comments in {@link #from} give the reasons for the defaults.
  *
- * @param orphanSlots the slots reserved for orphans and displacements; ignored below a fan-out of 3
+ * @param orphanSlots the child slots kept for orphans (nodes that lost their parent) and displacements; ignored below a fan-out of 3
  * @param outboundSlots the maximum number of children, in addition to the fan-out, that accept no connections or cannot
  *     reach any member with a free slot
  * @param natSlots the maximum number of children behind NAT in another network, in addition to the fan-out and the
@@ -54,9 +54,9 @@ public record AttachSettings(
     static final Duration HANDOVER_TIME = Duration.ofSeconds(3);
 
     /**
-     * The time between two looks; doubles after each unsuccessful look. In simulations of 128 members under churn (mean
-     * of 12 seeds), a message reaches 94.4 % of its receivers with an interval of 3 s, 93.8 % with 5 s and 93.9 % with
-     * 1.5 s.
+     * The time between two searches for a better parent (looks); doubles after each unsuccessful look. In simulations of
+     * 128 members under churn (mean of 12 seeds), a message reaches 94.4 % of its receivers with an interval of 3 s,
+     * 93.8 % with 5 s and 93.9 % with 1.5 s.
      */
     static final Duration IMPROVE_INTERVAL = Duration.ofSeconds(3);
 

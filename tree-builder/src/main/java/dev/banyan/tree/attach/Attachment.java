@@ -59,7 +59,7 @@ public final class Attachment implements TreeProtocol {
         return parts.context.endTurn();
     }
 
-    /** A late timer is a sign of overload. Messages may be waiting unread, so timeouts are extended. */
+    /** Extends the timeouts if this node runs much later than scheduled, because it is overloaded and messages may be waiting unread. */
     private void noticeStall() {
         AttachContext context = parts.context;
         context.overload.forget(context.now());
@@ -99,7 +99,7 @@ public final class Attachment implements TreeProtocol {
         return wakeNanos;
     }
 
-    /** Recomputes {@link #nextWakeNanos} from all components. */
+    /** Returns the earliest time at which any component must run. {@link #nextWakeNanos} caches the result. */
     long earliestTimer() {
         if (!inputs.isStarted() || parts.departure.hasLeft()) {
             return NEVER;
@@ -119,7 +119,7 @@ public final class Attachment implements TreeProtocol {
         return Math.min(next, parts.improvement.nextWakeNanos());
     }
 
-    /** Counts the inputs that may have changed the parent, the children or the root. */
+    /** Returns a counter that increases with each input that may have changed the parent, the children or the root. */
     public long placeTurns() {
         return placeTurns;
     }

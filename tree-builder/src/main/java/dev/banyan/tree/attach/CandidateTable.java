@@ -17,7 +17,6 @@ import org.jspecify.annotations.Nullable;
  * probes each peer only once per round, so it would lose an evicted peer as a candidate.
  */
 final class CandidateTable {
-    /** The entry for one peer. */
     static final class Known {
         final NodeId node;
         long rttNanos;
@@ -45,7 +44,7 @@ final class CandidateTable {
             return rttNanos != 0;
         }
 
-        /** Whether the peer was recently full, and a look has already obtained the list of its children. */
+        /** Whether a search for a better parent has recently listed this peer's children. Such searches then skip it while it is full. */
         boolean isFruitless(long nowNanos) {
             return nowNanos < fruitlessUntilNanos;
         }
@@ -131,7 +130,7 @@ final class CandidateTable {
         shrink();
     }
 
-    /** Excludes a full peer's children from voluntary searches (looks) for the given time. A time of 0 ends the exclusion. */
+    /** Marks a full peer as {@linkplain Known#isFruitless explored} for the given time. A time of 0 removes the mark. */
     void fruitless(NodeId node, long nanos) {
         Known k = known.get(node);
         if (k != null) {

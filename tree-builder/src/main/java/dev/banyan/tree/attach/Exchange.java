@@ -5,8 +5,8 @@ import dev.banyan.tree.latency.Coordinate;
 import dev.banyan.tree.latency.Vivaldi;
 
 /**
- * Evaluates an exchange between the searching node and a child of a full member. Both keep their subtrees. The child's
- * round-trip time to its new parent is predicted pessimistically; the child measures that time before moving.
+ * Evaluates an exchange, in which a node that seeks a better parent swaps positions with a child of a full member. Both keep their
+ * subtrees. The child's round-trip time to its new parent is predicted pessimistically; the child measures that time before moving.
  */
 final class Exchange {
     private final MoveMargin margin;

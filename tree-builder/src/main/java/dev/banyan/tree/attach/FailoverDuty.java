@@ -10,7 +10,10 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Maintains the failover plan that this node sends to its children, and the plan that this node has received from its parent. */
+/**
+ * Maintains the failover plans that this node sends to its children and receives from its parent. A plan assigns each child a new
+ * parent, its target, in case the plan's sender fails.
+ */
 final class FailoverDuty {
     /** 2^64 divided by the golden ratio, the multiplier of Fibonacci hashing. */
     private static final long GOLDEN_RATIO = 0x9E3779B97F4A7C15L;

@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Computes a failover plan: a degree-bounded tree over this node's parent and children. It prefers targets in a
- * child's own site.
+ * Computes a failover plan, which assigns each child a new parent in case this node fails. The plan is a degree-bounded tree
+ * over this node's parent and children. It prefers a new parent in the child's own site.
  *
  * <p>This is the proactive parent switch of Yang and Fei 2004, implemented from summaries of the paper. Deviation: the
  * tree is grown greedily by least estimated delay, as in the Compact Tree algorithm. The delay between two children is

@@ -7,11 +7,11 @@ import dev.banyan.tree.protocol.NodeId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Hands the slot of a displaced child over to a requester. The child moves first, and the vacated slot is reserved
+ * Gives a child's slot to a requester that displaces the child. The child moves first, and the vacated slot is reserved
  * immediately, so this node never exceeds its fan-out and neither the child nor the requester is ever without a parent. Only one
  * handover runs at a time.
  *
- * <p>In an exchange, the child first attaches to any parent that has room. The child's next look probes the requester's former
+ * <p>In an {@link Exchange}, the child first attaches to any parent that has room. Its next search probes the requester's former
  * parent, or the requester itself if the child was that parent.
  */
 final class Handover {

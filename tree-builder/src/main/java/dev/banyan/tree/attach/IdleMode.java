@@ -14,8 +14,8 @@ import java.util.Optional;
  * <ul>
  *   <li>A join, departure or repair restores the full rate on all links, because all tree builders must then run.
  *   <li>Data restores the full rate only on the links between the root and the members that send or receive the data.
- *   <li>The link to a metered member never has the full rate.
- *   <li>A starved member reduces the rate in its own subtree, whatever its parent has announced.
+ *   <li>The link to a member on a metered connection never has the full rate.
+ *   <li>A member that is short of CPU time (starved) reduces the rate in its own subtree, whatever its parent has announced.
  * </ul>
  */
 final class IdleMode {

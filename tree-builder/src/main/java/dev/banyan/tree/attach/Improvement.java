@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Periodically looks for a better parent, and asks children to vacate the slots that are kept for orphans. */
+/** Periodically starts a search for a better parent, called a look. Also asks children to vacate slots that are needed for others. */
 final class Improvement {
     /**
      * The maximum time between two looks. In simulations with members in 242 cities and fan-out 2, control traffic is
@@ -83,8 +83,7 @@ final class Improvement {
         schedule();
         if (promised != null) {
             // In an exchange, a slot becomes free at the promised parent when the other member takes this node's old
-            // slot. Allow
-            // time for that member's attach request and dial.
+            // slot. Allow time for that member's attach request and dial.
             nextLookNanos =
                     context.now() + 2 * context.settings.requestTimeout().toNanos();
         }

@@ -14,9 +14,9 @@ import java.util.LongSummaryStatistics;
 import java.util.Map;
 
 /**
- * Supplies the round-trip times for {@link SiteInference}: a summary of the links in this subtree and, on request, the
- * times to the landmarks (reference members that the root selects). The summary is empty if this node has a site label or is behind NAT, or if the times are
- * negligible, as is usual in one local network.
+ * Supplies the round-trip times from which the root infers the members' sites ({@link SiteInference}): a summary of the links in
+ * this node's subtree and, on request, the times to the landmarks (reference members that the root selects). The summary is empty
+ * if this node has a site label or is behind NAT, or if the times are negligible, as is usual in one local network.
  */
 final class LinkSurvey {
     private static final long REPORT_INTERVAL_NANOS = Duration.ofSeconds(1).toNanos();

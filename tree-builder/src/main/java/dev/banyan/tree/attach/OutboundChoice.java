@@ -13,7 +13,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * Selects a parent for a node that needs an outbound or NAT slot. By least cost, all such nodes would choose the root.
+ * Selects a parent for a node that accepts no connections or is behind NAT. By least cost, all such nodes would choose the root.
  * Instead, they choose at random among the {@linkplain #isNear near} parents, in proportion to their free slots, so
  * that nodes which search at the same time spread out.
  */
@@ -50,7 +50,7 @@ final class OutboundChoice {
     }
 
     /**
-     * Selects a peer to ask for a slot or, if all peers are full, for the list of its children. In a look, {@link #move} decides.
+     * Selects a peer to ask for a slot or, if all are full, for its children. If the move is voluntary, {@link #move} decides.
      *
      * @param redirected the full members that have already listed their children in this round
      */

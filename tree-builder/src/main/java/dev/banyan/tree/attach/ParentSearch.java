@@ -21,9 +21,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state machine of a search for a parent, for joining nodes, orphans and looks alike. The caller may name preferred
- * peers, which get an attach request immediately. The search probes the other peers, sends an attach request to the
- * best, and dials the peer that accepts. A {@link Goal} states which slots the search may take and when it gives up.
+ * The state machine of a search for a parent, by a node that joins, has lost its parent, or wants a better one (a look). The
+ * caller may name preferred peers, which get an attach request immediately. The search probes the other peers, sends an attach request
+ * to the best, and dials the peer that accepts. A {@link Goal} states which slots the search may take and when it gives up.
  */
 final class ParentSearch {
     /** The initial delay before an unsuccessful search is retried. */

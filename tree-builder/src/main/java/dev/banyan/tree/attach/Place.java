@@ -10,12 +10,12 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * This node's place in the tree: its parent, root and ancestor path, and the age of the last root heartbeat. Only a
+ * This node's place in the tree: its parent, root and ancestor path, and the age of the last root heartbeat (beacon). Only a
  * recent heartbeat proves that the node is attached. A responsive parent is no proof, because two orphans can adopt each
  * other.
  */
 final class Place {
-    /** Multiplies a starved node's heartbeat timeout, to about the time after which such a node suspects a silent link. */
+    /** Extends the heartbeat timeout of a node that is short of CPU time, to about the time after which it suspects a silent link. */
     private static final int STARVED_TIMEOUTS = 12;
 
     private final AttachContext context;
@@ -419,7 +419,6 @@ final class Place {
         return renewed;
     }
 
-    /** Records that the attach number has been reported to the parent. */
     void renewalReported() {
         renewed = false;
     }

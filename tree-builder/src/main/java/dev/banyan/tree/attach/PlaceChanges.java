@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Handles changes of this node's place: losing the parent, attaching, becoming the root, and losing a child. */
+/** Handles changes of this node's {@link Place} in the tree: losing the parent, attaching, becoming the root, and losing a child. */
 final class PlaceChanges {
     private final AttachParts parts;
     private final AttachContext context;
@@ -69,8 +69,7 @@ final class PlaceChanges {
         if (lost != null && mustAnnounceSearch() && context.now() >= nextAdriftNanos) {
             nextAdriftNanos = context.now() + context.settings.beaconInterval().toNanos();
             // While redialling the parent, name this node as lost. If the parent is the root, naming the root would
-            // make a
-            // successor in this subtree take over.
+            // make a successor in this subtree take over.
             NodeId named = parts.reconnect.isTarget(lost) ? context.id() : lost;
             parts.rootDuty.passOn(new AttachMessage.Adrift(named, lostIsGone, parts.search.searchingNanos()));
         }

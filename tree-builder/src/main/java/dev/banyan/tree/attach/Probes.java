@@ -7,8 +7,8 @@ import java.util.LinkedHashSet;
 import java.util.Optional;
 
 /**
- * The probes that a {@link ParentSearch} has in flight. The search stops waiting at a deadline, but late responses are
- * still used, because on an overloaded machine all responses may be late.
+ * The requests for peers' positions (probes) that a {@link ParentSearch} has in flight. The search stops waiting at a deadline, but
+ * late responses are still used, because on an overloaded machine all responses may be late.
  */
 final class Probes {
     private record Probe(NodeId node, long sentNanos) {}

@@ -12,8 +12,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Selects the peers that a look should probe. Unmeasured round-trip times are predicted from coordinates. The
- * predictions are deliberately low, so that an inaccurate coordinate wastes a probe rather than hiding a better parent.
+ * Selects the peers that a search for a better parent (a look) should probe. Unmeasured round-trip times are predicted from network
+ * coordinates. The predictions are deliberately low, so that an inaccurate one wastes a probe rather than hiding a better parent.
  */
 final class Prospects {
     /** The number of peers that a look probes first because their known positions promise an improvement. */
@@ -43,7 +43,7 @@ final class Prospects {
 
     /**
      * Returns a limited number of peers whose cost might be below {@code boundNanos}. Attached peers with a recent
-     * position come first, cheapest first, unless they are full and {@linkplain Known#isFruitless fruitless}. Peers
+     * position come first, cheapest first, unless they are full and {@linkplain Known#isFruitless explored}. Peers
      * with an outdated position follow, oldest first, because their position may have improved.
      *
      * @param staleNanos the age after which a position counts as outdated
@@ -80,7 +80,7 @@ final class Prospects {
 
     /**
      * Whether a peer's child is worth a probe: its optimistic cost is below {@code boundNanos}, and it is not both full
-     * and {@linkplain Known#isFruitless fruitless}.
+     * and {@linkplain Known#isFruitless explored}.
      */
     boolean isPromising(Position parent, ChildHint hint, long boundNanos, int subtreeSize) {
         long delay = parent.delayNanos() + hint.rttNanos() / 2;

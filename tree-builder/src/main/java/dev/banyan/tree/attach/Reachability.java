@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Detects and reports the effects of NAT and firewalls on an edge node.
  *
- * <p>The node lowers its rank if a seed finds it to be behind NAT, or if it is a root whose tree fails to merge with
- * another, which shows that one of the two roots cannot connect to the other tree.
+ * <p>The node lowers its rank in the root election if a seed finds it to be behind NAT, or if it is a root whose tree fails to
+ * merge with another, which shows that one of the two roots cannot connect to the other tree.
  *
  * <p>An edge node may advertise a port that others cannot reach. It still receives attach requests over the connections
  * that it has opened, and reserves slots for children that never dial. As the root, it heads a tree that no node can
@@ -147,7 +147,6 @@ final class Reachability {
         }
     }
 
-    /** Called when this node has attached to a parent. */
     void treesMerged() {
         outsider = null;
     }
