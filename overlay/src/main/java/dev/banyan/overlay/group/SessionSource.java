@@ -4,10 +4,10 @@ import dev.banyan.overlay.group.membership.ControlSystem;
 import java.time.Duration;
 import java.util.function.Consumer;
 
-/** The node's support for rejoining a group after an internal error. */
+/** Provides what a node needs to rejoin a group after an internal error. A session is one membership of the node in the group. */
 public interface SessionSource {
     /**
-     * The host of the next session. It has a new incarnation, so other members discard the previous incarnation. May write to disk;
+     * Returns the host of the next session, with a new incarnation so that other members discard the previous one. May write to disk;
      * call it only from a task of {@link #later}.
      *
      * @throws dev.banyan.overlay.OverlayException if no new incarnation can be recorded now

@@ -5,7 +5,7 @@ import dev.banyan.overlay.engine.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.group.core.TransferActions;
 import dev.banyan.overlay.net.link.OfferedLink;
 
-/** The effects and link events that a group passes to its transfers. On the group's event loop. */
+/** The interface through which a group passes effects and link events to its file transfers. Called on the group's event loop. */
 public interface TransferFeature {
     /** Returns the executor of the transfer coordinator's effects, and starts the feature if necessary. */
     TransferActions actions();
@@ -19,7 +19,7 @@ public interface TransferFeature {
     /** A tree neighbour has announced a transfer; called before the core receives the announcement. */
     void announced(TransferHeader header);
 
-    /** Reports whether some tree neighbour is connected and has announced all transfers that are on offer. */
+    /** Sets whether some tree neighbour is connected and has announced all transfers that are on offer. */
     void offersKnown(boolean known);
 
     /**

@@ -103,7 +103,7 @@ final class TreePort implements LinkListener, TreeBacklog.Wire, Router.Wire {
         return link != null && link.peer().equals(peer);
     }
 
-    /** Closes by this node's own decision; no event follows. */
+    /** Closes the link in an orderly way. The core receives no event for this. */
     void close(String reason) {
         backlog.flush();
         closeReason = reason;
@@ -113,7 +113,7 @@ final class TreePort implements LinkListener, TreeBacklog.Wire, Router.Wire {
         }
     }
 
-    /** Ends as if this process had died; no event follows. */
+    /** Drops the link as if this process had died. The core receives no event for this. */
     void abort() {
         closeReason = "this incarnation of the node has ended";
         waiting.clear();
@@ -189,7 +189,8 @@ final class TreePort implements LinkListener, TreeBacklog.Wire, Router.Wire {
                 owner.group().later(() -> owner.router().resume(number));
             }
             if (!backlog.isEmpty()) {
-                // One message now and the rest after the streams' turn, so that neither starves the other.
+                // Write one message now and the rest in a later task, so that the backlog and the topics cannot starve
+                // each other.
                 backlog.writeNext();
                 owner.group().later(backlog::resume);
             }

@@ -24,7 +24,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** The tree links of one session, by the numbers that its core assigns. On the group's event loop only. */
+/** Dials, accepts and closes a group's tree links, by the numbers that {@code GroupCore} assigns. On the group's event loop only. */
 final class TreePorts {
     private final String name;
     private final GroupLoop<?> group;
@@ -172,7 +172,7 @@ final class TreePorts {
         }
     }
 
-    /** Closes all links and refuses the pending offers; no event follows. */
+    /** Closes all links and refuses the pending offers. The core receives no events for this. */
     void closeAll(String reason) {
         List.copyOf(ports.keySet()).forEach(number -> close(number, reason));
         refuseAll(reason);
@@ -198,7 +198,7 @@ final class TreePorts {
         List.copyOf(offers.keySet()).forEach(peer -> refuse(peer, reason));
     }
 
-    // ---- for ports
+    // ---- called by TreePort
 
     void opened(int number, Link link) {
         live().linkOpened(number, link);

@@ -88,14 +88,13 @@ final class ContactSample {
         return true;
     }
 
-    /** The vacancy stays, because the sample does not remember the members that it has rejected. */
+    /** Removes a member without replacing it, because the sample does not remember the members that it has rejected. */
     void remove(NodeId member) {
         oldest.remove(member);
         byHash.remove(member);
         held.remove(member.name());
     }
 
-    /** Returns null if no member of that name is held. */
     @Nullable
     NodeId get(String name) {
         return held.get(name);

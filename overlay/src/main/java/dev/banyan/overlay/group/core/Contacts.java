@@ -133,7 +133,7 @@ final class Contacts {
         }
     }
 
-    /** When {@link #update} is due. */
+    /** Returns the time at which {@link #update} is due. */
     long nextWakeNanos() {
         return root && edgeKnown
                 ? Math.min(
@@ -144,7 +144,7 @@ final class Contacts {
                 : dueNanos;
     }
 
-    /** Returns the new contacts if they have changed. They are never empty, because an empty list would make this node found a tree. */
+    /** Returns the new contacts if they have changed. They are never empty, because with no contacts this node would start a new tree. */
     Optional<List<NodeId>> update(long nowNanos) {
         dueNanos = TreeProtocol.NEVER;
         List<NodeId> derived = edgeKnown ? select() : clusterList();

@@ -7,8 +7,8 @@ import dev.banyan.tree.protocol.TreeProtocol;
 import java.util.List;
 
 /**
- * Leaves a group in steps, each with its own timeout: first the streams and then the transfers, because their last messages
- * and results travel through this node's position in the tree, and finally the tree.
+ * Leaves a group in steps with separate timeouts: first the topic streams, then the transfers, and finally the tree. The tree
+ * comes last because the final messages and transfer results travel over this node's tree links.
  */
 final class Departure {
     private enum Step {
@@ -54,7 +54,6 @@ final class Departure {
         }
     }
 
-    /** Proceeds if the streams have drained. */
     void checkDrained() {
         if (step == Step.STREAMS && group.areStreamsDrained()) {
             leaveTransfers();

@@ -55,17 +55,17 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>A tree neighbour is a neighbour for transfers, streams and state while its tree link is open.
  *   <li>While a transfer is running on this node, the node changes its parent only after a failure.
- *   <li>The root reports the changes of its roster to the transfers and the state.
- *   <li>The attachment and the tree builder get the same {@link Contacts}.
+ *   <li>The root reports the changes of its roster, the list of the tree's members, to the transfer and state engines.
+ *   <li>The {@link Attachment} and the tree builder get the same {@link Contacts}.
  * </ul>
  *
- * <p>A pure state machine: one thread, time and input in, calls to its {@link Host} out. Time is monotonic and never
- * decreases.
+ * <p>A pure, single-threaded state machine: it takes inputs with the current monotonic time, and responds by calling its {@link Host}.
  */
 public final class GroupCore {
     /**
      * The settings of the components.
      *
+     * @param directory the settings of the {@link TransferCoordinator}
      * @param leaveTimeout how long a leaving node waits for its published messages to be acknowledged
      * @param buildVersion the version of Banyan that the node states in the member table
      */
@@ -163,7 +163,7 @@ public final class GroupCore {
         return coordinator.unreachablePeers(now);
     }
 
-    /** Returns a grant number for a download from an origin, higher than all that this node knows. */
+    /** Returns an epoch for a new lease to download this key from its origin, higher than that of any lease that this node knows. */
     public long nextGrant(String key) {
         return coordinator.nextGrant(key);
     }
@@ -180,7 +180,7 @@ public final class GroupCore {
         return core.on(attachment.self()).withCrossSiteLimit(coordinator.crossSiteLimitBitsPerSecond());
     }
 
-    /** An estimate. A new edge node knows only itself until the member table arrives. */
+    /** Assumes a group of at least two, because a new edge node knows only itself until the member table arrives. */
     private int recipientCount(TransferHeader header) {
         return header.recipients().areAll()
                 ? Math.max(2, contacts.groupSize())
@@ -252,7 +252,7 @@ public final class GroupCore {
         }
     }
 
-    /** The streams of topics. The first call creates them, so that a group without topics costs nothing. */
+    /** Returns the engine of the topic streams. The first call creates it, so that a group without topics costs nothing. */
     public LiveFeed streams(long now) {
         LiveFeed current = streams;
         if (current == null) {
@@ -278,7 +278,7 @@ public final class GroupCore {
         return streams;
     }
 
-    /** When the core wants a {@link #tick} at the latest, or {@link TreeProtocol#NEVER}. */
+    /** Returns the time at which the next {@link #tick} is due, or {@link TreeProtocol#NEVER}. */
     public long nextWakeNanos() {
         long next = Math.min(attachment.nextWakeNanos(), coordinatorWakeNanos);
         next = Math.min(next, Math.min(departure.nextWakeNanos(), contacts.nextWakeNanos()));
@@ -331,8 +331,8 @@ public final class GroupCore {
     }
 
     /**
-     * This node has become short of CPU time, or has recovered. While starved, it runs its subtree at the rates of an idle tree and does not look
-     * for a better parent.
+     * Sets whether this node is short of CPU time. A starved node slows the heartbeats in its subtree to the rate of an idle tree, and
+     * does not look for a better parent.
      */
     public void starved(long now, boolean starved) {
         begin(now);

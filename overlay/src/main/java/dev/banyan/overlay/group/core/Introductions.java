@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
-/** The members that seeds have named most recently. Answers are merged, because a seed that has just started knows less than the others. */
+/** The members that seeds have recently introduced to this node. Responses are merged, because a new seed knows less than the others. */
 final class Introductions {
     static final int LIMIT = 64;
 
@@ -25,7 +25,7 @@ final class Introductions {
     }
 
     void add(List<NodeId> members, long nowNanos) {
-        // Backwards, so that the beginning of an answer is evicted last.
+        // Backwards, so that the beginning of a response is evicted last.
         for (int i = members.size() - 1; i >= 0; i--) {
             NodeId member = members.get(i);
             // Skip any member with this node's address, including an earlier incarnation: dialling it would reach this

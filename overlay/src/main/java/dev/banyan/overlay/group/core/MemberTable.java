@@ -12,8 +12,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Maintains the contact samples from the member table, in constant memory and constant time per entry. The table is read in
- * full only to replace a contact that has departed.
+ * Reads the replicated member table, and keeps a {@link ContactSample} of it in constant memory and constant time per changed entry.
+ * The sample is rebuilt from the whole table only if a contact departs, or if this node's position behind NAT changes.
  *
  * <p>A member behind NAT is a contact only for its own network. Such members have a separate sample, so that a branch office
  * that has lost its uplink can form a tree however large the group is.
@@ -67,7 +67,7 @@ final class MemberTable {
         return fitting.offer(member) || replaced;
     }
 
-    /** Null for a member behind NAT in another network. */
+    /** Returns the sample to which a member belongs; null for a member behind NAT in another network. */
     private @Nullable ContactSample sampleFor(MemberEntry member) {
         if (!member.connectivity().isBehindNat()) {
             return sample;

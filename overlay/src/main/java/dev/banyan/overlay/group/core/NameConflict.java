@@ -24,7 +24,7 @@ final class NameConflict {
         this.self = self;
     }
 
-    /** Records that {@code other} has overwritten this node's entry. Returns, once, why this node must stop. */
+    /** Records that {@code other} has overwritten this node's entry. Returns an error message, only once, if the conflict persists. */
     Optional<String> overwrittenBy(NodeId other, long nowNanos) {
         if (reported || other.compareTo(self) >= 0 || !(self.isEdge() || other.isEdge())) {
             return Optional.empty();

@@ -8,7 +8,7 @@ import dev.banyan.tree.protocol.TreeProtocol;
 import java.time.Duration;
 import java.util.Optional;
 
-/** Tells the tree when this node needs heartbeats at the full rate, and adapts the links' keep-alives and the builder to the tree's rate. */
+/** Reduces the overhead of an idle tree: reports traffic to the attachment, and slows keep-alives and the tree builder when idle. */
 final class Pacing {
     /** Traffic is reported to the tree at most this often, so that most messages cost only a comparison. */
     private static final long DATA_GAP_NANOS = Duration.ofSeconds(1).toNanos();
@@ -26,7 +26,7 @@ final class Pacing {
         this.actions = actions;
     }
 
-    /** This node has published or received a message, changed a value or asked a question. */
+    /** This node has published or received a message, changed a value or sent a query. */
     void dataFlows(long nowNanos) {
         if (nowNanos >= nextDataNanos) {
             nextDataNanos = nowNanos + DATA_GAP_NANOS;
@@ -44,7 +44,7 @@ final class Pacing {
         return dueNanos;
     }
 
-    /** Returns the input for the tree, if one is due. */
+    /** Returns and clears the pending activity report, from which the attachment decides whether it needs heartbeats at the full rate. */
     Optional<Input> takeActivity() {
         if (dueNanos == TreeProtocol.NEVER) {
             return Optional.empty();

@@ -35,7 +35,7 @@ final class TransferEffects {
         }
     }
 
-    /** If the effect has no address, its peer was the tree parent. The dial fails if the parent has changed since then. */
+    /** An effect without an address refers to the tree parent. The dial fails if that peer is no longer the parent. */
     private void openBulkLink(CoordinatorEffect.OpenBulkLink effect) {
         effect.dataAddress()
                 .or(() -> Optional.ofNullable(links.to(effect.peer()))

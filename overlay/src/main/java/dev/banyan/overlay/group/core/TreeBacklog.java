@@ -7,12 +7,12 @@ import java.util.ArrayDeque;
 import java.util.Collection;
 
 /**
- * Applies back-pressure to the announcements, plans and query responses of one tree link. A new neighbour is sent the announcements and plans of all
- * retained transfers. In a large group, that is more than a link may buffer, and would delay the root's heartbeats on a slow link.
+ * The send queue of a tree link, for transfer announcements, plans and query responses. A new neighbour is sent the announcements and plans
+ * of all retained transfers. In a large group, that is more than a link may buffer, and would delay the root's heartbeats on a slow link.
  *
  * <ul>
  *   <li>Announcements wait while the link is not writable. Other messages wait only behind an announcement, so they keep their order: a
- *       neighbour knows a transfer before anything refers to it, and knows all offers when the first state message arrives.
+ *       neighbour knows a transfer before anything refers to it, and knows all transfers on offer when the first state message arrives.
  *   <li>Responses to queries may overfill the link a little, so that topic traffic does not delay a survey. Beyond that they wait, because the
  *       responses of a whole subtree arrive at once.
  *   <li>Plans go last, the most recent one first, since it most likely belongs to a running transfer. The unsent parts of a plan are dropped when a newer
@@ -22,6 +22,7 @@ import java.util.Collection;
  * <p>Not thread-safe.
  */
 public final class TreeBacklog {
+    /** The link to which the backlog writes. */
     public interface Wire {
         /** Whether the link has room. After false, the host calls {@link TreeBacklog#resume} when it has room again. */
         boolean isWritable();
@@ -171,7 +172,7 @@ public final class TreeBacklog {
         }
     }
 
-    /** Writes everything but plans and responses, because the link is about to be closed in an orderly way. */
+    /** Discards the queued plans and responses, and writes everything else. Called before an orderly close of the link. */
     public void flush() {
         plans.clear();
         responses.clear();

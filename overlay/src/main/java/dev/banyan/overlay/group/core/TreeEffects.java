@@ -5,7 +5,7 @@ import dev.banyan.tree.protocol.Effect;
 import dev.banyan.tree.protocol.LinkRole;
 import dev.banyan.tree.protocol.NodeId;
 
-/** Executes the attachment's effects, translating peers to link numbers. */
+/** Executes the effects of the {@code Attachment}, which maintains this node's position in the tree. Maps peers to link numbers. */
 final class TreeEffects implements Effect.Visitor {
     private final GroupCore group;
     private final TreeLinks links;

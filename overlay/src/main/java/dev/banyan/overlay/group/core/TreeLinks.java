@@ -12,7 +12,6 @@ final class TreeLinks {
     static final class TreeLink {
         final int number;
         final NodeId peer;
-        /** The peer's role. */
         final LinkRole role;
         /** The parent's link address; empty for a child. */
         final String dataAddress;

@@ -64,7 +64,7 @@ final class VanishedMembers {
         }
     }
 
-    /** Returns the members that have not expired. */
+    /** Removes the expired members, and returns the others. */
     List<NodeId> members(long nowNanos) {
         while (nextExpiryNanos() <= nowNanos) {
             waves.remove(0).members().forEach(member -> byName.remove(member.name()));

@@ -22,7 +22,7 @@ final class CurrentAddresses {
     private CurrentAddresses() {}
 
     /**
-     * Adds the addresses of an issuer that has moved to the edge seeds, and replaces a detected local address that the machine has lost.
+     * If the issuer has moved, adds its new addresses to the edge seeds. Also replaces a detected local address that the machine has lost.
      * An address that the machine still has is kept, because tokens and other nodes refer to it.
      *
      * @param detector returns the local address from which the given peers are reached
@@ -42,6 +42,7 @@ final class CurrentAddresses {
                 .orElse(current);
     }
 
+    /** Replaces a host in the listen settings and in this node's own entry among the seed nodes. */
     private static Config moved(Config config, String from, String to) {
         Config moved = config;
         for (String key : HOSTS) {

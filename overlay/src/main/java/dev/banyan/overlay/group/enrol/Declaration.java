@@ -15,7 +15,7 @@ import java.util.stream.Stream;
  * The facts that a node reports to the issuer when it joins, and whenever they change.
  *
  * @param linkAddress where revocations can reach the node; empty if the node accepts no links or does not know its port yet
- * @param senders the names and patterns to which the node grants a permission, and which the issuer therefore reserves
+ * @param senders the node names and name patterns to which the node grants a permission, and which the issuer therefore reserves
  */
 public record Declaration(String linkAddress, List<String> senders) {
     private static final int SENDERS_MAX = 64;
@@ -32,7 +32,7 @@ public record Declaration(String linkAddress, List<String> senders) {
                 .toList();
     }
 
-    /** Returns the declaration for the section {@code banyan}. */
+    /** Derives the declaration from the configuration section {@code banyan}. */
     public static Declaration of(String linkAddress, Section banyan) {
         Section receive = banyan.section("receive");
         List<String> forTopics = Stream.of("from", "stores", "purge-from")

@@ -19,7 +19,7 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
 /**
- * A request to the issuer. It is signed with the node's key, which proves that the sender has that key.
+ * A request to the issuer, the node that signs certificates. It is signed with the node's key, which proves that the sender has that key.
  *
  * @param issuerKeyId binds the signature to one issuer
  * @param tokenId empty unless the purpose is {@link Purpose#JOIN}
@@ -38,7 +38,7 @@ public record EnrolRequest(
     private static final String TAG = "banyan enrolment 1";
     private static final int CHAIN_MAX = 8;
 
-    /** The names are part of the wire format. */
+    /** The kind of request. The constants' names are part of the wire format. */
     public enum Purpose {
         /** Obtain a first certificate with a token. */
         JOIN,

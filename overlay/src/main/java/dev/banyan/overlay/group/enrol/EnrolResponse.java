@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 
-/** The issuer's response. */
+/** The certificate issuer's response to an {@link EnrolRequest}. */
 public sealed interface EnrolResponse {
     /**
      * The request was granted.
@@ -49,7 +49,7 @@ public sealed interface EnrolResponse {
     /** A refusal, with the reason and the next step for the operator. */
     record Refused(Cause cause, String text) implements EnrolResponse {}
 
-    /** The names are part of the wire format. */
+    /** The kind of refusal. The constants' names are part of the wire format. */
     enum Cause {
         /** The same request will be refused again. */
         DENIED,

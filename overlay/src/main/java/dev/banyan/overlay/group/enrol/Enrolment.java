@@ -138,7 +138,7 @@ public final class Enrolment {
         }
     }
 
-    /** Anyone with a token can become a member, so an enrolled node without deployers grants nothing to other members. */
+    /** Defaults {@code deploy.from} to nobody unless {@code hook-from} is set, because anyone with a token can become a member. */
     private static Config withNoDeployersByDefault(Config config) {
         Section banyan = Section.at(config, ROOT);
         return banyan.has("deploy.from") || !banyan.texts("receive.hook-from").isEmpty()

@@ -117,7 +117,11 @@ public record IdentityDirectory(Path path) {
         Renewal.clockAdvice(granted.issuerTime(), Instant.now()).ifPresent(notes);
     }
 
-    /** Returns false if the issuer refuses the node's certificate, for example because it has been revoked or its CA removed; true if the issuer is unreachable. */
+    /**
+     * Sends the declaration to the issuer, which thereby checks the node's certificate. On success, stores the issuer's location.
+     *
+     * @return false if the issuer refuses the certificate, for example after a revocation; true if it accepts it or is unreachable
+     */
     public boolean isAccepted(IssuerLocation issuer, ProxySettings route, Declaration declaration) throws IOException {
         Signer own = Signer.read(files().key(), files().certificate());
         try {
@@ -198,7 +202,7 @@ public record IdentityDirectory(Path path) {
     }
 
     /**
-     * The route that {@code join} has recorded; direct if there is none.
+     * The proxy settings that {@code join} has recorded; direct if there are none.
      *
      * @param noProxy the configured patterns, which apply in addition to the recorded ones
      */
@@ -213,7 +217,7 @@ public record IdentityDirectory(Path path) {
     }
 
     /**
-     * Stores the route that {@link #proxy} will return. It may contain a password, so it is not kept in the world-readable {@code node.conf}.
+     * Stores the settings for {@link #proxy}. They may contain a password, so they are not kept in the world-readable {@code node.conf}.
      *
      * @param noProxy the configured patterns, which are not recorded
      */
@@ -239,12 +243,12 @@ public record IdentityDirectory(Path path) {
         SecretFiles.write(content("issuer.conf", Map.of("addresses", issuer.addresses(), "key", issuer.keyId())));
     }
 
-    /** Records that this issuer has the declaration. */
+    /** Records that this issuer has received the declaration. */
     void remember(IssuerLocation issuer, Declaration declared) throws IOException {
         SecretFiles.write(content("declared.conf", Map.of("digest", issuer.keyId() + declared.digest())));
     }
 
-    /** Whether this issuer has the declaration. False if the record is unreadable, so that the node declares again and rewrites the record. */
+    /** Whether this issuer has received the declaration. False if the record is unreadable, so that the node declares again. */
     boolean hasDeclared(IssuerLocation issuer, Declaration declaration) {
         try {
             return read("declared.conf", config -> config.getString("digest"))

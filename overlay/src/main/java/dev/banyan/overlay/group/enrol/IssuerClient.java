@@ -40,7 +40,7 @@ import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509TrustManager;
 
-/** Sends requests to the issuer. Nothing is sent before the server has proved that it has the pinned key. All methods block. */
+/** Sends requests to the certificate issuer. Nothing is sent before the server has proved that it has the pinned key. All methods block. */
 public final class IssuerClient {
     private static final int CONNECT_MILLIS = 5_000;
     private static final int READ_MILLIS = 10_000;
@@ -56,7 +56,7 @@ public final class IssuerClient {
         this(issuer, ProxySettings.DIRECT);
     }
 
-    /** A client that connects as the node's links do. */
+    /** A client that uses the given proxy settings. */
     public IssuerClient(IssuerLocation issuer, ProxySettings route) {
         this.issuer = issuer;
         this.route = route;
@@ -66,7 +66,7 @@ public final class IssuerClient {
         T run() throws EnrolException;
     }
 
-    /** Work on a connection whose server is the issuer. */
+    /** An operation on an authenticated connection to the issuer. */
     private interface Exchange<T> {
         T run(SSLSocket socket) throws IOException;
     }

@@ -14,11 +14,11 @@ import java.util.List;
 import java.util.zip.CRC32C;
 
 /**
- * Entitles a machine to a certificate. Only {@link #text} reveals the secret.
+ * A token that entitles a machine to a certificate. Its {@link #text} contains the secret, and {@link #toString} does not.
  *
  * @param id identifies the token in lists and logs; 12 hexadecimal digits
  * @param secret 32 hexadecimal digits
- * @param proof shows which machine presents the token, if the token demands that; otherwise empty
+ * @param proof identifies the presenter, such as a Kubernetes service account token; empty if the join token requires no proof
  */
 public record JoinToken(String id, String secret, IssuerLocation issuer, String proof) {
     /** Precedes the proof, in the text of a token and in the secret of an {@link EnrolRequest}. */

@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The newest events of a group. The root has an event for every member that attaches or detaches. In a full journal, such
- * events keep at most half of the capacity at the expense of others, so that a large group does not evict the node's own history. Not thread-safe.
+ * A bounded log of a group's newest events. The root has an event for every member that attaches or detaches. A full log evicts
+ * those events first while they occupy more than half of it, so that a large group cannot evict the node's own history. Not thread-safe.
  */
 public final class Journal {
     private final int capacity;

@@ -12,14 +12,14 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /**
- * The frames of mail links. No frame contains the name or address of its sender: both come from the link's verified handshake.
- * Thread-safe.
+ * Encodes and decodes the frames of mail links. No frame contains the name or address of its sender: both come from the
+ * link's verified handshake. Thread-safe.
  */
 final class MailCodec {
-    /** The length of the group's name (1 byte), that name, the incarnations of sender and recipient (8 bytes each), and a tree message in CBOR. */
+    /** Frame type: name length (1 byte), group name, the sender's and recipient's incarnations (8 bytes each), a tree message in CBOR. */
     static final int TREE = FrameTypes.TREE_FIRST;
 
-    /** A {@link SeedMessage} in CBOR. */
+    /** Frame type: a {@link SeedMessage} in CBOR. */
     static final int SEED = FrameTypes.TREE_FIRST + 1;
 
     /** The highest allowed {@code banyan.link.control-frame-limit}; links enforce the configured one. */

@@ -34,8 +34,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs a {@link MailPool} on real links. They all run on one of the event loops for transfers, so that control traffic and its TLS handshakes never delay
- * tree links. Methods run on that loop unless noted.
+ * Runs a {@link MailPool} on real mail links, which carry the control messages of edge nodes. All of them share one of the event loops
+ * for transfers, so that control traffic and its TLS handshakes never delay tree links. Methods run on that loop unless noted.
  */
 final class MailLinks {
     /** Receives the input of the links, on the loop. */

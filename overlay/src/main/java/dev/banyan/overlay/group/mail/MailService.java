@@ -33,7 +33,7 @@ import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A node's mail links, and the {@link SeedCore} that uses them. Callable from any thread; the state is confined to the links' event loop. */
+/** Carries control messages to and from edge nodes, and runs the {@link SeedCore}. Any thread; the state is confined to one event loop. */
 public final class MailService {
     /**
      * The service's collaborators.
@@ -105,7 +105,7 @@ public final class MailService {
         }
     }
 
-    /** Keeps mail links to these link addresses open, so that records arrive over them. Call it every few seconds. */
+    /** Keeps mail links to these link addresses open, so that durable records arrive over them. Call it every few seconds. */
     public void keepOpen(Set<String> addresses) {
         links.later(() -> tell(now -> {
             keptNanos.keySet().retainAll(addresses);
@@ -148,7 +148,7 @@ public final class MailService {
         });
     }
 
-    /** Passes an input to the seed core, and reschedules its timer. Runs on the links' event loop. */
+    /** Runs an input with the current time, and reschedules the seed core's timer. Runs on the links' event loop. */
     private void tell(LongConsumer input) {
         if (!stopped) {
             input.accept(wiring.nanoClock().getAsLong());

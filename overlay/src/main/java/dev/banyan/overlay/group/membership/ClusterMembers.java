@@ -58,7 +58,7 @@ final class ClusterMembers {
         }
     }
 
-    /** Returns the reachability in the cluster; empty if all members reach each other. */
+    /** Returns a snapshot of which members cannot reach which others; empty if all members reach each other. */
     Optional<ClusterPicture> reachability(Address self) {
         if (observations.isEmpty()) {
             return Optional.empty();

@@ -12,7 +12,7 @@ import java.util.function.ToLongFunction;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 
-/** Sends the tree messages of one group: over Artery between core nodes, after any emulated delay, and otherwise over mail links. */
+/** Sends the tree messages of one group: over Pekko remoting between core nodes, after any emulated delay, and otherwise over mail links. */
 public final class ControlChannel implements TreePost {
 
     /** An ActorSystem and the references it resolved. */
@@ -33,7 +33,7 @@ public final class ControlChannel implements TreePost {
      * @param delayNanos the emulated one-way delay to a node, for tests; 0 for none
      * @param delayTimer one thread, so that equal delays keep the order
      * @param knownMax the capacity of the cache of resolved references
-     * @param refused selects the nodes whose mail is dropped; must not block
+     * @param refused selects the senders whose messages are dropped; must not block
      */
     public ControlChannel(
             String group,
@@ -83,7 +83,7 @@ public final class ControlChannel implements TreePost {
         return !refused.test(sender);
     }
 
-    /** Drops all mail from now on, as the network does for a node that has died. */
+    /** Drops all outgoing messages from now on, so that peers see this node as dead. */
     public void cut() {
         cut = true;
     }

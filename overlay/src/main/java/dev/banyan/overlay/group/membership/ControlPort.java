@@ -30,7 +30,7 @@ final class ControlPort {
 
     private ControlPort() {}
 
-    /** Returns whether a process listens at {@code host:port}. */
+    /** Connects to {@code host:port} to find out whether a process listens there. */
     static PortState state(String address) {
         try (Socket socket = connect(address)) {
             return staysOpen(socket) ? PortState.OPEN : PortState.UNCERTAIN;

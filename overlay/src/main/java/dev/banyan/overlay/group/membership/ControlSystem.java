@@ -41,7 +41,7 @@ public record ControlSystem(ActorSystem<SpawnProtocol.Command> system) {
         return spawned.toCompletableFuture().join();
     }
 
-    /** Starts an anonymous actor. Does not block. */
+    /** Does not block. */
     public void launch(Behavior<?> behavior) {
         system.tell(new SpawnProtocol.Spawn<>(behavior, "", Props.empty(), system.ignoreRef()));
     }

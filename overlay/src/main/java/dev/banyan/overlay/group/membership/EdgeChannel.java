@@ -5,7 +5,7 @@ import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.protocol.TreeEvent;
 import java.util.List;
 
-/** One group's access to the node's mail links and seeds. Any thread; no method blocks. */
+/** One group's access to the seeds, and to the mail links that carry the control messages of edge nodes. Any thread; no method blocks. */
 public interface EdgeChannel {
     /** Receives the input of one session of the group. Called on the event loop of the mail links; must not block. */
     interface Inbox {
@@ -21,7 +21,7 @@ public interface EdgeChannel {
         void connected(NodeId peer);
     }
 
-    /** A session starts, and replaces the previous one. */
+    /** Starts a session, which replaces the previous one. */
     void open(NodeId self, Inbox inbox);
 
     /** Sends a message at most once, in order for each pair of nodes. */

@@ -27,7 +27,7 @@ import org.apache.pekko.cluster.MemberStatus;
 import org.apache.pekko.cluster.typed.Cluster;
 import org.apache.pekko.cluster.typed.Subscribe;
 
-/** Reports the core nodes of one group, oldest cluster member first, whenever that changes. */
+/** An actor that finds the core nodes of one group, and reports the list, oldest cluster member first, whenever it changes. */
 public final class GroupContacts extends AbstractBehavior<GroupContacts.Command> {
     public sealed interface Command {}
 
@@ -153,7 +153,7 @@ public final class GroupContacts extends AbstractBehavior<GroupContacts.Command>
         return reportIfChanged();
     }
 
-    /** The listing can name a node before the cluster has reported its age, so the contacts are sorted again. */
+    /** The receptionist can list a node before the cluster has reported its age, so the contacts are sorted again. */
     private Behavior<Command> onMemberChanged(MemberChanged changed) {
         members.onEvent(changed.event());
         String address = addressOf(changed.event().member());

@@ -57,7 +57,7 @@ import org.apache.pekko.remote.artery.GracefulShutdownQuarantinedEvent;
 import org.apache.pekko.remote.artery.QuarantinedEvent;
 import org.apache.pekko.remote.artery.ThisActorSystemQuarantinedEvent;
 
-/** Runs a node's {@link MembershipCore} in one ActorSystem: cluster events become inputs, and effects become cluster commands. */
+/** The actor that runs a node's {@link MembershipCore}: Pekko Cluster's events become inputs, and effects become cluster commands. */
 public final class Membership extends AbstractBehavior<Membership.Command> {
     public sealed interface Command {}
 
@@ -74,7 +74,7 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
      */
     public record Leaving(CompletableFuture<Boolean> joinRequested) implements Command {}
 
-    /** {@link CoreNodes} has a new epoch, which is sent to other members without waiting for the next tick. */
+    /** {@link CoreGreeting#edgeEpoch} has changed, and is to be sent to other members without waiting for the next tick. */
     public record Synchronise() implements Command {}
 
     /** The node's ActorSystem is about to be replaced: the actor stops, and the core is kept for the next actor. */
@@ -195,7 +195,7 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
             Optional<Function<Socket, Optional<String>>> tls,
             BiFunction<String, String, CompletionStage<Boolean>> predatesBaseline) {}
 
-    /** Name of the actor below the guardian, by which others probe it. */
+    /** The actor's name below the guardian, to which other nodes address their discovery probes. */
     public static final String ACTOR_NAME = "membership";
 
     /** The maximum length of a host name, a colon and a port. */

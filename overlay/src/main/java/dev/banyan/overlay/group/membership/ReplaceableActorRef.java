@@ -22,7 +22,7 @@ public final class ReplaceableActorRef<T> {
     private long dropped;
     private boolean closed;
 
-    /** Creates a reference without an actor. Messages beyond {@code waitingMax} are dropped, and the loss is logged with {@code name}. */
+    /** Creates a reference without an actor. Messages that overflow the buffer are dropped, and the loss is logged with {@code name}. */
     public ReplaceableActorRef(String name, int waitingMax) {
         this.name = name;
         this.waitingMax = waitingMax;
@@ -57,7 +57,7 @@ public final class ReplaceableActorRef<T> {
         }
     }
 
-    /** Starts to buffer. Returns the previous actor, whose mailbox has all earlier messages. */
+    /** Returns the previous actor, whose mailbox has all earlier messages. */
     public synchronized ActorRef<T> hold() {
         ActorRef<T> former = Objects.requireNonNull(actor, name + " has no current actor");
         actor = null;

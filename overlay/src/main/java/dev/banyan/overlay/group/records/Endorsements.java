@@ -26,8 +26,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Carries records over to a new CA. The CA signs revocations again. It cannot sign a node's records, so it lists them in an endorsement,
- * which makes exactly those records valid even where their signer's CA is not trusted.
+ * Keeps durable records valid when the CA is replaced. The new CA signs the revocations again. It cannot sign a node's records, so it
+ * lists their hashes in an endorsement, a record that makes exactly those records valid even where their signer's CA is not trusted.
  *
  * <p>Endorsements also carry records past the expiry of their certificate, since a signature does not prove when it was made. The CA endorses
  * the records whose certificates have expired, and then announces the current time as its cutoff. Any other record of those certificates is rejected.
@@ -65,7 +65,7 @@ public final class Endorsements {
     }
 
     /**
-     * Signs whatever a node that trusts only this CA still needs to accept all known records. Blocks.
+     * Signs and returns the revocations and endorsements that a node trusting only this CA lacks to accept all known records. Blocks.
      *
      * @param known verified records
      */
@@ -199,7 +199,7 @@ public final class Endorsements {
                 .toBytes());
     }
 
-    /** An unknown format endorses nothing. */
+    /** Returns the hashes that an endorsement lists; none if its format is unknown. */
     private static List<String> entries(DurableRecord endorsement) {
         try {
             FieldReader in = new FieldReader(endorsement.body());

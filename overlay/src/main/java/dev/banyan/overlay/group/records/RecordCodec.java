@@ -11,7 +11,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 
-/** The encoding of records and their messages. Decoders throw {@link IllegalArgumentException} for malformed input. */
+/** Encodes durable records and their replication messages. Decoders throw {@link IllegalArgumentException} for malformed input. */
 public final class RecordCodec {
     private static final String FILE_FORMAT = "banyan-record 1";
     private static final String SUMMARY = "summary";
@@ -51,7 +51,7 @@ public final class RecordCodec {
                 });
     }
 
-    /** Returns the content of a record's file: the format, the digest and the record in Base64, each on a line. The digest does not cover the proof, so a checksum is appended to the record. */
+    /** Returns a record's file: lines for the format, the digest, and the Base64 record with a checksum, as the digest omits the proof. */
     public static String toText(DurableRecord record) {
         return FILE_FORMAT + "\n" + record.stamp().digest() + "\n"
                 + Base64.getEncoder()

@@ -23,7 +23,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stores each record in a file of its own. All methods block.
+ * Stores each durable record in a file of its own. All methods block.
  *
  * @param directory created with the first record
  */

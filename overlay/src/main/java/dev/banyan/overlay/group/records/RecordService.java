@@ -48,8 +48,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs a node's {@link RecordCore} on the side channel of its links, stores the records, and applies revocations to its TLS. The core has a thread of
- * its own, which exits when idle, because verifying and storing a record blocks. Thread-safe.
+ * Replicates a node's durable records (small signed values) by running a {@link RecordCore} over all its links. Stores the records, and
+ * applies revocations to the node's TLS. The core has its own thread, because verifying and storing block. Thread-safe.
  */
 public final class RecordService implements SideChannel {
     /** Receives the service's events on its thread; must not block. */
@@ -148,8 +148,8 @@ public final class RecordService implements SideChannel {
     }
 
     /**
-     * Completes when the records that were damaged at the start have been replaced, or with false after two minutes. Until
-     * then, the remaining records may describe a state that this node has already left.
+     * Completes with true when the records that were damaged at startup have been replaced, or with false after two minutes. Until
+     * then, the remaining records may be out of date.
      */
     public CompletionStage<Boolean> restored() {
         return restored;
@@ -173,7 +173,7 @@ public final class RecordService implements SideChannel {
         links.attach(this);
     }
 
-    /** Completes when a node with certificates has received the records of a peer. */
+    /** Completes when this node first finishes reconciling its records with a peer. May never complete on a node without certificates. */
     public CompletableFuture<?> received() {
         return received;
     }
@@ -350,7 +350,7 @@ public final class RecordService implements SideChannel {
         }
     }
 
-    /** Waits for a write in progress, so that the state directory can be released. */
+    /** Stops the service. Waits up to 5 s for pending writes, so that the state directory can be released. */
     public void stop() {
         stopped = true;
         thread.execute(() -> writer.ifPresent(RecordWriter::flush));

@@ -21,7 +21,7 @@ public final class RecordSignatures {
     private static final String REVOKED = "revoked/";
     private static final int AUTHORITY_ID_CHARS = 32;
 
-    /** No honest author reaches this sequence. A revocation voids any record with a higher one, since no later write might supersede it. */
+    /** No honest author reaches this sequence. A revocation voids any record with a higher one, since it might never be superseded. */
     private static final long PLAUSIBLE_SEQUENCE_MAX = 1L << 48;
 
     private RecordSignatures() {}

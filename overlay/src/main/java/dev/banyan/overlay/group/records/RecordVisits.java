@@ -45,7 +45,7 @@ public final class RecordVisits {
      * The result of a visit.
      *
      * @param peer the node that accepted the visit, if any
-     * @param busy whether something listens at the address, but did not complete the handshake for lack of resources
+     * @param busy whether the visit is worth retrying: this node's queue was full, or the handshake was refused as busy, timed out or broke off
      */
     public record Outcome(Optional<String> peer, boolean busy) {
         private static final Outcome NOBODY = new Outcome(Optional.empty(), false);

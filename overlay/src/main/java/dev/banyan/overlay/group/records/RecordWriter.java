@@ -38,7 +38,7 @@ final class RecordWriter {
         this.files = files;
     }
 
-    /** @param record empty to delete it */
+    /** Writes a record's file, or deletes it if {@code record} is empty. Also retries the earlier changes that have failed. */
     void change(RecordId id, Optional<DurableRecord> record) {
         unsaved.put(id, record);
         flush();
@@ -48,7 +48,7 @@ final class RecordWriter {
         return !unsaved.isEmpty();
     }
 
-    /** A view of the slots whose newest change has failed. */
+    /** A view of the IDs of the records whose newest change has failed. */
     Set<RecordId> unsaved() {
         return Collections.unmodifiableSet(unsaved.keySet());
     }

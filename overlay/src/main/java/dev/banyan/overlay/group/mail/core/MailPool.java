@@ -14,11 +14,11 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A bounded pool of mail links. A link is dialled for the first message to a peer, is used in both directions, and is closed when nothing has
- * arrived on it for {@link #IDLE_NANOS}; that also removes links that a partition has broken. Messages are delivered at most once: under overload
- * the pool drops messages and refuses links, and the protocols above it retry.
+ * A bounded pool of mail links, the connections for control messages. A link is dialled for the first message to a peer, is used in both
+ * directions, and is closed when nothing has arrived on it for {@link #IDLE_NANOS}; that also removes links that a partition has broken.
+ * Messages are delivered at most once: under overload the pool drops messages and refuses links, and the protocols above it retry.
  *
- * <p>A pure state machine: one thread, time and input in, calls of {@link Actions} out. Links are identified by numbers that the pool assigns.
+ * <p>A pure, single-threaded state machine whose output is calls to {@link Actions}. The pool assigns each link a number.
  */
 public final class MailPool<M> {
     /** Executes the pool's effects. Must not call the pool. */
@@ -309,7 +309,7 @@ public final class MailPool<M> {
         }
     }
 
-    /** When the pool needs a {@link #tick} at the latest, or {@link TreeProtocol#NEVER}. */
+    /** Returns the time at which the next {@link #tick} is due, or {@link TreeProtocol#NEVER}. */
     public long nextWakeNanos() {
         return Math.min(sweepNanos, retryNanos);
     }

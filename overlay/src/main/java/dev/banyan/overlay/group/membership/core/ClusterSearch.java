@@ -16,8 +16,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The search of a node that is in no cluster: probes candidates, joins or founds a cluster, and warns the operator
- * meanwhile. {@link MembershipCore} states the rules.
+ * Finds a cluster for a node that is in none: probes candidate addresses, and joins a cluster or founds a new one. Seeds may found
+ * one in a fixed order of time slots, their turns. Warns the operator while it waits. {@link MembershipCore} states the rules.
  */
 final class ClusterSearch {
     private static final int DIAGNOSED_AT_ONCE = 4;
@@ -188,8 +188,8 @@ final class ClusterSearch {
     }
 
     /**
-     * An earlier seed founds a cluster as soon as it learns that this node has none, so this node's turn restarts. The restarts end after a
-     * staggered time, because the other node may have a different list of seeds and be waiting for this node.
+     * Restarts this node's wait before founding if an earlier seed is also searching, because that seed will found the cluster. Stops doing
+     * so after a staggered time, because the other node may have a different list of seeds and be waiting for this node.
      */
     private void yieldTo(long nowNanos, String address) {
         if (!wasMember && joinAddresses.isEarlierSeed(address)) {
@@ -297,7 +297,7 @@ final class ClusterSearch {
     }
 
     /**
-     * Returns the seeds that may be in a cluster. Those that can never admit this node are included only if they are
+     * Returns the seeds that have not ruled out being in a cluster. Those that can never admit this node are included only if they are
      * the majority, which suggests that this node is the misconfigured one.
      */
     private List<String> silentSeeds() {

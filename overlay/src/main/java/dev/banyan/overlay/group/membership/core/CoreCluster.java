@@ -30,11 +30,11 @@ public interface CoreCluster {
         return false;
     }
 
-    /** Returns why edge nodes must wait, as a message for their operator. */
+    /** Returns why edge nodes cannot be admitted yet, as a message for their operator; empty if they can. */
     Optional<String> edgeObstacle();
 
     /**
-     * Admits an edge node if there is no obstacle; {@link #hasEdges} is true from then on.
+     * Admits an edge node if possible; {@link #hasEdges} is true from then on.
      *
      * @return the {@link #edgeObstacle}, if any
      */

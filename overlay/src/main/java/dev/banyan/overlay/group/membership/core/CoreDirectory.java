@@ -9,8 +9,8 @@ import java.util.TreeMap;
 /**
  * The facts that core nodes share for edge nodes: their link addresses, and whether edge nodes have been admitted.
  *
- * <p>The facts travel in the {@link CoreGreeting} of probes. Each member exchanges them with a few hubs, the members with the lowest
- * addresses, and the hubs pass a new epoch on to all. Nothing is sent while all agree.
+ * <p>The facts travel in the {@link CoreGreeting} of discovery probes. Each member exchanges them with a few hubs, the members with
+ * the lowest addresses. The hubs pass each new {@linkplain CoreGreeting#edgeEpoch epoch} on to all. Nothing is sent while all agree.
  *
  * <p>A pure state machine, not thread-safe.
  */
@@ -155,7 +155,6 @@ public final class CoreDirectory {
                 .toList();
     }
 
-    /** Whether the member is known to have this node's epoch. */
     private boolean agrees(String address) {
         CoreGreeting greeting = greetings.get(address);
         return greeting != null && greeting.edgeEpoch() == epoch;

@@ -11,7 +11,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The split-brain resolver: decides which members to down.
+ * The split-brain resolver: decides which members to down, that is, to declare dead so that Pekko Cluster removes them.
  *
  * <ul>
  *   <li>A member that has been unreachable and silent for {@code down-after} is downed, whatever happens to others

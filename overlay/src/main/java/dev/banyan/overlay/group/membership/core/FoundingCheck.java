@@ -9,10 +9,10 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps a starting node from founding a cluster while a silent seed may be in one.
+ * Keeps a starting node from founding a new cluster while a seed that has not responded may already be in one.
  *
- * <p>Artery responds over a connection of its own, to the advertised host name. After a restart with a new IP address, responses go to the
- * old address until DNS caches expire. Silence therefore does not show that a seed is down, but a connection attempt from this side does.
+ * <p>Pekko remoting responds over a connection of its own, to the advertised host name. After a restart with a new IP address, responses
+ * go to the old address until DNS caches expire. Silence therefore does not show that a seed is down, but a failed connection does.
  */
 final class FoundingCheck {
     enum Verdict {
@@ -48,7 +48,6 @@ final class FoundingCheck {
         this.effects = effects;
     }
 
-    /** Starts a search. */
     void begin() {
         checking.clear();
         states.clear();

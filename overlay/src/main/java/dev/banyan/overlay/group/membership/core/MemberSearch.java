@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.TreeSet;
 
 /**
- * Finds the core nodes of a group by asking cluster members, until the receptionist's listing arrives. Not thread-safe.
+ * Finds the core nodes of a group by asking cluster members, until the listing of Pekko's receptionist arrives. Not thread-safe.
  *
  * <p>A node that has not joined the group does not answer, and one that is joining knows only itself. The search therefore merges all
  * answers, and keeps asking the nodes that are older than every known member. Otherwise, nodes that join at the same time could find only
@@ -33,7 +33,7 @@ public final class MemberSearch {
         this.self = self;
     }
 
-    /** Returns whether to ask the subject of a cluster event immediately, and if so counts the question in the current round. */
+    /** Returns whether to ask this cluster member now, before the next round; if so, counts the question in the current round. */
     public boolean tryAsk(String address) {
         if (listingArrived
                 || !introduced.isEmpty()

@@ -17,8 +17,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides where a node joins its cluster, and how it returns. A node that is cut off from the majority
- * ({@link Downing}) or downed gets a new ActorSystem, and searches again.
+ * Decides when and where a core node joins, founds (starts) or rejoins its Pekko cluster. A node that is cut off from the majority
+ * ({@link Downing}) or downed (declared dead) gets a new ActorSystem, and searches again.
  *
  * <ul>
  *   <li>A searching node probes its seeds and the members that it has known ({@link ProbeSchedule}), and joins the
@@ -51,7 +51,7 @@ public final class MembershipCore {
     private final JoinAddresses joinAddresses;
     private final ClusterSearch search;
     private final Downing downing;
-    /** The root that this node follows in each group; the first group's root is the one that founds. */
+    /** The root that this node follows in each group; the first group's root founds the cluster after a downing. */
     private final TreeMap<String, NodeId> roots = new TreeMap<>();
 
     /** The members that were downed while this ActorSystem has run, and have sent no probe or response since. */
@@ -84,7 +84,7 @@ public final class MembershipCore {
     private long discountedNanos;
 
     /**
-     * A node without seeds and former members founds a cluster.
+     * Creates the core. If there are neither seeds nor former members, the node founds a cluster when it starts.
      *
      * @param former the control addresses of the members that the node's previous incarnation knew
      * @param firstTurn how long the first seed waits for a response before it founds the cluster
@@ -255,7 +255,7 @@ public final class MembershipCore {
         othersGroups.addAll(groups);
     }
 
-    /** Completes {@link MembershipEffect.Diagnose}, with the reason why that node cannot admit this one, if it is certain. */
+    /** Receives the result of {@link MembershipEffect.Diagnose}: the reason why that node cannot admit this one, if it is certain. */
     public List<MembershipEffect> diagnosed(String address, Optional<String> obstacle) {
         if (!member || obstacle.isEmpty()) {
             search.diagnosed(address, obstacle);
@@ -300,9 +300,8 @@ public final class MembershipCore {
     }
 
     /**
-     * Completes {@link MembershipEffect.CheckPorts}. Two clusters that have downed each other ignore all messages from each
-     * other, so they never meet by probes. If a downed member's port stays open, this node therefore moves there with a new
-     * ActorSystem.
+     * Receives a result of {@link MembershipEffect.CheckPorts}. Two clusters that have downed each other ignore each other's probes.
+     * If a downed member's port stays open, this node therefore moves to that member's cluster with a new ActorSystem.
      */
     public List<MembershipEffect> portChecked(long nowNanos, String address, PortState state) {
         if (isSearching()) {
@@ -312,8 +311,7 @@ public final class MembershipCore {
         } else if (isSettled()) {
             long since = silentSince.computeIfAbsent(address, a -> nowNanos);
             // Wait first: a node that has merely restarted will join this cluster. The two sides wait for different
-            // times, because they
-            // would miss each other if both moved at once.
+            // times, because they would miss each other if both moved at once.
             int intervals = self.address().compareTo(address) > 0 ? 2 : 6;
             if (nowNanos - since >= intervals * settings.probeInterval().toNanos()) {
                 search.setTarget(address);
@@ -341,7 +339,7 @@ public final class MembershipCore {
     }
 
     /**
-     * The size of this node's cluster, counting only reachable members so that no node moves to a dead cluster. The size
+     * Returns the size of this node's cluster, counting only reachable members so that no node moves to a dead cluster. The size
      * is 0 while this node is outside a cluster, or about to leave it.
      */
     public ClusterSize size() {
@@ -359,7 +357,6 @@ public final class MembershipCore {
         return new ClusterSize(members, lowest);
     }
 
-    /** Whether this node is in a cluster and stays there. */
     private boolean isSettled() {
         return member && !leaving && moveReason == null;
     }

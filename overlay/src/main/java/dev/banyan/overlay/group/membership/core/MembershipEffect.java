@@ -36,7 +36,7 @@ public sealed interface MembershipEffect {
         }
     }
 
-    /** Founds a cluster, by joining this node itself. */
+    /** Starts a new cluster, by joining this node to itself. */
     record Found() implements MembershipEffect {
         @Override
         public void accept(Visitor visitor) {

@@ -13,7 +13,7 @@ import java.util.SplittableRandom;
 /**
  * Decides which addresses a node probes while it looks for its cluster, so that the cost does not grow with the members that it remembers.
  *
- * <p>The first few addresses, normally the seeds, are probed every time. Artery redials a closed port for 20 s after one message, so each
+ * <p>The first few addresses, normally the seeds, are probed every time. Pekko redials a closed port for 20 s after one message, so each
  * of the others first gets a plain connection attempt, and is probed only if that succeeds. These attempts go through the list at a bounded
  * rate, with a randomised pause that doubles after each pass.
  */
