@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Publishes the messages that have exceeded the delivery limit of a durable name. Any thread. */
+/** Publishes the messages that exceed the {@link DeliveryLimit} of a durable subscription to its dead-letter topic. Any thread. */
 final class DeadLetters {
     /** A message as it was published. */
     @SuppressWarnings("ArrayRecordComponent") // never compared or changed
@@ -35,7 +35,7 @@ final class DeadLetters {
         this.topic = new LiveTopic<>(source.forTopic(name, name), TopicCodec.bytes());
     }
 
-    /** Completes when a store has synced the dead letter. Each dead letter has its own publisher, so an idle durable name holds no publisher. */
+    /** Completes when a store has synced the dead letter. Each dead letter has its own publisher, so an idle subscription holds no publisher. */
     CompletionStage<Receipt> publish(Original original, int attempts) {
         try {
             Headers headers = headers(original, attempts);
@@ -48,7 +48,7 @@ final class DeadLetters {
         }
     }
 
-    /** Adds the headers that describe the origin, but only if they fit; without this check, a message of the maximum size would block the durable name. */
+    /** Adds the headers that describe the origin, but only if they fit; without this check, a message of the maximum size would block the subscription. */
     private Headers headers(Original original, int attempts) {
         Headers origin = Headers.of(DeliveryLimit.TOPIC, original.topic())
                 .with(DeliveryLimit.PUBLISHER, original.publisher().toString())

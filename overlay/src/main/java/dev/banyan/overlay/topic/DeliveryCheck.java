@@ -56,7 +56,7 @@ final class DeliveryCheck {
     }
 
     /**
-     * Evaluates a report from the tree. The stage never fails, and is complete at once unless recipients are selected.
+     * Evaluates the engine's receipt. The stage never fails, and is complete at once unless the publisher has selected recipients.
      *
      * @param newest the highest message number with a report, so that all waiting checks share one survey
      */

@@ -37,7 +37,7 @@ final class DeliveryLimiter<T> {
         DELIVERED
     }
 
-    /** @param wake asks the reader to call {@link #next} again */
+    /** @param wake asks the {@link SubscriptionReader} to call {@link #next} again */
     record Wiring(StoredSubscription subscription, DeadLetters deadLetters, Executor callbacks, Runnable wake) {}
 
     private final DeliveryLimit limit;

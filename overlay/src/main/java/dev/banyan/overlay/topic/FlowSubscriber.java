@@ -16,7 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Publishes the items of a {@link Flow.Publisher}, and requests the next item once the previous one is in the buffer. Rule numbers refer to Reactive Streams 1.0.4.
+ * Publishes the items of a {@link Flow.Publisher}, and requests the next item once the previous one is in the {@link Outbox}.
+ * Rule numbers refer to Reactive Streams 1.0.4.
  *
  * <p>All calls to the upstream are made by {@link #drain}, which runs on one thread at a time (rule 2.7) and does not recurse.
  */
@@ -29,7 +30,7 @@ final class FlowSubscriber<T> implements PublishingSubscriber<T> {
     private final AtomicLong wakeUps = new AtomicLong();
     private final CompletableFuture<Done> completion = new CompletableFuture<>();
 
-    /** The publisher runs this under its lock, usually on the event loop, so the work moves to another thread. */
+    /** Runs {@link #drain} on another thread, because the publisher calls this task under its lock, usually on the event loop. */
     private final Runnable wakeLater;
 
     private volatile @Nullable OutgoingMessage held;

@@ -18,7 +18,7 @@ final class HeaderBlock {
 
     private HeaderBlock() {}
 
-    /** Returns an empty array if there are no headers. */
+    /** Returns the encoded headers; an empty array if there are none. */
     static byte[] encode(Headers headers) {
         if (headers.isEmpty()) {
             return NONE;
@@ -46,7 +46,7 @@ final class HeaderBlock {
         return block.array();
     }
 
-    /** Consumes the headers at the start of a body. */
+    /** Consumes the headers at the start of a body, and returns them without the {@link SignatureHeader}. */
     static Headers decode(ByteBuffer body) throws BadMessageException {
         int count = Short.toUnsignedInt(
                 take(body, Short.BYTES, "the number of headers").getShort());

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A lock-free queue of a subscription's events, from the event loop to the reader's thread. The subscription's credit
- * bounds the queued bytes. The reader is woken only if it sleeps, so a burst of events costs one wake-up.
+ * bounds the queued bytes. The {@link SubscriptionReader} is woken only if it sleeps, so a burst of events costs one wake-up.
  */
 final class Inbox implements SubscriberListener {
     @FunctionalInterface

@@ -80,7 +80,7 @@ final class ListenerSubscription<T> implements Subscription {
         };
     }
 
-    /** Called by the event loop, or by a thread that cancels. */
+    /** Runs or schedules {@link #work}. Called by the event loop, or by a thread that cancels. */
     private void wake() {
         if (inEventLoop) {
             synchronized (reader) {
@@ -153,7 +153,7 @@ final class ListenerSubscription<T> implements Subscription {
         reader.acknowledge(delivery);
     }
 
-    /** Delivers all that is available. The reader calls {@link #wake} when there is more, so calls never overlap. */
+    /** Calls never overlap, because the reader calls {@link #wake} only after it has run out of deliveries. */
     private void work() {
         CALLING.set(this);
         try {
@@ -179,7 +179,7 @@ final class ListenerSubscription<T> implements Subscription {
         }
     }
 
-    /** The application's stages never complete on the event loop. */
+    /** Ends the subscription on a pooled thread, because the application's stages must not complete on the event loop. */
     private void end(@Nullable Throwable failure) {
         if (inEventLoop) {
             wiring.runtime().listeners().execute(() -> release(failure));

@@ -71,7 +71,7 @@ final class LiveBlockingPublisher<T> implements BlockingPublisher<T> {
         }
     }
 
-    /** Returns false on timeout. */
+    /** Blocks until the publisher's buffer may have room. Returns false on timeout. */
     private boolean waitForRoom(int bytes, long timeoutNanos) {
         CountDownLatch room = new CountDownLatch(1);
         Runnable wake = room::countDown;

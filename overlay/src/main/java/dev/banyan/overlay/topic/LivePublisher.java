@@ -33,7 +33,10 @@ import org.apache.pekko.stream.javadsl.Flow;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.jspecify.annotations.Nullable;
 
-/** A publisher on a live stream. Values are encoded by the threads that publish them; one short lock keeps their messages in order. */
+/**
+ * A publisher on a live stream. Values are encoded by the threads that publish them; one short lock keeps their messages in order. With
+ * {@link Ack#ALL}, the engine <em>reports</em> which members have a batch, and {@link DeliveryCheck}'s verdict decides the batch's receipts.
+ */
 final class LivePublisher<T> implements Publisher<T> {
     private static final Duration CONTACT_POLL = Duration.ofMillis(100);
     private static final String NO_CONTACT =
@@ -56,7 +59,6 @@ final class LivePublisher<T> implements Publisher<T> {
     private final PendingReceipts receipts = new PendingReceipts();
     private final List<Runnable> awaitingRoom = new ArrayList<>();
     private final List<Runnable> awaitingEnd = new ArrayList<>();
-    /** Whether the current batch contains a message that needs a report of {@link Ack#ALL}. */
     private boolean receiptWanted;
 
     private boolean timerRunning;
@@ -76,7 +78,6 @@ final class LivePublisher<T> implements Publisher<T> {
     /** The verdict on the last report of {@link Ack#ALL}. Each check follows the previous one, which keeps the receipts in order. */
     private CompletionStage<Verdict> verdict = CompletableFuture.completedStage(Verdict.SENT);
 
-    /** The number of receipts that wait for a verdict. */
     private int awaitingVerdictCount;
 
     /** The error of the first failed verdict. {@link #close} also fails with it. */
@@ -239,7 +240,7 @@ final class LivePublisher<T> implements Publisher<T> {
         return wiring.settings().receiptLimit() - 1;
     }
 
-    /** Runs the task when the buffer may have room. Returns false instead if the caller should retry at once. */
+    /** Registers a task to run when the buffer may have room. Returns false instead if the caller should retry at once. */
     boolean awaitRoom(int messageBytes, Runnable task) {
         synchronized (lock) {
             if (stopReason.isPresent() || outbox.hasRoomFor(messageBytes)) {
@@ -250,7 +251,6 @@ final class LivePublisher<T> implements Publisher<T> {
         }
     }
 
-    /** Withdraws a task that was passed to {@link #awaitRoom}. */
     void stopAwaitingRoom(Runnable task) {
         synchronized (lock) {
             awaitingRoom.remove(task);
@@ -415,7 +415,7 @@ final class LivePublisher<T> implements Publisher<T> {
         });
     }
 
-    /** Completes receipts whose delivery is decided, or passes them on to the stores. Under the lock. */
+    /** Completes receipts whose delivery is decided, or lets them wait for the stored copies. Under the lock. */
     private void settle(List<PendingReceipts.Waiting> waiting, Verdict delivery) {
         if (delivery.problem().isPresent()) {
             String problem = delivery.problem().get();
@@ -467,7 +467,7 @@ final class LivePublisher<T> implements Publisher<T> {
                         delivery.rootChanged()));
     }
 
-    /** Runs an acknowledgement, or withholds it until a member can have the messages. It covers all earlier acknowledgements. Under the lock. */
+    /** Runs a cumulative acknowledgement, or withholds it while this node has met no member that could have the messages. Under the lock. */
     private void acknowledge(Runnable acknowledgement) {
         GroupContact contact = wiring.resolver().contact();
         if (contact == GroupContact.ESTABLISHED || storedCopies > 0 || !audience.isEmpty()) {

@@ -140,7 +140,7 @@ final class MessageReader {
         return bodyView;
     }
 
-    /** @throws BadMessageException if the stream is malformed */
+    /** Reads the next message from the input. Throws if the stream is malformed. */
     Found next() throws BadMessageException {
         if (offered == null) {
             return Found.NOTHING;

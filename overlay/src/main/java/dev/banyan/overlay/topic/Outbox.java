@@ -35,7 +35,7 @@ final class Outbox {
     private long written;
     /** The exponential moving average of the time that the log takes to accept a batch. */
     private long averageWriteNanos;
-    /** The end offset of the batch that is being timed, and the time at which it was handed over. */
+    /** The end offset of the batch that is being timed, and the time at which it was taken. */
     private long timedEnd;
 
     private long timedNanos;
@@ -72,12 +72,11 @@ final class Outbox {
         return waitingBytes() == 0 || waitingBytes() + messageBytes <= limitBytes;
     }
 
-    /** The threshold at which callers that wait for room are woken. */
+    /** Whether enough room is free to wake the callers that wait for it. */
     boolean isHalfEmpty() {
         return waitingBytes() <= limitBytes / 2;
     }
 
-    /** Whether a message of this size must start a new batch. */
     boolean isFullFor(int messageBytes) {
         return batch != null && batch.readableBytes() + messageBytes > batchBytes;
     }

@@ -27,7 +27,6 @@ final class PendingReceipts {
         queue.add(waiting);
     }
 
-    /** Removes and returns the receipts of the messages up to a number. */
     List<Waiting> takeUpTo(long number) {
         return take(waiting -> waiting.number() <= number);
     }

@@ -12,7 +12,7 @@ import org.apache.pekko.stream.stage.AbstractOutHandler;
 import org.apache.pekko.stream.stage.GraphStage;
 import org.apache.pekko.stream.stage.GraphStageLogic;
 
-/** A publisher as a flow from values to receipts. */
+/** A Pekko Streams flow that publishes values and emits their receipts, in order. */
 final class PublisherFlow<T> extends GraphStage<FlowShape<T, Receipt>> {
     private final Inlet<T> in = Inlet.create("Publisher.in");
     private final Outlet<Receipt> out = Outlet.create("Publisher.receipts");
@@ -80,7 +80,7 @@ final class PublisherFlow<T> extends GraphStage<FlowShape<T, Receipt>> {
             }
         }
 
-        /** Returns false if a receipt has failed the stage. */
+        /** Emits the oldest receipt if it is complete and there is demand. Returns false if that receipt has failed the stage. */
         private boolean emitReceipt() {
             CompletableFuture<Receipt> first = receipts.peek();
             if (first != null && first.isDone()) {

@@ -11,7 +11,7 @@ import org.apache.pekko.stream.stage.AsyncCallback;
 import org.apache.pekko.stream.stage.GraphStageLogic;
 import org.jspecify.annotations.Nullable;
 
-/** The logic of a publisher's sink and flow. It pulls the next value when the publisher has accepted the previous one. */
+/** The base logic of {@link PublisherSink} and {@link PublisherFlow}. It pulls the next value when the publisher has accepted the previous one. */
 abstract class PublisherLogic<T> extends GraphStageLogic {
     final LivePublisher<T> publisher;
     private final Inlet<T> in;
@@ -54,10 +54,9 @@ abstract class PublisherLogic<T> extends GraphStageLogic {
         });
     }
 
-    /** Returns false if the publisher's buffer has no room for the message. */
+    /** Publishes the message, or returns false if the publisher's buffer has no room for it. */
     abstract boolean offer(OutgoingMessage message);
 
-    /** Whether the stage may pull another value. */
     abstract boolean mayTakeMore();
 
     /** Called when the whole input has been published. Must close the publisher. */
@@ -119,7 +118,6 @@ abstract class PublisherLogic<T> extends GraphStageLogic {
         stop(why);
     }
 
-    /** Closes the publisher, and fails the stage. */
     final void stop(Throwable cause) {
         finished = true;
         publisher.close();

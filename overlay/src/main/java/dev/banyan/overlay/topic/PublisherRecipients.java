@@ -8,7 +8,7 @@ import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
 /**
- * The entries of the {@link RecipientHeader} of one publisher's messages. Names and labels are sent unchanged. A
+ * The recipients that a publisher addresses, and the {@link RecipientHeader} entries for them. Names and labels are sent unchanged. A
  * selector is resolved to names here, because a member delivers a message that matches any one entry. Any thread.
  */
 final class PublisherRecipients {
@@ -48,7 +48,6 @@ final class PublisherRecipients {
         return recipients.isEmpty();
     }
 
-    /** Whether the recipients depend on labels. */
     boolean followsLabels() {
         return names().size() < recipients.size();
     }

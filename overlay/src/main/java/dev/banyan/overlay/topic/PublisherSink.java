@@ -10,7 +10,7 @@ import org.apache.pekko.stream.SinkShape;
 import org.apache.pekko.stream.stage.AbstractGraphStageWithMaterializedValue;
 import org.apache.pekko.stream.stage.GraphStageLogic;
 
-/** A publisher as a sink. */
+/** A Pekko Streams sink that publishes values, and closes the publisher at the end. */
 final class PublisherSink<T> extends AbstractGraphStageWithMaterializedValue<SinkShape<T>, CompletionStage<Done>> {
     private final Inlet<T> in = Inlet.create("Publisher.in");
     private final SinkShape<T> shape = SinkShape.of(in);

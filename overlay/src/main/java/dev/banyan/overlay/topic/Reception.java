@@ -118,7 +118,7 @@ final class Reception<T> {
         return consumedBytes;
     }
 
-    /** Removes the limit on reassembly. The stream protocol bounds the number of partial messages. */
+    /** For a subscription that must lose no message. The stream protocol still bounds the number of partial messages. */
     void neverDrop() {
         partials.removeLimit();
     }
@@ -136,7 +136,7 @@ final class Reception<T> {
         cursor = moved;
     }
 
-    /** The latest cursor, which covers only deliveries that {@link #next} has returned. Any thread. */
+    /** The latest {@link dev.banyan.overlay.Subscription#cursor}, which covers only deliveries that {@link #next} has returned. Any thread. */
     Optional<String> cursor() {
         return Optional.ofNullable(cursor);
     }
@@ -164,7 +164,7 @@ final class Reception<T> {
         return next;
     }
 
-    /** Returns null if the message is skipped, or the stream's input is exhausted. */
+    /** Reads the stream's next message. Returns null if that message is skipped, or the input is exhausted. */
     private @Nullable Delivery<T> read(StreamState reading) {
         MessageReader reader = reading.reader;
         int before = reader.position();
@@ -271,7 +271,7 @@ final class Reception<T> {
         resumeAt(reading, at, known == null ? wanted : known.reader.settled() + 1, Delivery.Gap.Reason.RELEASED);
     }
 
-    /** @param bytes a heap buffer, of which the reception takes ownership */
+    /** @param bytes a heap buffer, of which this object takes ownership */
     void delivered(StreamId stream, ByteBuf bytes) {
         topic = stream.topic();
         StreamState reading = readings.get(stream);
@@ -330,7 +330,7 @@ final class Reception<T> {
         }
     }
 
-    /** See {@link Delivery#sparesStoredMessages}. */
+    /** Queues the gap that marks an interruption. For the argument, see {@link Delivery#sparesStoredMessages}. */
     void interrupted(boolean sparesStored) {
         topic = "";
         long from = sparesStored ? 0 : 1;

@@ -66,7 +66,7 @@ final class SubscriberSurvey {
                 : delivered.getOrDefault(publisherAndTopic[0], 0L);
     }
 
-    /** Asks members how far their subscriptions cover a publisher's messages; see {@link #covers}. */
+    /** Asks members for the last message of a publisher that they delivered. A member that still subscribes responds {@link Long#MAX_VALUE}. */
     CompletionStage<GatheredAnswers<String>> ask(
             String topic, PublisherId publisher, List<String> members, Duration timeout) {
         try {

@@ -74,7 +74,6 @@ final class SubscriberWaiters {
         waiting.clear();
     }
 
-    /** Whether no member subscribes. */
     synchronized boolean isEmpty() {
         return members == 0;
     }

@@ -181,7 +181,7 @@ final class SubscriptionReader<T> {
         Optional.ofNullable(limiter).ifPresent(limited -> limited.stop(orderly));
     }
 
-    /** Whether a failed delivery is repeated. */
+    /** Whether a failed delivery is repeated, which applies to messages under a {@link DeliveryLimit}. */
     boolean retries(Delivery<T> delivery) {
         return limiter != null && delivery instanceof Delivery.Message<T>;
     }
@@ -191,12 +191,12 @@ final class SubscriptionReader<T> {
         Objects.requireNonNull(limiter).retry();
     }
 
-    /** Ends the subscription after all that the node has received. Any thread, after {@link #open}. */
+    /** Ends the subscription once it has delivered the messages that the node has already received. Any thread, after {@link #open}. */
     void drain() {
         Objects.requireNonNull(incoming).drain();
     }
 
-    /** Takes the node's backlog into the inbox, because the node is about to discard that backlog. Any thread. */
+    /** Grants extra credit, which moves undelivered messages into the inbox before the stopping node discards them. Any thread. */
     void takeBacklog() {
         Optional.ofNullable(incoming).ifPresent(open -> open.grant(grantedBytes + BACKLOG_BYTES_MAX));
     }
@@ -225,7 +225,7 @@ final class SubscriptionReader<T> {
     }
 
     /**
-     * Runs a task once the durable name is free and its position is on disk, or at once if there is no durable name. The task
+     * Runs a task once a durable subscription has saved its position and freed its name; at once for other subscriptions. The task
      * receives the error from saving, or null. Call after {@link #close}.
      */
     @SuppressWarnings("FutureReturnValueIgnored") // the task receives the failure

@@ -24,7 +24,7 @@ import org.apache.pekko.stream.stage.GraphStageLogic;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A subscription as a source, read on the stream's own thread.
+ * A Pekko Streams source that emits the deliveries of a subscription. It decodes them on the stream's own thread.
  *
  * @param <E> the element that is emitted for a delivery
  */
@@ -36,7 +36,7 @@ final class SubscriptionStage<T, E> extends AbstractGraphStageWithMaterializedVa
     private final ListenOptions options;
     private final BiFunction<String, Delivery<T>, E> element;
 
-    /** @param element takes the topic and the delivery */
+    /** @param element creates the emitted element from the topic and the delivery */
     SubscriptionStage(
             TopicWiring wiring,
             TopicCodec<T> codec,

@@ -12,12 +12,12 @@ import java.time.Duration;
  *
  * @param publishBufferBytes the capacity of a publisher's {@link Outbox}; 4 KiB..1 GiB
  * @param batchBytes the maximum size of a batch of several messages
- * @param gather how long an {@link Outbox} gathers messages; 0..100 ms, where 0 turns gathering off
+ * @param gather how long a busy {@link Outbox} delays a batch to collect more messages; 0..100 ms, where 0 turns the delay off
  * @param receiptTimeout the default timeout of a receipt; positive
  * @param subscriberBufferBytes the credit of a subscription beyond the bytes that it has consumed; 4 KiB..1 GiB
  * @param slowGrantBytes the smallest credit that a slow subscription grants
  * @param slowGrantNanos the minimum interval between such small grants
- * @param unfinishedLimitBytes the limit of {@link PartialMessages}; at least {@code messageBytesMax}
+ * @param unfinishedLimitBytes a subscription's memory for reassembling fragmented messages; at least {@code messageBytesMax}
  * @param messageBytesMax the maximum length of a published message, including its headers and framing
  * @param receiptLimit the maximum number of pending receipts per publisher
  * @param lostLimit the maximum number of lost publishers that a subscription remembers
@@ -45,7 +45,7 @@ public record TopicSettings(
     private static final int MIB = 1 << 20;
     private static final int GIB = 1 << 30;
     private static final Duration GATHER_MAX = Duration.ofMillis(100);
-    /** The window holds at least this many messages, so that others can follow while one is in flight. */
+    /** {@code banyan.live.window} holds at least this many messages, so that others can follow while one is in flight. */
     static final int MESSAGES_PER_WINDOW = 4;
 
     /** The slowest reader that avoids demotion grants credit this often per {@code banyan.live.slow-grace}. */

@@ -11,7 +11,7 @@ import java.util.concurrent.CompletionStage;
  * The dependencies of a topic's publishers and subscriptions.
  *
  * @param topic the topic's name, or the text of a pattern
- * @param listeners the group's listeners that run on threads of their own
+ * @param listeners the group's open subscriptions whose listeners run on pooled threads
  * @param durable empty if there are only live streams
  * @param key the topic's name, or the {@code TopicFilter.key} of the pattern
  */

@@ -18,10 +18,10 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 
-/** The topics of a group. Any thread. */
+/** Creates the handles for a group's topics and patterns, and reports their statistics. Any thread. */
 public final class Topics {
     private final String group;
-    /** Shared by all topics; its name and key are empty. */
+    /** The template for the wiring of each topic; its topic name and key are empty. */
     private final TopicWiring wiring;
 
     /**

@@ -16,8 +16,8 @@ import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Records when this node's subscriptions were last interrupted, for clients that were disconnected at that time. It subscribes to a topic without messages, so no
- * receipt counts it. Thread-safe.
+ * Records when this node's subscriptions were last interrupted and may have missed messages, for clients that were disconnected then.
+ * The watch subscribes to an unused topic, so no publisher's receipt counts it as a subscriber. Thread-safe.
  */
 final class InterruptionWatch implements SubscriberListener {
     private static final String TOPIC = TopicFilter.INTERNAL_PREFIX + "interruptions";
@@ -35,7 +35,7 @@ final class InterruptionWatch implements SubscriberListener {
         this.streams = streams;
     }
 
-    /** Returns the time of the last interruption since the first call; {@link Instant#EPOCH} if there was none. */
+    /** Starts watching if necessary, and returns the time of the last interruption seen; {@link Instant#EPOCH} if there was none. */
     Instant last() {
         if (watching.compareAndSet(false, true)) {
             if (wasClosed) {

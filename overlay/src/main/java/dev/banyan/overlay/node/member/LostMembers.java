@@ -86,12 +86,12 @@ final class LostMembers {
         return lost.isEmpty();
     }
 
-    /** Sorted. */
+    /** Returns the names of the lost members, sorted. */
     synchronized List<String> names() {
         return lost.keySet().stream().sorted().toList();
     }
 
-    /** Sorted by name. */
+    /** Returns the lost members, sorted by name. */
     synchronized List<LostMember> all() {
         return lost.values().stream()
                 .sorted(Comparator.comparing(LostMember::name))

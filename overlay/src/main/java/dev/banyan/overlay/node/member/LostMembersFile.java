@@ -40,7 +40,7 @@ final class LostMembersFile {
         this.group = group;
     }
 
-    /** Returns no members if the file is missing or unreadable, or belongs to another group. Deletes a damaged file. */
+    /** Returns the stored members; none if the file is missing, unreadable or of another group. Deletes a damaged file. */
     synchronized List<LostMember> read() {
         if (Files.exists(file)) {
             try {
@@ -62,7 +62,7 @@ final class LostMembersFile {
         return members.equals(stored);
     }
 
-    /** Does nothing if the members are unchanged. */
+    /** Stores the members, unless they are unchanged or the file is closed. */
     synchronized void write(List<LostMember> members) {
         if (closed || contains(members)) {
             return;

@@ -18,7 +18,7 @@ import org.apache.pekko.Done;
  */
 final class MemberCountWait {
     private static final Duration ASK_EVERY = Duration.ofMillis(500);
-    /** The member list lags behind the root's count, so a few missing members do not delay the query. */
+    /** The root is asked once the local member list is at most this far below the target, because the list lags behind the root's count. */
     private static final int LAG_MEMBERS = 16;
     /** The root is asked at the latest after this many skipped polls. */
     private static final int SKIPPED_MAX = 20;

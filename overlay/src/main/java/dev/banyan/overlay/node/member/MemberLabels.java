@@ -45,12 +45,12 @@ final class MemberLabels {
         return own.contains(label);
     }
 
-    /** The labels of a member; empty if they have not arrived. */
+    /** Returns the labels of a member; empty if they have not arrived. */
     SortedMap<String, String> of(String member) {
         return table.get(member).map(entry -> LabelText.decode(entry.value())).orElseGet(TreeMap::new);
     }
 
-    /** By member, the labels of the live members whose labels have arrived. */
+    /** Returns the labels of each live member whose labels have arrived. */
     SortedMap<String, Map<String, String>> known() {
         SortedMap<String, Map<String, String>> known = new TreeMap<>();
         table.all().stream()
@@ -59,7 +59,7 @@ final class MemberLabels {
         return known;
     }
 
-    /** See {@link Recipients#resolve}. */
+    /** Replaces the labels among the recipients by the names of the members that have them. See {@link Recipients#resolve}. */
     List<String> named(List<String> recipients) {
         return Recipients.resolve(recipients, known());
     }

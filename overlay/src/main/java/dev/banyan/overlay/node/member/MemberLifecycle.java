@@ -25,7 +25,7 @@ final class MemberLifecycle implements GroupLifecycle.Listener {
      */
     private volatile CompletionStage<Boolean> storesDiscovered = CompletableFuture.completedFuture(false);
     /**
-     * The discovery at the first parent. The first acknowledgement waits for it, so that a publisher knows whether its
+     * The discovery of stores at the first parent. The first acknowledgement of a message waits for it, so that a publisher knows whether its
      * topic is stored.
      */
     private volatile CompletableFuture<Boolean> firstDiscovery = CompletableFuture.completedFuture(false);

@@ -23,7 +23,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The members of a group: the live entries of the member table and, on a core node, the core nodes of its cluster. Neither source is complete.
+ * The members of a group: the live entries of the replicated member table and, on a core node, the nodes of its Pekko cluster. Neither source is complete.
  * The entry of a new member takes time to arrive, and the cluster omits a node as soon as any other node fails to reach it, even if the tree still reaches it.
  * The list is rebuilt when it is read after a change. Thread-safe.
  */

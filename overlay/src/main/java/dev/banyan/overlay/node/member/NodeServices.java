@@ -13,7 +13,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** The node's resources for the features of its groups. */
+/** The node-wide resources and settings that the features of all groups share. */
 public record NodeServices(
         Lazy<TransferServices> transfers,
         Lazy<FetchResources> fetch,

@@ -30,8 +30,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Changes and lists the {@link Pins} of members, and responds to such queries. Any member may change pins, just as any member may preload.
- * Thread-safe; no method blocks.
+ * Changes and lists the {@link Pins} of members, which protect cached files from eviction, and responds to such queries. Any member may
+ * change pins, just as any member may preload files. Thread-safe; no method blocks.
  */
 public final class PinSurvey {
     static final String PREFIX = QueryService.RESERVED + "pin-";
@@ -53,7 +53,12 @@ public final class PinSurvey {
     /** Part of a pin that has {@code count} entries in total: consecutive entries, starting at {@code offset}. */
     record Page(String source, long id, int offset, int count, Pin part, boolean extend, boolean dryRun) {}
 
-    /** A refusal is a value, because relays of the previous release drop the reason of a failed response. */
+    /**
+     * The response to a page. A refusal is a value, because relays of the previous release drop the reason of a failed response.
+     *
+     * @param refusal empty if the page is accepted
+     * @param percent the pinned share of the cache; 0 before the last page
+     */
     record Reply(String refusal, int percent) {}
 
     private final String self;
@@ -146,7 +151,7 @@ public final class PinSurvey {
         return ask(listing, prefix, to);
     }
 
-    /** Counts members whose responder failed as silent, so that {@link GatheredAnswers#without} lists only members of earlier releases. */
+    /** Sends a query. A member whose responder fails counts as silent, so {@link GatheredAnswers#without} lists only earlier releases. */
     private static <Q, A> CompletionStage<GatheredAnswers<A>> ask(Questions<Q, A> questions, Q query, List<String> to) {
         return questions
                 .query(query, TIMEOUT, to)

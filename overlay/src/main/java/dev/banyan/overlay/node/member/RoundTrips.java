@@ -34,7 +34,7 @@ final class RoundTrips {
     private final Questions<String, Coordinate> coordinates;
     private final Supplier<GroupContext> group;
 
-    /** @param group the current session */
+    /** @param group returns the context of the current session */
     RoundTrips(QueryService queries, Supplier<GroupContext> group) {
         queries.leaveUnsigned(TOPIC);
         this.coordinates = queries.reserved(TOPIC, TopicCodec.text(), TopicCodec.cbor(Coordinate.class));

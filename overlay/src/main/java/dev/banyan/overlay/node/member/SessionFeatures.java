@@ -12,7 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.LongSupplier;
 
-/** The features that are created anew for each session of a group. */
+/** The features that are created anew for each session of a group. {@code transfers} starts {@code parts} on first use. */
 record SessionFeatures(
         GroupContext group,
         Lazy<SessionTransfers> parts,

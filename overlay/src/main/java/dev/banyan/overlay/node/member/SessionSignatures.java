@@ -19,7 +19,10 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-/** Signs the state of one session, verifies the state of other members on another thread, and tells the core when certificates change. On the event loop. */
+/**
+ * For one session, signs this member's entries in the state tables, verifies those of other members on a thread pool, and tells the
+ * {@code StateCore} when certificates change. On the event loop.
+ */
 final class SessionSignatures implements StateSignatures {
     private final GroupContext group;
     private final MessageSignatures signatures;

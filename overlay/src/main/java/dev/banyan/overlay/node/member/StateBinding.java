@@ -42,12 +42,12 @@ final class StateBinding implements QueryService.Group {
         return questions;
     }
 
-    /** Returns the object that executes the effects of one session's state core. */
+    /** Returns the executor of the effects of one session's {@code StateCore}. */
     StateActions actions(GroupContext group, GroupFeatures.StateLinks links) {
         return new Actions(group, links);
     }
 
-    /** See {@link UnsignedMembers#among}. */
+    /** Returns the sorted names of the other members that have no signed entry in the member table. */
     List<String> unsignedMembers() {
         return unsigned.among(member.members.names(), member.self, tables);
     }

@@ -13,7 +13,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Remembers the members that a signal has stopped, as in a reboot. Such a member leaves the group just like a retired member, so it first writes a
+ * Remembers the members that an OS signal has stopped, as in a reboot. Their departure looks like a permanent one, so each first writes a
  * marker to a state table, which the others retain for {@code banyan.state.grace}. Thread-safe.
  */
 final class StoppedMembers {

@@ -14,13 +14,13 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /**
- * Collects the responses to one survey. They arrive along the tree; members that the tree does not reach are asked directly where that is possible,
+ * Collects the responses to one query of {@link Surveys}. They arrive along the tree; other members are asked directly where possible,
  * a bounded number at a time. Has no timers of its own. Any thread.
  *
  * @param <A> the type of a response
  */
 final class SurveyRound<A> {
-    /** Each direct request may open a connection. */
+    /** Limits the concurrent direct requests, each of which may open a connection. */
     static final int DIRECT_AT_ONCE_MAX = 32;
 
     /** The responses by member name, and the sorted names of the expected members that did not respond. */
@@ -113,9 +113,8 @@ final class SurveyRound<A> {
                 });
             }
         }
-        // Normally wait for the tree query, because members that this node does not know yet may respond. After a
-        // direct
-        // response, do not wait: the tree probably cannot reach that member, so the query would last until its timeout.
+        // Normally wait for the tree query, because members that this node does not know yet may respond. Do not wait
+        // after a direct response: the tree probably cannot reach that member, so the query would time out.
         boolean complete = missing.isEmpty() && (treeOver || respondedDirectly);
         if (complete || (treeOver && inFlight == 0)) {
             end();

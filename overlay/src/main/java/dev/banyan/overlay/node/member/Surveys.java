@@ -35,8 +35,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Asks members about their positions in the tree, and responds to their queries. Queries travel along the tree and open no connection. A core node
- * also asks over the control channel, but only the core nodes that have not responded after half of the timeout, or that do not know the query. Any
- * thread.
+ * also asks other core nodes directly, by actor message, if they are silent for half of the timeout or do not know the query. Any thread.
  */
 final class Surveys {
     private static final Duration TIME_PER_MEMBER = Duration.ofMillis(8);
@@ -44,7 +43,7 @@ final class Surveys {
     /** The timeout grows only up to this number of members, which keeps a survey within the default timeout of an admin request. */
     private static final int MEMBERS_TIMED_MAX = 1000;
 
-    /** The most members that a survey asks over the control channel. */
+    /** The most members that a survey asks directly. */
     private static final int DIRECT_MEMBERS_MAX = 5000;
 
     private static final Logger LOG = LoggerFactory.getLogger(Surveys.class);
@@ -53,7 +52,7 @@ final class Surveys {
         A decode(String member, byte[] response) throws IOException;
     }
 
-    /** One kind of survey, along the tree and over the control channel. */
+    /** One kind of survey: the topic and decoder of its query along the tree, and the equivalent direct request. */
     private record Kind<A>(
             String topic, Decoder<A> decoder, BiFunction<ControlSurvey, NodeId, CompletionStage<A>> askDirectly) {}
 

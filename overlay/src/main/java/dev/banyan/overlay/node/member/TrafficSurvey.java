@@ -93,7 +93,7 @@ final class TrafficSurvey {
         return questions.ask(id.toString(), timeout).thenApply(answers -> traffic(answers, liveSites));
     }
 
-    /** Parses an ID that an application has given. */
+    /** Parses a transfer ID from the application. Throws {@link OverlayException} if it is malformed. */
     static TransferId parse(String transferId) {
         try {
             return TransferId.parse(transferId);

@@ -17,7 +17,7 @@ import java.util.function.Supplier;
 /**
  * The node's resources for sending, relaying and storing files.
  *
- * @param numbers numbers the node's transfers, across all groups
+ * @param numbers the counter that numbers the node's transfers, across all groups
  */
 public record TransferServices(
         TransferFactory factory,

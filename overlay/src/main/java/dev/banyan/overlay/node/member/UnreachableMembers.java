@@ -18,9 +18,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Tracks and stores a group's {@link LostMembers}, for the results of transfers and the warnings of deployments and pushed images. The cluster and the member table
- * forget a failed member after about a minute, so the node polls both. Thread-safe; only the constructor, {@link #close} and
- * {@link #abandon} block.
+ * Tracks and stores the members that failed without leaving, so that transfers, deployments and image pushes can report them. The
+ * cluster and the member table forget a failed member after about a minute, so the node polls both. Thread-safe; only the
+ * constructor, {@link #close} and {@link #abandon} block.
  */
 public final class UnreachableMembers {
     /** A revoked member is disconnected, and noticed as lost, within this time. */
@@ -113,7 +113,7 @@ public final class UnreachableMembers {
                 .collect(Collectors.toCollection(LinkedHashSet::new));
     }
 
-    /** The next observation repeats a write that is skipped or fails. */
+    /** Writes the list on the disk pool if it has changed. The next observation repeats a write that is skipped or fails. */
     private void save() {
         if (file.isEmpty() || file.get().contains(lost.all()) || !saving.compareAndSet(false, true)) {
             return;

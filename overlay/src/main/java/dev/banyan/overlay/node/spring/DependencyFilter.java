@@ -20,7 +20,7 @@ import org.springframework.util.ClassUtils;
 
 /**
  * Skips the auto-configurations that would match only because Banyan depends on Netty and Jackson 2. The class path does not tell who added a
- * library, so the application is assumed to use the library if it has a further module of it or sets a related property.
+ * library, so the application is assumed to use the library if it has one of the library's other modules or sets a related property.
  */
 final class DependencyFilter
         implements AutoConfigurationImportFilter, Condition, BeanClassLoaderAware, BeanFactoryAware, EnvironmentAware {

@@ -15,7 +15,10 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** The clock of an edge node, which follows the {@link LoopProgress} of its event loops. Nodes whose groups run on the same event loop share one ticker. */
+/**
+ * The clock of an edge node. It stops while the node's event loops are too late to run a periodic tick; see {@link LoopProgress}. Nodes
+ * whose groups run on the same event loop share that tick.
+ */
 public final class LoopClock implements NodeClock {
     /** An idle loop ticks this many times less often. */
     private static final int IDLE_SLOWDOWN = 8;
@@ -27,7 +30,7 @@ public final class LoopClock implements NodeClock {
 
     private record Key(EventLoop loop, long tickNanos) {}
 
-    /** @param before the loop's pauses before this node started */
+    /** Ties a started clock to its ticker. {@code before} holds the loop's pauses before this node started. */
     private record Following(Ticker ticker, LinkService links, RunningClock.Pauses before, long offsetNanos) {}
 
     private final long tickNanos;
@@ -124,7 +127,7 @@ public final class LoopClock implements NodeClock {
             }
         }
 
-        /** Unless the nodes are idle, a tick also passes through a link event loop, because those loops carry mail and accept connections. */
+        /** Unless the nodes are idle, a tick also passes through a link event loop, because those loops carry control messages and accept connections. */
         private void due() {
             boolean idle = !progress.isStarved() && clocks.stream().allMatch(LoopClock::isIdle);
             Optional<Following> any = clocks.stream().findFirst().map(clock -> clock.following);

@@ -32,7 +32,6 @@ final class Starvation {
         this.calmFromNanos = nowNanos - HOLD.maxNanos();
     }
 
-    /** Records a tick that was due at {@code dueNanos}. */
     void ticked(long nowNanos, long dueNanos) {
         long lagNanos = Math.max(0, nowNanos - dueNanos);
         meanLagNanos += (Math.min(lagNanos, LAG_CAP_NANOS) - meanLagNanos) / LAG_WEIGHT;

@@ -1,7 +1,7 @@
 /**
  * The clocks and the timer of a node.
  *
- * <p>In: monotonic time and the progress of event loops. Out: time that excludes process pauses. Not here: the timeouts of any protocol.
+ * <p>The clocks exclude the time for which the process or its event loops could not run. The timeouts of protocols belong elsewhere.
  */
 @NullMarked
 package dev.banyan.overlay.node.time;

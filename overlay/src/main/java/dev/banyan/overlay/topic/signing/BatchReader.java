@@ -18,8 +18,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the authentic messages in the untrusted bytes of one stream. It holds messages until the signature of their
- * batch arrives, and identifies them by their digests, so a message that a relay inserts displaces no authentic one. Its memory grows with the
+ * Finds the authentic messages in the untrusted bytes of one stream. It holds messages until the {@link BatchSignature} that follows them
+ * arrives, and identifies them by their digests, so a message that a relay inserts displaces no authentic one. Its memory grows with the
  * bytes received, not with the length that a header claims. No clock, no IO; not thread-safe.
  */
 public final class BatchReader {
@@ -246,7 +246,7 @@ public final class BatchReader {
         return runs;
     }
 
-    /** Copies only if messages were inserted or reordered. {@link #compact} then replaces the buffer, so a view stays valid. */
+    /** Concatenates a run, copying only if its messages are not adjacent. A view stays valid, because {@link #compact} replaces the buffer. */
     private AuthenticMessages join(long last, List<Held> run) {
         ByteBuffer view = ByteBuffer.wrap(buffer);
         int start = run.get(0).offset();

@@ -16,7 +16,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** Decides which batches of a group's restricted topics this node accepts, and counts the rejected messages. Thread-safe. */
+/** Verifies the signed batches of topics that {@code banyan.topic.from} restricts, and counts the rejected messages. Thread-safe. */
 public final class BatchVerifier {
     /** A publisher's clock may be ahead of the CA's, and a message may be in transit when its certificate expires. */
     private static final Duration EXPIRY_GRACE = Duration.ofDays(1);
@@ -66,7 +66,7 @@ public final class BatchVerifier {
     }
 
     /**
-     * Returns why a batch from a live stream is not accepted.
+     * Returns the reason for rejecting a batch from a live stream; empty to accept it.
      *
      * @param isNew false if the subscription asks for past messages, whose certificate may have expired since
      */
@@ -100,7 +100,7 @@ public final class BatchVerifier {
         });
     }
 
-    /** @param storedAt see {@link #storedReader} */
+    /** Returns the reason for rejecting a batch; empty to accept it. For stored batches and {@code storedAt}, see {@link #storedReader}. */
     Optional<Refusal> refusal(
             StreamId stream, BatchSignature signature, long micros, boolean stored, Instant storedAt) {
         PeerTrust trust = signatures.tls().trust();

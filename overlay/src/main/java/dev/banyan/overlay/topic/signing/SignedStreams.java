@@ -21,7 +21,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** The live streams of a group on a node with certificates. It signs the topics that any node restricts, and verifies those that this node restricts. Any thread. */
+/**
+ * Adds signatures to a group's live streams. A topic is restricted on a node that lists its publishers in {@code banyan.topic.from}. This
+ * class signs the topics that any node restricts, if this node has a certificate, and verifies those that this node restricts. Any thread.
+ */
 public final class SignedStreams implements LiveStreams {
     /**
      * The dependencies and limits.
@@ -94,7 +97,7 @@ public final class SignedStreams implements LiveStreams {
                 verifying -> streams.subscribe(key, start, policy, verifying));
     }
 
-    /** A new restriction must have reached the publishers before a subscription is ready, or it would reject their next messages. */
+    /** Announces new restrictions, once. A subscription waits for the result, or it would reject the publishers' next, unsigned messages. */
     private synchronized CompletionStage<?> announced() {
         if (announced == null) {
             announced = wiring.directory()

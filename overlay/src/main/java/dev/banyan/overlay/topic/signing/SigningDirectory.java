@@ -25,9 +25,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps two kinds of durable records. A <em>declaration</em> lists the topics that a node restricts, so that publishers
- * sign them without a setting. A publisher's list of certificates keeps its stored messages valid after their CA is
- * gone. Neither kind of record grants a permission. Thread-safe.
+ * Tracks which topics must be signed, and with which certificates they were signed, in records that are replicated to all nodes. A
+ * <em>declaration</em> lists the topics that a node restricts with {@code banyan.topic.from}, so that publishers sign them without a
+ * setting. A publisher's list of certificates keeps its stored messages valid after their CA is gone. No record grants a permission. Thread-safe.
  */
 public final class SigningDirectory {
     /** The node's durable records. */
@@ -95,7 +95,7 @@ public final class SigningDirectory {
         }
     }
 
-    /** Takes a verified record; a deleted one has an empty body. */
+    /** Applies a new or changed record, which the caller has verified. A deleted record has an empty body. */
     public void changed(String author, String key, byte[] body) {
         if (key.equals(CERTIFICATES)) {
             certificates.put(author, decode(body, CERTIFICATES_MAX));
@@ -122,7 +122,7 @@ public final class SigningDirectory {
                 .toList();
     }
 
-    /** Completes with whether a pattern was new to the cluster. */
+    /** Updates this node's declaration. Completes with whether it added a pattern that no node had declared. */
     private CompletableFuture<Boolean> declare() {
         List<TopicFilter> before = declarations.getOrDefault(self, List.of());
         List<TopicFilter> added = undeclared();
@@ -152,7 +152,7 @@ public final class SigningDirectory {
                 .thenApply(isNew -> isNew ? Optional.of(encodePatterns(restricted)) : Optional.empty());
     }
 
-    /** Requires signatures for the topics that a member has {@linkplain #introduced introduced}, before the member's record arrives. */
+    /** Requires signatures for the patterns that a member has announced, before the member's declaration arrives. */
     public void require(byte[] patterns) {
         require(patternsIn(patterns));
     }
@@ -168,7 +168,7 @@ public final class SigningDirectory {
         }
     }
 
-    /** Completes when {@link #requiresSignature} may be called. */
+    /** Completes when the records have arrived or {@link #RECORDS_WAIT} has passed. Then {@link #requiresSignature} may be called. */
     CompletableFuture<?> settled() {
         return settled.get();
     }
@@ -252,7 +252,7 @@ public final class SigningDirectory {
         return new FieldWriter().number(VERSION).texts(texts).toBytes();
     }
 
-    /** A malformed body or an unknown version lists nothing. */
+    /** Returns an empty list for a malformed body or an unknown version. */
     private static List<String> decode(byte[] body, int max) {
         try {
             FieldReader in = new FieldReader(body);

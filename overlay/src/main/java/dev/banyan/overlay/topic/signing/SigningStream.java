@@ -19,8 +19,8 @@ import java.util.List;
 
 /**
  * Signs the messages of one local publisher if its topic requires that, and otherwise passes them on at once. Offsets
- * reported to the publisher exclude the signatures. Signing happens off the event loop, and covers all that was handed
- * over meanwhile.
+ * reported to the publisher exclude the signatures. Signing happens off the event loop. The messages that are queued
+ * during one signing are signed together in the next.
  */
 final class SigningStream implements OutgoingStream {
     /** The pause after a batch of several messages, unless the next batch is already half full. Isolated messages are not delayed. */
@@ -155,7 +155,7 @@ final class SigningStream implements OutgoingStream {
         }
     }
 
-    /** Returns the number of messages that were signed. */
+    /** Writes the queued messages to the stream, signed if required. Returns the number of messages that were signed. */
     private int passQueued() {
         List<ByteBuf> taken;
         long receipt;
@@ -228,7 +228,7 @@ final class SigningStream implements OutgoingStream {
         }
     }
 
-    /** Returns false if the stream had failed before. */
+    /** Discards the queued messages. Returns false if the stream had failed before. */
     private synchronized boolean discard() {
         queued.forEach(ByteBuf::release);
         queued.clear();

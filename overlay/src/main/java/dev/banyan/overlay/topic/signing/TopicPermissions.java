@@ -11,7 +11,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The settings of {@code banyan.topic} that need certificates.
+ * The settings of {@code banyan.topic} that restrict who may publish, store and purge. They need certificates.
  *
  * @param publishers the nodes whose messages this node delivers and stores
  * @param stores the stores whose responses this node accepts, including confirmations

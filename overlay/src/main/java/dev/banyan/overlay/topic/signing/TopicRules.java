@@ -43,7 +43,7 @@ public record TopicRules(List<Rule> rules) {
         return rules.isEmpty();
     }
 
-    /** Whether a rule applies to a topic, or to any topic of a {@linkplain TopicFilter#key pattern's key}. */
+    /** Whether a rule applies to any topic that matches {@code key}, a topic name or an {@linkplain TopicFilter#key encoded pattern}. */
     public boolean restricts(String key) {
         return !rules.isEmpty()
                 && rules.stream().anyMatch(rule -> rule.pattern().overlaps(key));
@@ -54,7 +54,7 @@ public record TopicRules(List<Rule> rules) {
         return rules.stream().anyMatch(rule -> rule.pattern().covers(key));
     }
 
-    /** Whether a node is permitted for a topic, or for every topic of a {@linkplain TopicFilter#key pattern's key}. */
+    /** Whether a node is permitted for every topic that matches {@code key}, a topic name or an encoded pattern. */
     public boolean permits(String key, String node) {
         List<Rule> matching =
                 rules.stream().filter(rule -> rule.pattern().overlaps(key)).toList();

@@ -31,7 +31,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Passes only authentic messages of restricted topics to a subscription, each once and under its signed number. Positions that a relay states are not
+ * Passes only correctly signed messages of restricted topics to a subscription, each once and under its signed number. Positions that a relay states are not
  * trusted: a gap is reported only when a later authentic message proves it, and an unproven loss at the end of a stream is an interruption. Streams of other
  * topics pass unchanged. All events are handled in order, off the event loop.
  */
@@ -213,7 +213,7 @@ final class VerifiedSubscription implements SubscriberListener, IncomingStreams 
         }
     }
 
-    /** Rejects held messages as unsigned if the stream pauses although it has credit, because a batch is sent in one piece. */
+    /** Rejects the held messages as unsigned after {@link #SIGNATURE_WAIT}, if the stream has credit but no batch has begun. */
     private void watchUnmarked(Reading reading) {
         if (!reading.isWatched && reading.reader.holdsUnmarked()) {
             reading.isWatched = true;
@@ -305,7 +305,7 @@ final class VerifiedSubscription implements SubscriberListener, IncomingStreams 
         });
     }
 
-    /** One restricted stream. */
+    /** The verification state of one stream of a restricted topic. */
     private final class Reading implements BatchReader.Owner {
         final StreamId stream;
         final BatchReader reader = new BatchReader(this);

@@ -15,7 +15,7 @@ final class Bookmark {
     /** Whether messages from before the start time are still being skipped. */
     boolean early;
 
-    /** Whether this stream is a {@linkplain ReadPosition#rivalOf rival} that has displaced a restricted stream, and that loss has been reported. */
+    /** Whether it was reported that this stream blocks a restricted topic's stream with the same publisher ID; see {@link ReadPosition#rivalOf}. */
     boolean hasDisplaced;
 
     /** The latest run of skipped messages, which counts as processed once the message before it is processed. */

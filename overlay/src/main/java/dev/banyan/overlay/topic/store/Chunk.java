@@ -9,7 +9,7 @@ import java.util.Arrays;
  *
  * @param first the number of the first message
  * @param last the number of the last message
- * @param micros the latest publication time
+ * @param micros the latest publication time, in microseconds since 1970
  * @param storedMillis when a store first received it, which decides when it expires; 0 before that
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared or changed

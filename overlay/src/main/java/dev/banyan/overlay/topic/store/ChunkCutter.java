@@ -6,7 +6,7 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** Cuts one stream at message boundaries. Its memory grows with the bytes received, not with the length that a header claims. */
+/** Cuts one stream's bytes into {@link Chunk}s of whole messages. Its memory grows with the bytes received, not with the length that a header claims. */
 final class ChunkCutter {
     private byte[] held = {};
     private int heldBytes;

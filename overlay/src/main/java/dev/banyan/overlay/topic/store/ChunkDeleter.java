@@ -4,7 +4,7 @@ import java.sql.SQLException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Deletes the first messages of a stream, in the caller's transaction. Blocks; one thread at a time. */
+/** Deletes the oldest messages of a stream from the store's database, in the caller's transaction. Blocks; one thread at a time. */
 final class ChunkDeleter {
     private record Head(long id, long first, long last, long micros, long bytes) {}
 

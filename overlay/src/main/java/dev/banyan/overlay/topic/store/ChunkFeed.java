@@ -15,15 +15,15 @@ import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** A live subscription whose events arrive on the loop, and whose bytes arrive as whole messages. */
+/** Adapts a live subscription: moves its events to {@link StoreHost#loop}, and cuts its bytes into {@link Chunk}s of whole messages. */
 final class ChunkFeed implements SubscriberListener {
-    /** See {@link SubscriberListener}. */
+    /** Receives the chunks and events. Methods with the same name as in {@link SubscriberListener} have the same meaning. */
     interface Receiver {
         default void ready() {}
 
         default void started(StreamKey stream, long fromNumber) {}
 
-        /** The stream continues after this number. */
+        /** Called at a stream's start and after a gap: delivery continues after message {@code number}. */
         void jumped(StreamKey stream, long number, GapReason reason);
 
         void received(StreamKey stream, Chunk chunk);
@@ -77,7 +77,7 @@ final class ChunkFeed implements SubscriberListener {
         grant();
     }
 
-    /** Call when {@link Receiver#heldBytes} has decreased. */
+    /** Grants more credit if half of the window is used. Call when {@link Receiver#heldBytes} has decreased. */
     void grant() {
         long bytes = receivedBytes - receiver.heldBytes() + windowBytes;
         if (bytes > grantedBytes && grantedBytes - receivedBytes <= windowBytes / 2) {

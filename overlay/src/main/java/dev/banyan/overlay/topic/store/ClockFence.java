@@ -8,8 +8,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Raises the clocks of the stores above the stamp of a message before the message is acknowledged. A later message then gets a higher
- * stamp, whichever store receives it first. A node's publishers share one fence, with at most one outstanding request per store.
+ * Raises the logical clocks of all stores above a message's timestamp (its stamp) before the message is acknowledged. A later message then
+ * gets a higher stamp, whichever store receives it first. A node's publishers share one fence, with at most one outstanding request per store.
  */
 final class ClockFence {
 
@@ -47,8 +47,8 @@ final class ClockFence {
     }
 
     /**
-     * Returns whether the store's clock has passed a stamp, or the store has failed or timed out. Otherwise the caller
-     * asks again when {@code responded} runs, and at each tick.
+     * Returns whether the store's clock has passed a stamp, or the store has failed or timed out. Asks the store to raise a
+     * lower clock. After a result of false, the caller tries again when {@code responded} runs, and at each tick.
      *
      * @param target the time to which a request raises the clock; at least {@code stamp}
      */

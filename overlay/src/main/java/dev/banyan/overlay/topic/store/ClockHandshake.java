@@ -10,8 +10,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /**
- * Holds back the first writes of a store until it has exchanged clocks with the other stores of its topics. A stamp from a clock that is behind would move a
- * message ahead of earlier ones, on every store.
+ * Holds back the first writes of a store until it has exchanged clocks with the other stores of its topics. Stored messages are ordered by
+ * timestamp, so a clock that is behind would put a new message before earlier ones, on every store.
  */
 final class ClockHandshake {
 
@@ -22,7 +22,7 @@ final class ClockHandshake {
     private final Set<String> asked = new HashSet<>();
     private final Set<String> answered = new HashSet<>();
 
-    /** Bounded by the credit of the recorders, and by {@link #WAIT_MAX}. */
+    /** The delayed writes; bounded by the credit of the store's subscriptions, and by {@link #WAIT_MAX}. */
     private final Queue<Runnable> held = new ArrayDeque<>();
 
     private long heldSinceNanos;
@@ -41,8 +41,8 @@ final class ClockHandshake {
     }
 
     /**
-     * An offline store cannot be asked for its clock, so the time at which the parent lost contact with it is used instead. A clock that is behind would otherwise stamp new
-     * messages as if they preceded that store's purges, which would delete those messages when the store returns.
+     * Takes the parent's list of stores. An offline store cannot be asked for its clock, so the time at which it went offline is used instead.
+     * A slow clock would otherwise stamp new messages as older than that store's purges, which would delete them when the store returns.
      */
     void introducedByParent(List<KnownStore> known) {
         if (!completed) {

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.OptionalInt;
 import java.util.Set;
 
-/** Reports each {@link ReplayCursor} that a subscription has passed, if the subscription tracks cursors. */
+/** Reports a subscription's progress to the application as {@link ReplayCursor}s, from which it can resume. Only if the options ask for that. */
 final class CursorIssuer {
 
     /**
@@ -18,7 +18,7 @@ final class CursorIssuer {
     private final ReadPosition position;
     private final ReplayRequest request;
 
-    /** The streams with live messages since the last listing, up to {@link #UNCOVERED_MAX}. */
+    /** The streams with live messages since the stores last listed their streams, up to {@link #UNCOVERED_MAX}. */
     private final Set<MergedStream> uncovered = new HashSet<>();
 
     /** The digest of the stores that the initial cursor covers; empty without an initial cursor. */
@@ -40,7 +40,7 @@ final class CursorIssuer {
         return coveredStoresDigest.isPresent();
     }
 
-    /** Notes a live message, and returns whether the stores should be listed now. */
+    /** Notes a live message, and returns whether the stores should list their streams now, which renews the cursor. */
     boolean needsRenewalAfter(MergedStream stream) {
         return request.options().tracksCursor()
                 && uncovered.size() < UNCOVERED_MAX
@@ -59,7 +59,7 @@ final class CursorIssuer {
         }
     }
 
-    /** Notes the end of a listing. Returns false if the stores have changed: a new store may hold messages that the resumed cursor has skipped. */
+    /** Call when all stores have listed their streams. Returns false if the stores have changed, so the resumed cursor may have skipped messages. */
     boolean passEnded() {
         uncovered.clear();
         int digest = ReplayCursor.digest(context.awaitedStores(position.key));

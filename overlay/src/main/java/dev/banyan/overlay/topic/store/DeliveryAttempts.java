@@ -18,7 +18,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Counts how often the unprocessed messages of a durable name have been delivered. The file is written for every
+ * Counts, in a file, how often each unprocessed message of a durable subscription has been delivered. The file is written for every
  * message, so it is not synced. An unsynced file survives a process crash, and its loss only causes further deliveries. Any
  * thread.
  */

@@ -24,7 +24,7 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The durable subscribers of this node, each with one file. A position that was not saved causes duplicates, never a loss. */
+/** Saves the read position of each durable subscriber of this node in a file of its name. An unsaved position causes duplicates, never a loss. */
 final class DurableNames {
     private static final Logger LOG = LoggerFactory.getLogger(DurableNames.class);
     private static final TopicCodec<ReadPosition.Saved> CODEC = TopicCodec.json(ReadPosition.Saved.class);
@@ -127,7 +127,7 @@ final class DurableNames {
         return Optional.ofNullable(known);
     }
 
-    /** A pattern without wildcards is the same as the topic of that name. */
+    /** Describes a topic or pattern. A pattern without wildcards gets the same description as the topic of that name. */
     private static String describe(String key) {
         String text = TopicFilter.display(key);
         return !text.equals(key) && (text.contains("*") || text.contains(">"))
@@ -185,7 +185,7 @@ final class DurableNames {
         });
     }
 
-    /** Returns whether further ticks are needed: the consumer of a Pekko source may acknowledge after its subscription has ended. */
+    /** Saves changed positions when due. Returns whether any name exists, since a Pekko source's consumer may acknowledge after its end. */
     boolean tick() {
         long began = host.nanos();
         if (!saving && began - nextSaveNanos >= 0 && positions.values().stream().anyMatch(position -> position.dirty)) {

@@ -55,7 +55,7 @@ public record DurableSettings(
                 readRetention(topic, patterns, maxAge, bytesMin));
     }
 
-    /** Acknowledged messages are deleted only by a limit that the operator has set. */
+    /** Whether the operator has set a limit. There is none by default, so that acknowledged messages are not deleted unasked. */
     private static boolean isLimited(Section topic, String key) {
         return !topic.text(key, RetentionRule.NO_LIMIT).equals(RetentionRule.NO_LIMIT);
     }
@@ -106,7 +106,7 @@ public record DurableSettings(
                 : retention.get(number - 1);
     }
 
-    /** Equal on the nodes that have the same retention rules; 0 without rules. */
+    /** Returns a hash of the retention rules, for comparison between nodes; 0 without rules. */
     int rulesDigest() {
         return retention.stream()
                 .map(rule ->

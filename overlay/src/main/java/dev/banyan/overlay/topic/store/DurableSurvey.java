@@ -55,7 +55,7 @@ final class DurableSurvey {
                         .thenComposeAsync(DurableSurvey::ownPart, context.host.loop()));
     }
 
-    /** Any thread. */
+    /** Queries the members, and combines their responses. Any thread. */
     CompletionStage<DurableReport> ask(Collection<String> members) {
         Map<String, byte[]> responses = new ConcurrentHashMap<>();
         // Without stores, the other members have nothing to add.
@@ -128,7 +128,7 @@ final class DurableSurvey {
                                         .toList()));
     }
 
-    /** Completes on the loop, within {@link #LAG_TIMEOUT}. */
+    /** Counts the stored messages that a durable subscriber has not processed. Completes on the loop, within {@link #LAG_TIMEOUT}. */
     CompletableFuture<DurableReport.DurableSubscriber> lag(String name, ReadPosition position) {
         return new LagCount(name, position).start();
     }
@@ -156,7 +156,7 @@ final class DurableSurvey {
         }
     }
 
-    /** Measures a lag by listing the stores with a copy of the position. */
+    /** Measures a subscriber's lag by comparing a copy of its position with the streams that the stores list. */
     private final class LagCount implements StoreListing.Owner {
         private final String name;
         private final ReadPosition copy;

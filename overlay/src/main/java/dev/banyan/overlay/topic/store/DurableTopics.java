@@ -42,12 +42,12 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The durable topics of one group on this node. The {@link StoreService} starts when the node is configured to store,
- * has files from an earlier run, learns of a store or needs one. Until then, the node only asks each new parent for
- * stores. Any thread.
+ * The entry point to a group's durable topics, whose messages some nodes, the stores, keep on disk. The {@link StoreService} starts when
+ * this node is configured to store, has files from an earlier run, learns of a store or needs one. Until then, the node only asks each new
+ * parent for its known stores. Any thread.
  */
 public final class DurableTopics implements PacketListener {
-    /** The message header by which stores recognize a repeated request. Its value is a key, a dot, and the index of the message in its request. */
+    /** The message header by which stores recognize a repeated request. Its value is the idempotency key, a dot, and the index of the message in its request. */
     public static final String KEY_HEADER = "banyan-idempotency-key";
 
     static final String TABLE = Tables.RESERVED + "topic-stores";
@@ -79,7 +79,7 @@ public final class DurableTopics implements PacketListener {
             LongSupplier nanoClock,
             BooleanSupplier awaitsContact) {}
 
-    /** How often a parent that does not respond is asked for its stores. Until it responds, the known stores may be incomplete. */
+    /** How many times a parent that does not respond is asked for its stores. Until it responds, the known stores may be incomplete. */
     private static final int DISCOVERY_ATTEMPTS = 15;
 
     private final Wiring wiring;
@@ -127,7 +127,7 @@ public final class DurableTopics implements PacketListener {
         return service.ifStarted().isEmpty();
     }
 
-    /** Runs a task on the loop. The task must complete the future that it receives, which is also returned. */
+    /** Runs a task on {@link StoreHost#loop}. The task must complete the future that it receives, which is also returned. */
     private <T> CompletionStage<T> onLoop(BiConsumer<StoreService, CompletableFuture<T>> task) {
         StoreService started = service.get();
         CompletableFuture<T> result = new CompletableFuture<>();
@@ -192,7 +192,7 @@ public final class DurableTopics implements PacketListener {
                 : service.get().learnFromParent(parent, stores);
     }
 
-    /** Subscribes, unless live streams alone serve the request. */
+    /** Opens a subscription that reads from the stores. Returns empty if live streams alone serve the request. */
     public Optional<StoredSubscription> subscribe(ReplayRequest request) {
         if (isUnused() && !request.needsStore()) {
             return Optional.empty();
@@ -214,7 +214,7 @@ public final class DurableTopics implements PacketListener {
         return new StoredAcks(service.get().context, StreamKey.of(stream), copies, timeout, callbacks);
     }
 
-    /** As {@link #acknowledgements}, for any publisher's messages, from the message of receipt {@code first} up to number {@code last}. */
+    /** Completes when enough stores have a publisher's messages, from the message of receipt {@code first} up to number {@code last}. */
     public CompletionStage<Integer> awaitStored(Receipt first, long last, int copies, Duration timeout) {
         CompletableFuture<Integer> stored = new CompletableFuture<>();
         acknowledgements(new StreamKey(first.topic(), first.publisher()).toStreamId(), copies, timeout, Runnable::run)

@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 
-/** Encodes the records of this package. Unknown fields are ignored, so later versions can add fields. Any thread. */
+/** Serializes this package's messages and files, and checks format versions. Readers ignore unknown fields. Any thread. */
 final class Encoding {
     private Encoding() {}
 

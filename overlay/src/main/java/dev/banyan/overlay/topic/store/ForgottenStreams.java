@@ -4,8 +4,8 @@ import java.sql.SQLException;
 import java.util.Map;
 
 /**
- * Summarizes, by topic, the tombstones that a store has deleted, so that only subscriptions to those topics report an
- * interruption. Blocks; one thread at a time.
+ * Deletes a store's rows of streams that have no messages left, and remembers by topic how recent those streams were. Only subscriptions to
+ * those topics must then report that they may have missed messages. Blocks; one thread at a time.
  */
 final class ForgottenStreams {
 
@@ -39,7 +39,7 @@ final class ForgottenStreams {
         }
     }
 
-    /** In the caller's transaction. */
+    /** Raises the extent that applies to every topic. In the caller's transaction. */
     void addForAllTopics(Extent extent) throws SQLException {
         counters.raise("forgotten-revision", extent.revision());
         counters.raise("forgotten-micros", extent.micros());

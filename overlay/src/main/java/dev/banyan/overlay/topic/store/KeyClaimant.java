@@ -15,7 +15,7 @@ import java.util.concurrent.Future;
 
 /**
  * Obtains from a topic's stores the right to publish the messages of an idempotency key, or learns that those messages exist. It asks the stores one at a time in the
- * order of their names, so that two claimants cannot block each other, and renews a granted claim until the request has ended. On the loop.
+ * order of their names, so that two claimants cannot block each other, and renews a granted claim until publishing has ended. On {@link StoreHost#loop}.
  */
 final class KeyClaimant implements StoreContext.Activity {
     private static final Duration RENEWAL = Duration.ofSeconds(2);
@@ -118,7 +118,7 @@ final class KeyClaimant implements StoreContext.Activity {
         });
     }
 
-    /** Records a store's verdict, and returns whether the round continues. */
+    /** Returns whether the round continues with the next store. */
     private boolean add(Round round, KnownStore store, KeyState state) {
         switch (state.verdict()) {
             case PUBLISHED -> {
@@ -141,7 +141,7 @@ final class KeyClaimant implements StoreContext.Activity {
         return true;
     }
 
-    /** A takeover needs every store's verdict, because a silent store may have the previous holder's messages. */
+    /** Taking over another node's lapsed claim needs every store's verdict, because a silent store may have the previous holder's messages. */
     private void end(Round round, int storeCount) {
         if (round.isTakenOver ? round.obstacles.isEmpty() : round.isGranted) {
             grant();

@@ -42,7 +42,7 @@ final class KeyClaims {
     }
 
     /**
-     * Answers a request.
+     * Grants, renews or refuses a claim, or reports that the key's messages are already stored.
      *
      * @param stored the key's messages that the store has
      * @param hasRunBefore whether the store may have granted claims before its start

@@ -7,7 +7,7 @@ import java.util.Objects;
 import java.util.Set;
 
 /**
- * The announcement of a store.
+ * The description of a store, a node that keeps durable topics on disk, as announced to the other members.
  *
  * @param id changes when the store is erased, replaced or restored
  * @param address identifies the current run of the store; has the form of an internal topic
@@ -29,12 +29,12 @@ record KnownStore(
     /** Version 1 adds the requests about clocks and the {@link StoreLog}, and version 2 {@link StoreMessage.ClaimKey}. */
     static final int PROTOCOL = 2;
 
-    /** False for the saved entry of a store that was last online before protocol version 1. No cursor accounts for its messages. */
+    /** Whether the store has a {@link StoreLog}, which cursors need. False if it was last online before protocol version 1. */
     boolean keepsOrder() {
         return protocol >= 1;
     }
 
-    /** False for a store of release 0.3.0. */
+    /** Whether the store indexes idempotency keys; false for release 0.3.0. */
     boolean indexesKeys() {
         return protocol >= 2;
     }
@@ -90,7 +90,7 @@ record KnownStore(
         return covers(patterns, key, true);
     }
 
-    /** Whether one of the patterns matches every topic of a key or, if {@code all} is false, at least one topic of the key. */
+    /** Whether one of the patterns matches all topics that {@code key} matches or, if {@code all} is false, at least one of those topics. */
     static boolean covers(List<String> patterns, String key, boolean all) {
         return patterns.stream()
                 .map(TopicFilter::new)

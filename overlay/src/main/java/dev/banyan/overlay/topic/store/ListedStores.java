@@ -7,14 +7,17 @@ import java.util.List;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 
-/** Applies {@code banyan.topic.stores}: which stores to use, which must sign, and which responses to accept. */
+/**
+ * Applies {@code banyan.topic.stores}, which lists the nodes that may store a topic: which stores to use, which must sign, and which responses
+ * to accept. A {@code key} is a topic name or an encoded pattern.
+ */
 record ListedStores(TopicRules rules) {
     static final String SETTING = "banyan.topic.stores";
 
     private static final String ALL_TOPICS = new TopicFilter(">").key();
     private static final StoreMessage.Content NOTHING = new StoreMessage.Content(List.of(), 0, 0, null);
 
-    /** Whether a store has some topic of a key, and is permitted for it. {@link #confine} makes false positives harmless. */
+    /** Whether a store has some topic that matches the key, and is permitted for it. {@link #confine} makes false positives harmless. */
     boolean storesAnyOf(KnownStore store, String key) {
         if (!rules.restricts(key)) {
             return store.storesAnyOf(key);
@@ -25,12 +28,12 @@ record ListedStores(TopicRules rules) {
                         .anyMatch(pattern -> pattern.overlaps(key) && !excludes(pattern.key(), store.node()));
     }
 
-    /** Whether a store has every topic of a key, and is permitted for each. */
+    /** Whether a store has every topic that matches the key, and is permitted for each. */
     boolean storesAllOf(KnownStore store, String key) {
         return store.storesAllOf(key) && rules.permits(key, store.node());
     }
 
-    /** Whether a node is certainly permitted for no topic of a key. */
+    /** Whether a node is certainly forbidden to store any topic that matches the key. */
     boolean excludes(String key, String node) {
         if (TopicFilter.ofKey(key) == null) {
             return !rules.permits(key, node);
@@ -42,7 +45,7 @@ record ListedStores(TopicRules rules) {
                                 narrow -> wide.pattern().covers(narrow.pattern().key()) && lists(narrow, key, node)));
     }
 
-    /** Whether a rule for some topic of a key names the node. */
+    /** Whether the node is named by a rule for some topic that matches the key. */
     boolean lists(String key, String node) {
         return rules.rules().stream().anyMatch(rule -> lists(rule, key, node));
     }

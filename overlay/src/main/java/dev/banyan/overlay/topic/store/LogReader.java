@@ -13,8 +13,9 @@ import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Puts the backlog of one subscription into the stored order. It reads the {@link StoreLog} of all stores in rounds, and merges the marks by their stamps. The
- * first mark that covers a message determines the message's turn. A round begins when the messages of the previous round have been delivered.
+ * Queues a subscription's stored messages in the order in which they were stored. Each store's {@link StoreLog} is a sequence of <em>marks</em>,
+ * which say that a stream had reached a number at a timestamp. This class reads all logs in rounds and merges them by timestamp. The first mark
+ * that covers a message decides its place in the {@link TurnQueue}. A round begins when the previous round's messages have been delivered.
  */
 final class LogReader {
 
@@ -23,7 +24,7 @@ final class LogReader {
         @Nullable
         MergedStream discovered(StreamSummary summary);
 
-        /** Called when messages of the stream have been given a turn, or have proved to be unwanted. */
+        /** Called when messages of the stream have been queued for delivery, or have proved to be unwanted. */
         void placed(MergedStream stream);
 
         /** All messages up to this stamp have been delivered. */
@@ -118,7 +119,7 @@ final class LogReader {
         cancelled = true;
     }
 
-    /** Takes the next step, if one is due. Returns whether it has added turns or caught up. */
+    /** Takes the next step, if one is due. Returns whether it has queued messages or caught up. */
     boolean next() {
         if (caughtUp || asking || paused || cancelled) {
             return false;
@@ -192,7 +193,7 @@ final class LogReader {
         });
     }
 
-    /** A stream that lacks only one message needs no scan of the log, which saves much work if the last message of a topic is old. */
+    /** Asks when each stream's next message was stored, and rewinds to there. A single missing message is queued without scanning the log. */
     private void findStamps() {
         List<MergedStream> batch = batchOf(awaitingFindStamps);
         List<StoreMessage.Read> reads = batch.stream()
@@ -237,7 +238,7 @@ final class LogReader {
         });
     }
 
-    /** Marks after {@code upTo} are left for the next round, because another store may have earlier marks on its next page. */
+    /** Adds a page's marks to the round. Those after {@code upTo} must wait, because another store may have earlier marks on its next page. */
     private void collect(StoreMessage.LogPage page, long upTo) {
         Map<Integer, Optional<MergedStream>> streams = new HashMap<>();
         for (StoreMessage.Mark mark : page.marks()) {
