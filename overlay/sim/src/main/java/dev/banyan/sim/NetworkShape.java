@@ -13,7 +13,7 @@ import java.util.stream.IntStream;
  * share these descriptions. Immutable.
  *
  * @param name the name on the command line and in reports
- * @param hosts the source, at index 0, and the recipients. At least one recipient must be awaited
+ * @param hosts the source, at index 0, and the recipients. At least one recipient must be {@linkplain Host#awaited awaited}
  * @param loss the probability that a packet between two hosts is lost; from 0 to below 1
  * @param changes the rate changes during the transfer; the constructor sorts them by time
  * @param fileBytes the size of the file; positive

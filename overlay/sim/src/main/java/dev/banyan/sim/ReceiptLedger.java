@@ -16,7 +16,7 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * Checks the acknowledgements that publishers receive. When a message is published, the ledger records the subscribers
+ * Checks receipts, which tell a publisher that the subscribers have a message. When a message is published, the ledger records the subscribers
  * whose acknowledgements the root must wait for. By the time of the receipt, each of them must have the message or be
  * listed in the receipt as departed. A subscriber is exempt if it has since crashed or unsubscribed, or if it has
  * archived the stream because the stream ended. All subscribers are exempt if the receipt's
@@ -42,7 +42,7 @@ final class ReceiptLedger {
     private final SimGroup group;
     private final TreeMap<Message, Expected> expected = new TreeMap<>();
 
-    /** The keys of the topics and patterns to which each node has ever subscribed, including before a restart. */
+    /** The topics and patterns ({@link TopicFilter} keys) to which each node index has ever subscribed, even before a restart. */
     private final TreeMap<Integer, TreeSet<String>> subscribed = new TreeMap<>();
 
     private Optional<String> violation = Optional.empty();

@@ -13,12 +13,13 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Speeds up the simulation of beacons, which would be most of the events in a large, stable tree. While the network is
- * quiescent, this class delivers each beacon to the whole tree in one event.
+ * Speeds up the simulation of the root's heartbeats (beacons), which would be most of the events in a large, stable tree.
+ * While the network is quiescent (free of faults and rate limits), this class delivers each beacon to the whole tree in one event.
  *
  * <p>A sender is the root, or a node that still receives beacons as ordinary messages, such as a child of the root
- * whose link is suspect. The descendants of a sender follow one {@link RootHeartbeatStream}. For each beacon, this
- * class visits only the nodes whose state changes, such as those that start to follow the stream and those below a node
+ * whose link is suspect. The descendants of a sender follow one {@link RootHeartbeatStream}: they read the latest
+ * beacon from that shared object instead of receiving messages. For each beacon, this class
+ * visits only the nodes whose state changes, such as those that start to follow the stream and those below a node
  * whose delay from the root has changed. A beacon delivered this way arrives without the network delay, but has the same content as a
  * real one, counts as the same traffic and reaches the same nodes.
  */
@@ -37,7 +38,6 @@ final class RootHeartbeatWave {
 
     private final SimGroup group;
     private final long timeoutNanos;
-    /** The stream of each sender. */
     private final TreeMap<NodeId, Source> streams = new TreeMap<>();
     /** The indices of the nodes that follow a stream and whose children the next heartbeat must visit. */
     private final TreeSet<Integer> toRevisit = new TreeSet<>();
@@ -58,7 +58,6 @@ final class RootHeartbeatWave {
         this.timeoutNanos = settings.beaconTimeout().toNanos();
     }
 
-    /** Sends a beacon from a node to its child and the child's descendants. */
     void carry(NodeId from, NodeId child, RootHeartbeat beacon) {
         Simulation simulation = group.simulation();
         // Deliver the heartbeat after the sender's event has ended. A node that is searching for a parent receives the
@@ -172,7 +171,6 @@ final class RootHeartbeatWave {
         toRevisit.add(node);
     }
 
-    /** Called when the node stops following its stream. */
     void left(SimNode node) {
         leave(node);
         // If the parent still follows the stream, the next heartbeat adds this node again.

@@ -11,7 +11,7 @@ import java.util.Optional;
  */
 public final class SimDisk {
     /**
-     * The speeds of a node.
+     * The speeds of a node's hashing and disk.
      *
      * @param digestBytesPerSecond the SHA-256 throughput
      * @param storeBytesPerSecond the write throughput
@@ -95,19 +95,19 @@ public final class SimDisk {
         return corruptChance;
     }
 
-    /** Queues bytes for hashing, and returns the time until they are hashed. */
+    /** Queues bytes for hashing, and returns the nanoseconds until they are hashed. */
     long digestNanos(long now, long bytes) {
         digestFreeNanos = Math.max(now, digestFreeNanos) + nanos(bytes, rates.digestBytesPerSecond());
         return digestFreeNanos - now;
     }
 
-    /** Queues existing data for comparison, and returns the time until it is read and hashed. */
+    /** Queues existing data for comparison, and returns the nanoseconds until it is read and hashed. */
     long compareNanos(long now, long bytes) {
         compareFreeNanos = Math.max(now, compareFreeNanos) + nanos(bytes, compareBytesPerSecond);
         return compareFreeNanos - now;
     }
 
-    /** Queues a write, and returns the time until it completes or fails. */
+    /** Queues a write, and returns the nanoseconds until it completes or fails. */
     long storeNanos(long now, long bytes) {
         storeFreeNanos = Math.max(now, storeFreeNanos) + nanos(bytes, rates.storeBytesPerSecond());
         return storeFreeNanos - now;

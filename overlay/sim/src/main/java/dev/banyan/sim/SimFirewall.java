@@ -6,7 +6,8 @@ import java.util.List;
 import java.util.TreeMap;
 
 /**
- * Decides which dials and datagrams reach a simulated node. Datagrams model mail links, which work in both directions.
+ * Decides which dials and datagrams reach a simulated node. Datagrams model the mail links (control connections between
+ * members) of real nodes, which work in both directions once they are open.
  * A datagram therefore arrives if its sender can dial this node, or if this node has recently opened a mail link to the sender.
  */
 final class SimFirewall {
@@ -23,9 +24,7 @@ final class SimFirewall {
     private final SimReachability network;
     private final boolean rejects;
 
-    /**
-     * @param rejects whether a blocked dial fails immediately instead of timing out
-     */
+    /** @param rejects whether a blocked dial fails immediately instead of timing out */
     SimFirewall(int self, SimReachability network, boolean rejects) {
         this.rejects = rejects;
         this.self = self;

@@ -41,7 +41,7 @@ import org.jspecify.annotations.Nullable;
  * event. One run is determined by its settings, its random seed and the scenario's calls.
  */
 public final class SimGroup {
-    /** Creates a node's builder, which must implement the protocol that the group's settings name. */
+    /** Creates a node's tree builder, which must implement the protocol that the group's settings name. */
     @FunctionalInterface
     public interface BuilderFactory {
         /** Creates a new builder for a node. */
@@ -125,7 +125,7 @@ public final class SimGroup {
 
     /**
      * Makes the given nodes core nodes, and all others edge nodes that use them as seeds. Edge nodes find their
-     * contacts as real nodes do: through the seeds, and through a table of all members that every node replicates.
+     * contacts (candidate parents) as real nodes do: through the seeds, and through a table of all members that every node replicates.
      * Simulating that table takes time and memory quadratic in the group's size.
      *
      * @param coreNodes indices; at least one
@@ -292,7 +292,7 @@ public final class SimGroup {
         network = reachability;
     }
 
-    /** Returns the group's origin. */
+    /** Returns the simulated server outside the group from which members download content. */
     public SimOrigin origin() {
         return origin;
     }

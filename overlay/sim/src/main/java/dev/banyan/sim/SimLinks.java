@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Manages the open links of one simulated node and detects their failure, as the Netty handlers do for a real node.
  *
- * <p>On a quiescent network, a link rests once its round-trip time is known. A link that is suspect, or has just
+ * <p>On a quiescent network (one without faults or rate limits), a link <em>rests</em> once its round-trip time is known:
+ * its pings are counted in the metrics, but not simulated. A link that is suspect, or has just
  * returned from infrequent keep-alives to normal pings, rests only after the peer has responded.
  */
 final class SimLinks {
@@ -120,7 +121,6 @@ final class SimLinks {
         return state != null && state.resting;
     }
 
-    /** Records that data has arrived on the link. */
     void received(long link) {
         Open state = find(link);
         if (state != null) {

@@ -15,7 +15,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
-/** Simulates publish/subscribe on one node: the real core, with simulated applications and logs that store no content. */
+/** Simulates publish/subscribe on one node: the real {@code LiveCore}, with simulated applications and logs that store no content. */
 public final class SimLive {
     /** A scenario's command to a node's applications; see the methods of {@link SimGroup}. */
     sealed interface Command {

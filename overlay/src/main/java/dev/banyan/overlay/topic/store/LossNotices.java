@@ -2,7 +2,7 @@ package dev.banyan.overlay.topic.store;
 
 import java.util.List;
 
-/** Decides when to report an interruption to a subscription. */
+/** Decides when to tell a subscription's listener of an interruption, that is, that it may have missed unknown messages. */
 final class LossNotices {
 
     private final StoreContext context;
@@ -23,7 +23,7 @@ final class LossNotices {
         send(false);
     }
 
-    /** @param sparesStored whether the stores have listed every message that they have acknowledged */
+    /** @param sparesStored whether only messages that no store has acknowledged can be missing */
     private void send(boolean sparesStored) {
         deferred = false;
         unacknowledged++;
@@ -41,7 +41,7 @@ final class LossNotices {
         position.owesNotice = unacknowledged > 0;
     }
 
-    /** Whether an interruption is unreported because the stores are expected to make up for it. */
+    /** Whether the report of an interruption is postponed, because the stores may still supply the missed messages. */
     boolean isDeferred() {
         return deferred;
     }
@@ -57,7 +57,7 @@ final class LossNotices {
     }
 
     /**
-     * Handles the end of a listing pass.
+     * Reports or dismisses possible losses after a {@link StoreListing} pass has asked each online store for its changed streams.
      *
      * @param allListed whether the replay has listed every awaited store
      */
@@ -89,7 +89,7 @@ final class LossNotices {
                         && context.host.listed().storesAllOf(store, position.key));
     }
 
-    /** Reports a store that is gone as a loss, unless another store has stored the same topics all along. */
+    /** Reports an interruption if a store is gone and no other has recorded its topics throughout, or if all stores had outages. */
     private void reportLostStores(boolean replaying, boolean complete) {
         List<KnownStore> stores = context.catalog.of(position.key);
         // After its replay, a subscription without a durable name reports each lapse of live delivery itself.

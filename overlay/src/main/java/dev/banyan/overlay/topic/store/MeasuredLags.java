@@ -9,7 +9,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.BiFunction;
 
-/** The lags of this node's durable names, for its metrics. Only the stores know the lags, so they are measured on request, one name at a time. */
+/**
+ * Caches the lag (the number of unprocessed messages) of each durable subscription of this node, for its metrics. Only the stores know the
+ * lags, so they are measured on request, one subscription at a time.
+ */
 final class MeasuredLags {
     /** The time between the end of one measurement of all names and the start of the next. */
     static final Duration PAUSE = Duration.ofMinutes(1);
@@ -34,12 +37,11 @@ final class MeasuredLags {
         this.endedNanos = host.nanos() - PAUSE.toNanos();
     }
 
-    /** Any thread. */
+    /** Returns the last measured lag of each durable name. Any thread. */
     Map<String, Long> latest() {
         return new TreeMap<>(lags);
     }
 
-    /** Starts a measurement, if one is due. */
     void measure() {
         lags.keySet().retainAll(names.positions().keySet());
         if (!measuring && !names.positions().isEmpty() && host.hasElapsed(PAUSE, endedNanos)) {

@@ -13,20 +13,20 @@ import java.util.NavigableMap;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 
-/** Puts the live and the stored chunks of one stream in order, without duplicates. No clock, no IO. */
+/** Merges the live and the stored chunks of one stream for one subscription, in order and without duplicates. No clock, no I/O. */
 final class MergedStream {
-    /** The listener and the byte counts that the streams of a subscription share. */
+    /** The listener, position and byte counts that all streams of a subscription share. */
     static final class Output {
         final SubscriberListener listener;
         final ReadPosition position;
 
-        /** Whether delivery counts as processing, as it does without a durable name. */
+        /** Whether a message counts as processed once it is delivered. True for a subscription without a durable name. */
         final boolean acknowledges;
 
         long sentBytes;
         long bufferedBytes;
 
-        /** The buffered bytes that hold back live delivery, because they must not be dropped. */
+        /** The buffered bytes that must not be dropped. They withhold credit from live delivery. */
         long pinnedBytes;
 
         /** The sequence number of the next buffered chunk. */
@@ -44,16 +44,16 @@ final class MergedStream {
 
     final Bookmark bookmark;
 
-    /** The last number that the listener has been given or does not want. */
+    /** The number of the last message that has been delivered, reported as a gap, or skipped as unwanted. */
     long sent;
 
-    /** The last number that has a turn in the {@link TurnQueue}. */
+    /** The number of the last message that is queued for delivery in the {@link TurnQueue}. */
     long queued;
 
-    /** The last number whose turn cannot be withdrawn; see {@link TurnQueue#withdrawLive}. */
+    /** The number of the last message that stays queued after {@link TurnQueue#withdrawLive}. */
     long goal;
 
-    /** The last number that a listing has shown. */
+    /** The highest message number that a store's listing has shown. */
     long listed;
 
     /** Missing messages up to this number are skipped without a gap, until the first message is delivered. */
@@ -110,7 +110,7 @@ final class MergedStream {
         return stored ? output.position.sinceMicros : output.position.unstoredSinceMicros;
     }
 
-    /** The last number before the buffered messages. */
+    /** Returns the number that precedes the first buffered message; the highest known number if the buffer is empty. */
     long holeEnd() {
         return buffer.isEmpty() ? bookmark.known : buffer.firstKey() - 1;
     }
@@ -154,7 +154,7 @@ final class MergedStream {
         }
     }
 
-    /** A message from before the start time shows that its predecessors are unwanted too. */
+    /** Skips the messages of the chunk that precede the subscription's start time, and all earlier messages. */
     void skipEarly(Chunk chunk) {
         if (bookmark.early) {
             long wanted = chunk.firstSince(sinceMicros());
@@ -189,7 +189,7 @@ final class MergedStream {
         return output.bufferedBytes < before;
     }
 
-    /** Returns false if the next message is not buffered. */
+    /** Sends the first buffered chunk, up to a message number. Returns false if the next message is not buffered. */
     boolean sendBuffered(long upTo) {
         Map.Entry<Long, Buffered> first = buffer.firstEntry();
         return first != null && send(first.getValue().chunk(), upTo);
@@ -250,7 +250,7 @@ final class MergedStream {
         }
     }
 
-    /** Reports the end of the publisher, if it has ended and has delivered something. */
+    /** Reports the end of the stream if its publisher is closed or lost, and the stream's start has been reported. */
     void endIfOver() {
         if (announced && (bookmark.closed || lost)) {
             announced = false;

@@ -15,7 +15,10 @@ import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The stored messages of one group. All state is in the file, so a failed transaction leaves nothing to undo. Blocks; one thread at a time. */
+/**
+ * Reads and writes {@code messages.db}, the SQLite database in which this node stores the durable topics of one group. All state is in the
+ * file, so a failed transaction leaves nothing to undo. Blocks; one thread at a time.
+ */
 final class MessageDatabase implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(MessageDatabase.class);
 
@@ -78,7 +81,7 @@ final class MessageDatabase implements AutoCloseable {
         return clock;
     }
 
-    /** Random, and never 0. */
+    /** Returns the random ID of this database; {@link StoreBackup#NO_ID} for a backup that has not been assigned one yet. */
     long id() {
         return id;
     }
@@ -151,7 +154,7 @@ final class MessageDatabase implements AutoCloseable {
         }
     }
 
-    /** Records that streams have gone unrecorded, which subscriptions report as an interruption. */
+    /** Records that the store has lost or missed unknown streams, which subscriptions report as an interruption. */
     void recordUnknownLoss(long nowMillis) throws SQLException {
         sql.transaction(() -> {
             long revision = clock.next();
@@ -282,7 +285,7 @@ final class MessageDatabase implements AutoCloseable {
         return new Removed(row.removed().purged(), Math.max(row.removed().surplus(), hidden));
     }
 
-    /** See {@link StoreMessage.Content#tooEarly}. */
+    /** Returns a number up to which the stream's messages precede the request's start time; 0 if none is known to. */
     private long tooEarly(StreamRow row, StoreMessage.Read request) throws SQLException {
         if (row.expiredMicros() >= request.sinceMicros()) {
             return 0;
@@ -354,7 +357,7 @@ final class MessageDatabase implements AutoCloseable {
     }
 
     /**
-     * Advances the revision of a peer, unless it has been reset since the caller read it.
+     * Records that a peer's streams have been copied up to revision {@code to}, unless the saved revision is no longer {@code from}.
      *
      * @return the revision from which to continue
      */
@@ -374,7 +377,6 @@ final class MessageDatabase implements AutoCloseable {
         return peer.id() + " " + settings.patterns();
     }
 
-    /** Returns the largest topics. */
     List<DurableReport.StoredTopic> topics(String node, int limit) throws SQLException {
         return sql.query(
                 "SELECT topic, sum(messages), sum(bytes) FROM streams WHERE messages > 0 GROUP BY topic ORDER BY 3 DESC LIMIT ?",

@@ -14,8 +14,9 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The index of the stored messages by their {@link DurableTopics#KEY_HEADER}. It is written with the messages, so every store that has a message knows its
- * key. A key outlives a purge or expiry, because the request has still taken effect. Blocks; one thread at a time.
+ * Indexes the stored messages by idempotency key ({@link DurableTopics#KEY_HEADER}), so that a repeated publish request is recognized. The
+ * index is written with the messages, so every store that has a message knows its key. A key outlives the purge or expiry of its messages,
+ * because the request has still taken effect. Blocks; one thread at a time.
  */
 final class MessageKeys {
     static final Duration AGE_MAX = Duration.ofHours(24);

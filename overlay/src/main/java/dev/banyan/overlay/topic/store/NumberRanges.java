@@ -15,7 +15,7 @@ record NumberRanges(List<Range> ranges) {
     /** Both ends are inclusive. */
     record Range(long from, long to) {}
 
-    /** Whether a record from a peer has all its fields. */
+    /** Whether this set, as decoded from a peer, has no null or inverted range. */
     boolean isValid() {
         return StoreMessage.hasOnly(ranges, range -> range.from() <= range.to());
     }

@@ -3,11 +3,10 @@ package dev.banyan.overlay.topic.store;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The stamps up to which a store has copied the marks of the other stores of its topics. After these stamps, the order of its
- * messages can still change.
+ * The stamps up to which a store has copied the {@link StoreLog} of its peers. The order of later messages can still change.
  *
- * @param online the stamp reached for all responsive stores
- * @param all the stamp reached for all stores; 0 if any store is offline
+ * @param online the lowest stamp reached among the responsive stores
+ * @param all the lowest stamp reached among all stores; 0 if any store is offline
  */
 record PeerProgress(long online, long all) {
     static final PeerProgress NONE = new PeerProgress(0, 0);

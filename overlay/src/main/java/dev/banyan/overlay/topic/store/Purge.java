@@ -4,7 +4,7 @@ package dev.banyan.overlay.topic.store;
  * A request to delete the messages of some topics whose stamp in the {@link StoreLog} is at most {@code stamp}. Its
  * effect does not depend on when a store learns of it. It replaces an earlier purge with the same key.
  *
- * @param key a topic name, or the key of a pattern
+ * @param key a topic name, or a topic pattern encoded by {@code TopicFilter.key}
  * @param author the node on which it was requested
  * @param millis the time of the request, by the author's clock
  * @param proof the author's signature in Base64, see {@link PurgeGate}; empty without certificates
@@ -13,7 +13,7 @@ record Purge(String key, long stamp, String author, long millis, String proof) {
     private static final int AUTHOR_CHARS_MAX = 255;
     private static final int PROOF_CHARS_MAX = 12 << 10;
 
-    /** Whether a record from a peer is usable. */
+    /** Whether this purge, as decoded from a peer, has all its fields within their limits. */
     boolean isValid() {
         return StoreMessage.isKey(key)
                 && author != null

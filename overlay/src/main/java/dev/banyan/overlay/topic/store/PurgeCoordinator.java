@@ -20,7 +20,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Purges the topics of a key on all stores, and waits up to {@link #WAIT} for the online stores to finish. */
+/** Runs one purge: chooses its stamp from the stores' clocks, sends it to the online stores, and waits up to {@link #WAIT} for them. */
 final class PurgeCoordinator implements StoreContext.Activity {
     /** Shorter than the timeout of a request to the admin API. */
     private static final Duration WAIT = Duration.ofSeconds(8);
@@ -38,7 +38,7 @@ final class PurgeCoordinator implements StoreContext.Activity {
     private final Map<String, StoreMessage> clocks = new HashMap<>();
     private final Map<String, StoreMessage> progress = new HashMap<>();
 
-    /** The stores that may have messages beyond the stamp, and so never count as purged. */
+    /** A failure for each store whose clock exceeds the purge's stamp. Such a store never counts as purged. */
     private final Map<String, StoreMessage> ahead = new HashMap<>();
 
     private @Nullable Purge purge;
@@ -65,7 +65,7 @@ final class PurgeCoordinator implements StoreContext.Activity {
                 : stores;
     }
 
-    /** @param responses to {@link StoreMessage.ApplyPurges}, by node */
+    /** Summarizes the stores' responses to {@link StoreMessage.ApplyPurges}, which are keyed by node. */
     static PurgeResult resultOf(StoreContext context, Purge purge, Map<String, StoreMessage> responses) {
         List<String> purged = new ArrayList<>();
         Map<String, String> pending = new TreeMap<>();
@@ -123,7 +123,7 @@ final class PurgeCoordinator implements StoreContext.Activity {
         }
     }
 
-    /** Every message that a store has confirmed has a stamp below that store's clock. */
+    /** Asks for the stores' clocks, then creates the purge with the latest, which exceeds the stamp of every confirmed message. */
     private void readClocks() {
         for (KnownStore store : participants()) {
             if (asked.add(store.address())) {

@@ -87,7 +87,7 @@ final class PurgeGate {
         return reason;
     }
 
-    /** A store that merely announces itself has no right to purge, because any member can announce itself as a store. */
+    /** Whether the author is this node, a deployer or a listed store. Any member can announce itself as a store, so that is not enough. */
     private boolean isPermittedByDefault(Purge purge) {
         TopicRules stores = host.permissions().stores();
         return purge.author().equals(host.node())
@@ -95,7 +95,7 @@ final class PurgeGate {
                 || (stores.restrictsAll(purge.key()) && stores.permits(purge.key(), purge.author()));
     }
 
-    /** A store may copy a purge after the author's certificate has expired, but the purge must not cover messages from after the expiry. */
+    /** Verifies the signature as of the purge's time, so a purge outlasts its author's certificate but covers no later messages. */
     private Optional<String> checkSignature(Purge purge) {
         byte[] proof;
         try {
@@ -109,7 +109,7 @@ final class PurgeGate {
                         host, purge.author(), content(purge), proof, Math.max(purge.millis(), stampedMillis(purge)));
     }
 
-    /** A malicious store may have given the author a future stamp. Delivered late, such a purge would delete later messages. */
+    /** Refuses a stamp later than the request. A malicious store may have supplied it, so that the purge deletes later messages. */
     private Optional<String> checkStamp(Purge purge) {
         boolean isListed = host.permissions().purgers().restricts(purge.key())
                 || host.permissions().stores().restricts(purge.key());

@@ -12,7 +12,7 @@ import java.util.Map;
 final class PurgeSync {
     private static final Duration INTERVAL = Duration.ofSeconds(1);
 
-    /** The longest time for which a store that has been out of contact withholds its messages. */
+    /** The longest time for which this store delays reads while it awaits the purges of a store that has just come online. */
     private static final Duration HOLD_MAX = Duration.ofSeconds(2);
 
     private static final class Peer {

@@ -13,8 +13,9 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The position of a subscription: for each store, the revision up to which it has been listed, and a {@link Bookmark} for each stream that is unfinished.
- * Forgetting a processed stream can cause a duplicate, but never a loss. No clock, no IO.
+ * The progress of a subscription to stored topics: for each store, the revision up to which its changed streams have been listed, and a
+ * {@link Bookmark} for each unfinished stream. Forgetting a processed stream can cause a duplicate, but never a loss. Uses no clock and no
+ * I/O.
  */
 final class ReadPosition {
     static final int VERSION = 1;
@@ -70,13 +71,13 @@ final class ReadPosition {
     /** The highest clock that a store has reported. */
     long latestClock;
 
-    /** Whether the application has yet to process a notice of interruption. */
+    /** Whether the application has yet to acknowledge a notice that it may have missed messages. */
     boolean owesNotice;
 
     /** Whether this position has changed since it was saved. */
     boolean dirty;
 
-    /** Whether this node restricts a topic, or any topic of a pattern's key. */
+    /** Tests a topic or pattern with {@link StoreHost#restricts}: whether this node limits who may publish or store it. */
     Predicate<String> isRestricted = any -> false;
 
     private final Map<PublisherId, Long> starts;
@@ -153,7 +154,7 @@ final class ReadPosition {
         return bookmarks.get(publisher);
     }
 
-    /** Returns the bookmark of a stream, and makes it the most recent one. A new bookmark starts after {@code unwanted}. */
+    /** Returns the bookmark of a stream, and makes it the most recent one. A new one starts after message {@code unwanted}. */
     Bookmark bookmark(StreamKey stream, long unwanted) {
         Bookmark bookmark = bookmarks.remove(stream.publisher());
         if (bookmark == null) {
@@ -171,7 +172,7 @@ final class ReadPosition {
         return !bookmarks.containsKey(publisher) && finished.contains(publisher);
     }
 
-    /** Whether a stream is not wanted, because it is finished or {@linkplain #rivalOf has a rival}. */
+    /** Whether a stream is not wanted, because it is finished or {@linkplain #rivalOf conflicts} with a stream that has a bookmark. */
     boolean excludes(StreamKey stream) {
         return bookmarks.containsKey(stream.publisher())
                 ? rivalOf(stream) != null
@@ -185,7 +186,7 @@ final class ReadPosition {
         return bookmark == null || bookmark.stream.topic().equals(stream.topic()) ? null : bookmark;
     }
 
-    /** Returns true the first time that a rival keeps a stream of a restricted topic from being delivered. */
+    /** Returns true the first time that a {@linkplain #rivalOf conflicting bookmark} keeps a restricted stream from being delivered. */
     boolean noteDisplaced(StreamKey stream) {
         Bookmark rival = rivalOf(stream);
         if (rival == null || rival.hasDisplaced || !isRestricted.test(stream.topic())) {
@@ -275,7 +276,7 @@ final class ReadPosition {
         });
     }
 
-    /** Drops the cursors of stores that were erased, retired or forgotten, and returns whether there were any. */
+    /** Drops the listing progress of all stores except the given ones, and returns whether any was dropped. */
     boolean forgetStoresExcept(List<KnownStore> stores) {
         boolean changed =
                 cursors.keySet().retainAll(stores.stream().map(KnownStore::id).collect(Collectors.toSet()));
@@ -284,12 +285,12 @@ final class ReadPosition {
         return changed;
     }
 
-    /** Replaces the bookmarks of finished streams by a bit each, as long as more than {@code keep} bookmarks remain. */
+    /** Moves closed, processed streams to the compact {@link FinishedPublishers}, while more than {@code keep} bookmarks remain. */
     void compact(int keep, Predicate<Bookmark> inUse) {
         forget(keep, bookmark -> bookmark.closed && !inUse.test(bookmark));
     }
 
-    /** Returns false if too many streams are unfinished. */
+    /** Above {@link #BOOKMARKS_MAX}, drops the bookmarks of processed streams. Returns whether the rest are within that limit. */
     boolean makeRoom(Predicate<Bookmark> inUse) {
         if (bookmarks.size() > BOOKMARKS_MAX) {
             compact(0, inUse);

@@ -5,7 +5,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * A point in the stored order, which is valid on every node.
+ * A point in the order in which the stores have recorded messages. An application can resume from it on any node.
  *
  * @param stamp all messages up to this stamp are delivered or unwanted
  * @param stores a digest of the stores that were asked; any other store may hold further messages from before the stamp
@@ -52,7 +52,7 @@ record ReplayCursor(long stamp, int stores, long sinceMicros) {
         return response instanceof StoreMessage.Clock clock ? clock.micros() : 0;
     }
 
-    /** Finds the point that follows all that is stored; empty if no store responds. */
+    /** Asks the stores for the cursor that follows all stored messages. {@code found} receives empty if no store responds. */
     static void now(StoreContext context, String key, Consumer<Optional<ReplayCursor>> found) {
         List<KnownStore> stores = context.responsiveStores(key);
         context.askAll(stores, new StoreMessage.RaiseClock(0), clocks -> {

@@ -11,10 +11,10 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A subscription that may start in the past.
+ * The parameters of a subscription to stored topics, which may start in the past.
  *
- * @param key a topic name, or the key of a pattern
- * @param bufferBytes the limit on the live messages that it buffers while it has a backlog
+ * @param key a topic name, or a topic pattern encoded by {@code TopicFilter.key}
+ * @param bufferBytes the limit on the live messages that the subscription buffers while it replays stored ones
  * @param listener is called serially, but not on the event loop
  */
 public record ReplayRequest(
@@ -24,7 +24,7 @@ public record ReplayRequest(
         SlowPolicy policy,
         int bufferBytes,
         SubscriberListener listener) {
-    /** Returns whether the subscription cannot work from memory alone. */
+    /** Returns whether the subscription requires a store, because it has a durable name or starts with the last message. */
     public boolean needsStore() {
         return options.durableName().isPresent() || options.startsWithLast();
     }

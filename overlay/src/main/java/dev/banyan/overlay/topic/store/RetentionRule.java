@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
  * An entry of {@code banyan.topic.durable-retention}, such as {@code config.> max-messages=1 max-age=unlimited}.
  *
  * @param maxBytes for all matching topics together; {@link #UNLIMITED} if only the store's limit applies
- * @param maxMessages for each matching topic; {@link #UNLIMITED} for none
+ * @param maxMessages for each matching topic; {@link #UNLIMITED} for no limit
  */
 public record RetentionRule(TopicFilter pattern, Duration maxAge, long maxBytes, long maxMessages) {
     static final long UNLIMITED = Long.MAX_VALUE;

@@ -10,7 +10,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serves the requests that reach this node's store as packets. Reads are queued until their responses fit in memory, so a fleet that reconnects at
+ * Serves the requests of other nodes to this node's store. Reads are queued until their responses fit in memory, so a fleet that reconnects at
  * once costs the store one small entry per request. A caller repeats its request while it waits, and receives {@link Segment#PENDING}.
  */
 final class RoutedRequests {
@@ -57,7 +57,7 @@ final class RoutedRequests {
     private final BiConsumer<StoreMessage, Consumer<StoreMessage>> store;
     private final Map<Long, Request> waiting = new LinkedHashMap<>();
 
-    /** Bounded by the store. */
+    /** The requests that the store is executing, by call ID. The store limits their number. */
     private final Map<Long, Request> running = new HashMap<>();
 
     private final Map<Long, Request> sending = new HashMap<>();

@@ -4,9 +4,9 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The payload of one packet of a call: {@code u8} kind, {@code u64} call, {@code u32} offset, data.
+ * The payload of one packet of a request to a store, or of its response: {@code u8} kind, {@code u64} call ID, {@code u32} offset, data.
  *
- * @param offset of the data within the request or response
+ * @param offset the position of the data within the request or response
  */
 record Segment(int kind, long call, int offset, ByteBuffer data) {
     static final int HEADER_BYTES = 1 + Long.BYTES + Integer.BYTES;
@@ -17,7 +17,7 @@ record Segment(int kind, long call, int offset, ByteBuffer data) {
     /** A part of a response. */
     static final int RESPONSE = 2;
 
-    /** A whole burst has arrived. */
+    /** Acknowledges a burst of segments, so that the {@link SegmentSender} sends the next burst. */
     static final int NEXT = 3;
 
     /** Asks the sender to stop, because a segment was lost or the call has ended. */

@@ -9,11 +9,11 @@ import org.jspecify.annotations.Nullable;
 
 /** Reassembles the segments of a {@link SegmentSender}, and acknowledges each burst. */
 final class SegmentAssembler {
-    /** Two executions of a call can differ, so segments that took different paths are not joined. */
+    /** Identifies a message. Two executions of a call can differ, so segments that took different paths are not joined. */
     private record Key(Destination.Path from, long call) {}
 
     private record Partial(ByteArrayOutputStream bytes, long activeNanos) {
-        /** Includes the overhead of the map entry and its path, so that empty segments are bounded too. */
+        /** The memory in bytes, including the map entry and its path, so that empty segments are bounded too. */
         long size() {
             return bytes.size() + ENTRY_BYTES;
         }

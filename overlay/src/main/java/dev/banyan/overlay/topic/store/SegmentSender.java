@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Sends requests and responses as packets. A message that needs several packets is sent in bursts, each after the
- * previous burst has arrived. Only one such message at a time is sent to a destination. Bursts adapt to the speed of the path, which keeps the
+ * Splits the requests and responses of stores into {@link Segment} packets. A message that needs several is sent in bursts, each after the
+ * previous burst has been acknowledged. Only one such message at a time is sent to a destination. Bursts adapt to the speed of the path, which keeps the
  * queues of relays short. Nothing is retransmitted: the caller repeats its call.
  */
 final class SegmentSender {
@@ -128,7 +128,6 @@ final class SegmentSender {
         return burstLimits.getOrDefault(to, FIRST_BURST_BYTES);
     }
 
-    /** Handles the acknowledgement of a burst. */
     void next(long call) {
         Message message = byCall.get(call);
         if (message == null || message.sentBytes == 0) {
@@ -153,7 +152,6 @@ final class SegmentSender {
         }
     }
 
-    /** Stops sending the message of a call, if there is one. */
     void cancel(long call) {
         Message message = byCall.remove(call);
         ArrayDeque<Message> queue = message == null ? null : queues.get(message.to);

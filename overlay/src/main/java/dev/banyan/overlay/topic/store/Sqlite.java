@@ -25,7 +25,7 @@ import org.sqlite.SQLiteException;
 import org.sqlite.SQLiteJDBCLoader;
 import org.sqlite.core.DB;
 
-/** A connection to an SQLite file whose commits are synced. The only class that refers to the library. Blocks; one thread at a time. */
+/** A connection to an SQLite file whose commits are synced. No other class refers to the SQLite driver. Blocks; one thread at a time. */
 final class Sqlite implements AutoCloseable {
     @FunctionalInterface
     interface RowReader<T> {
@@ -72,7 +72,6 @@ final class Sqlite implements AutoCloseable {
         }
     }
 
-    /** Opens a damaged file for reading. */
     static Sqlite damaged(Path file) throws SQLException {
         Sqlite sql = new Sqlite(connect(file));
         try {
@@ -93,7 +92,6 @@ final class Sqlite implements AutoCloseable {
         return JDBC.createConnection("jdbc:sqlite:" + file.toUri(), options);
     }
 
-    /** The write-ahead log of a database. */
     static Path logOf(Path file) {
         return Path.of(file + "-wal");
     }
@@ -187,7 +185,7 @@ final class Sqlite implements AutoCloseable {
         script("PRAGMA incremental_vacuum(" + Math.max(1, bytes / PAGE_BYTES) + ")");
     }
 
-    /** Moves the log into the file. The log keeps its space, and the next transaction reuses it. */
+    /** Moves the write-ahead log into the file. The log keeps its space, and the next transaction reuses it. */
     void checkpoint() throws SQLException {
         script("PRAGMA wal_checkpoint");
     }
@@ -197,7 +195,7 @@ final class Sqlite implements AutoCloseable {
         script("PRAGMA wal_checkpoint(TRUNCATE)");
     }
 
-    /** The number of frames in the log, up to the last commit. */
+    /** The number of frames in the write-ahead log, up to the last commit. */
     long committedFrames() throws SQLException {
         return query("PRAGMA wal_checkpoint(NOOP)", row -> row.getLong(2)).get(0);
     }
@@ -223,7 +221,7 @@ final class Sqlite implements AutoCloseable {
         }
     }
 
-    /** The driver finalizes a statement that fails, so only a statement that succeeds returns to the cache. */
+    /** Takes a statement out of the cache and binds it. The caller puts it back only on success: the driver finalizes a failed one. */
     private PreparedStatement take(String sql, Object... arguments) throws SQLException {
         PreparedStatement cached = prepared.remove(sql);
         PreparedStatement statement = cached == null ? connection.prepareStatement(sql) : cached;

@@ -8,8 +8,8 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Moves a new position past all that is stored, except perhaps the newest message of each topic. It compares message
- * numbers rather than times, so a slow clock cannot hide a new message.
+ * Advances the {@link ReadPosition} of a new subscription past all stored messages or, if {@code keepsNewest} is set, past all but the newest
+ * of each topic. It compares message numbers rather than times, so a slow clock cannot hide a new message.
  */
 final class StartBaseline implements StoreListing.Owner {
     private final StoreContext context;

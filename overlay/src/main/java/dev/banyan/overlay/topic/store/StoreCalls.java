@@ -23,7 +23,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Matches requests and responses. They travel as routed packets. Each caller has at most one request per store outstanding, which bounds the tables.
+ * The RPC layer between nodes and stores: sends requests as routed packets, repeats them, matches their responses, and passes incoming
+ * requests to this node's store. Each caller has at most one request per store outstanding, which bounds the tables.
  */
 final class StoreCalls implements StoreClient {
     private static final Logger LOG = LoggerFactory.getLogger(StoreCalls.class);
@@ -38,7 +39,6 @@ final class StoreCalls implements StoreClient {
     /** The maximum number of outstanding {@linkplain #isRead reads} per store. */
     private static final int READS_MAX = 8;
 
-    /** The memory limit for reassembling requests. */
     private static final int PARTIAL_REQUEST_BYTES_MAX = 16 << 20;
 
     /** The memory limit for reassembling responses. Each store sends one at a time. */
@@ -269,7 +269,7 @@ final class StoreCalls implements StoreClient {
         }
     }
 
-    /** See {@link dev.banyan.overlay.net.route.PacketListener#returned}. */
+    /** Repeats an undeliverable request at the next tick. See {@link dev.banyan.overlay.net.route.PacketListener#returned}. */
     void returned(byte[] head) {
         Segment segment = Segment.decode(head);
         Call call = segment == null ? null : sent.get(segment.call());
@@ -288,7 +288,7 @@ final class StoreCalls implements StoreClient {
         }
     }
 
-    /** A response that is rejected leaves the call open for the authentic response. */
+    /** Completes a call with its response. If the signature is rejected, the call stays open for the authentic response. */
     private void answered(Call call, StoreMessage received) {
         if (call.to().equals(address)) {
             return;

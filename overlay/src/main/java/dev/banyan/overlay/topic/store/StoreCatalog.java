@@ -20,7 +20,10 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The storing nodes of a group. A store that is offline is remembered, also across restarts, until all its messages have expired. Any thread. */
+/**
+ * This node's list of the stores of its group, that is, of the nodes that record durable topics. A store that is offline is remembered, also
+ * across restarts, until all its messages have expired. Any thread.
+ */
 final class StoreCatalog {
     private static final Logger LOG = LoggerFactory.getLogger(StoreCatalog.class);
     private static final String FILE = "stores.json";
@@ -67,7 +70,7 @@ final class StoreCatalog {
                 .toList();
     }
 
-    /** Returns the stores that may be used for a topic, or for the key of a pattern. */
+    /** Returns the stores that may be used for a topic name or an encoded topic pattern. */
     List<KnownStore> of(String key) {
         List<KnownStore> all = all();
         return all.stream()
@@ -92,7 +95,7 @@ final class StoreCatalog {
         };
     }
 
-    /** Subscriptions keep their positions by store ID, so a store that claims the ID of a listed store could move the position kept for that store. */
+    /** Whether an unlisted store claims a listed store's ID. It could move the positions that subscriptions keep under that ID. */
     private boolean isImpostor(KnownStore store, String key, List<KnownStore> all) {
         return !listed.rules().permits(key, store.node())
                 && all.stream()
@@ -100,7 +103,7 @@ final class StoreCatalog {
                                 other.id() == store.id() && !other.equals(store) && listed.lists(key, other.node()));
     }
 
-    /** Whether a single store has every topic of a key, and may be used for each. */
+    /** Whether a single store has every topic that {@code key} matches, and may be used for each. */
     boolean isFullyStored(String key) {
         return of(key).stream().anyMatch(store -> listed.storesAllOf(store, key));
     }

@@ -7,7 +7,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * The clock from which a store takes its stamps and revisions, in microseconds since 1970. It advances with the monotonic clock, and jumps forward to the wall
+ * The hybrid logical clock of a store's stamps and revisions, in microseconds since 1970. It advances with the monotonic clock, and jumps forward to the wall
  * clock and to the clocks of other stores. Stores that exchange their clocks therefore stay in step, however their wall clocks differ. Thread-safe.
  */
 final class StoreClock {
@@ -21,7 +21,6 @@ final class StoreClock {
      */
     static final Duration UNSIGNED_LEAD = Duration.ofSeconds(1);
 
-    /** A time that advances with the monotonic clock. */
     private final class Running {
         private long baseMicros;
         private long baseNanos = nanoClock.getAsLong();
@@ -77,7 +76,7 @@ final class StoreClock {
         return Math.min(TimeUnit.MICROSECONDS.convert(lead), LEAD_MICROS_MAX);
     }
 
-    /** Returns a time above all that it has returned or accepted. */
+    /** Returns a time above every time that this clock has returned or accepted. */
     synchronized long next() {
         trust(wallMicros());
         lastMicros = Math.max(lastMicros + 1, running.micros());
@@ -103,7 +102,7 @@ final class StoreClock {
         raise(Math.min(micros, trusted() + Math.max(claimMicrosMax, micros(lead))));
     }
 
-    /** As {@link #observe(long)}, for a time from this node or from a listed store. */
+    /** As {@link #observe(long)} without that limit, for a time from this node or a listed store. Also raises {@link #trusted}. */
     synchronized void trust(long micros) {
         trusted.raise(raise(micros));
     }

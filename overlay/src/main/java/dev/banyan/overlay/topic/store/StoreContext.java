@@ -10,7 +10,10 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
-/** The state that publishers and subscriptions share: the stores, and the ticks that drive retries and timeouts. */
+/**
+ * The state that this node's publishers and subscriptions of durable topics share: the known stores, the client that sends requests to them,
+ * and the ticks that drive retries and timeouts.
+ */
 final class StoreContext {
     /** A node that has just joined may not know all stores for this long. */
     private static final Duration DISCOVERY = Duration.ofSeconds(2);

@@ -2,7 +2,7 @@ package dev.banyan.overlay.topic.store;
 
 import java.sql.SQLException;
 
-/** The named numbers in {@code messages.db}. A counter that was never written is 0. Blocks; one thread at a time. */
+/** Accesses the table of named integers in {@code messages.db}. A counter that was never written is 0. Blocks; one thread at a time. */
 final class StoreCounters {
 
     private final Sqlite sql;

@@ -8,12 +8,12 @@ import java.util.UUID;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Deletes the stored messages that exceed a limit or were purged. Each query reads an index of what is due, so idle topics cost nothing. Blocks; one thread at
- * a time.
+ * Deletes the stored messages that exceed a limit or were purged. Each query uses an index that finds them directly, so idle topics cost
+ * nothing. Blocks; one thread at a time.
  */
 final class StoreExpiry {
 
-    /** The maximum number of tombstones, which give subscribers exact gaps. */
+    /** The maximum number of tombstones: rows of streams without messages, kept so that subscribers learn exactly what they missed. */
     static final int TOMBSTONES_MAX = 100_000;
 
     /** A transaction ends after deleting this many bytes, or {@link #ROWS_MAX} chunks. */
@@ -95,7 +95,7 @@ final class StoreExpiry {
         return counters.get("bytes") < before;
     }
 
-    /** Returns whether the step may have more to do. */
+    /** Runs a step until it has deleted this many bytes or finds nothing. Returns whether it may have more to delete. */
     private static boolean repeat(Step step, long bytes) throws SQLException {
         for (long left = bytes; left > 0; ) {
             long deleted = step.run();
@@ -186,7 +186,7 @@ final class StoreExpiry {
                 : deleter.deleteHead(due.get(0).getKey(), due.get(0).getValue());
     }
 
-    /** Deletes a topic's surplus, up to the size of a transaction. */
+    /** Deletes a topic's messages beyond {@code max-messages}, up to the size of a transaction. Returns the deleted bytes. */
     private long trim(String topic, long stampMax) throws SQLException {
         long before = counters.get("bytes");
         for (Map.Entry<Long, Long> stream : surplus.find(topic, stampMax).entrySet()) {
@@ -218,7 +218,7 @@ final class StoreExpiry {
     }
 
     /**
-     * Deletes some of what is due, and returns free pages to the file system. Returns whether more may be due.
+     * Deletes a batch of purged, excess or expired messages, and returns free pages to the file system. Returns whether more may be due.
      *
      * @param orderedUpTo the stamp up to which no other store can still change the order
      */
@@ -250,7 +250,7 @@ final class StoreExpiry {
         tombstonesCheckedAt = state;
     }
 
-    /** Whether no purged message is left in the file or its log. */
+    /** Whether no purged message is left in the file or its write-ahead log. */
     boolean isScrubbed() throws SQLException {
         return scrubber.isScrubbed();
     }

@@ -24,7 +24,7 @@ final class StoreFile {
     /** The pause after a slow attempt, such as a migration that did not fit, is this many times as long as the attempt. */
     private static final int RETRY_FACTOR = 3;
 
-    /** A disk that damages every file must not keep the other stores busy refilling it. */
+    /** The minimum time between replacements, so that a disk that damages every file does not keep other stores busy refilling it. */
     static final Duration REPLACEMENT_PAUSE = Duration.ofMinutes(10);
 
     /** The counter that is 1 until a salvage has ended, so that it continues after a restart. */
@@ -243,7 +243,7 @@ final class StoreFile {
                         : "unreadable messages will be copied from the other stores");
     }
 
-    /** Runs even if there are other stores: a store that is offline, full or behind lacks some messages and purges. */
+    /** Copies the damaged file's readable purges and messages, even if there are other stores, which may be offline, full or behind. */
     private void salvage(Open into) throws SQLException {
         StoreCounters counters = new StoreCounters(into.sql());
         counters.set(SALVAGING, 1);

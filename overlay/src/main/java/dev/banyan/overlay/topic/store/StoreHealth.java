@@ -36,7 +36,6 @@ final class StoreHealth {
         writeFailure = "";
     }
 
-    /** The periodic expiry has succeeded. */
     synchronized void maintained() {
         otherFailure = "";
     }

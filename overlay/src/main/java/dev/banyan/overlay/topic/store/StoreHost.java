@@ -36,7 +36,7 @@ record StoreHost(
         return new ListedStores(permissions.stores());
     }
 
-    /** Whether this node lists the publishers or the stores of a topic, or of any topic of a pattern's key. */
+    /** Whether this node's settings limit who may publish or store any topic that matches {@code key}, a topic name or encoded pattern. */
     boolean restricts(String key) {
         return permissions.publishers().restricts(key) || permissions.stores().restricts(key);
     }
@@ -53,7 +53,7 @@ record StoreHost(
         return nanos() - sinceNanos >= duration.toNanos();
     }
 
-    /** Returns a file of the group, in a directory that exists. Blocks. */
+    /** Returns the path of a file in the group's directory, and creates that directory if necessary. Blocks. */
     Path createPath(String name) throws IOException {
         Path file = directory
                 .orElseThrow(() -> new IOException("banyan.state-directory is not set"))

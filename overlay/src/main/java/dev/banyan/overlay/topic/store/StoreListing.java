@@ -8,7 +8,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 
-/** Lists the stores for one subscription, in passes. Passes become rare, and then stop, while nothing suggests that live delivery has missed a stream. */
+/**
+ * Polls the stores for the streams that have changed, on behalf of one subscription. A pass fetches all pages from each online store. Passes
+ * become rare, and then stop, while nothing suggests that live delivery has missed a stream.
+ */
 final class StoreListing {
     private static final Backoff BACKOFF = Backoff.of(Duration.ofMillis(250), Duration.ofSeconds(16));
 
@@ -19,7 +22,7 @@ final class StoreListing {
         /** Ends a pass, which is complete if every store that is still awaited has responded. */
         void passEnded(boolean complete);
 
-        /** A response has been handled. */
+        /** Called after each response, so that the owner can make progress and request the next page. */
         void advance();
     }
 
@@ -29,7 +32,7 @@ final class StoreListing {
     private final boolean withContent;
     private final Queue<KnownStore> remaining = new ArrayDeque<>();
 
-    /** By node, the store that has been listed to its end at least once. */
+    /** By node, the ID of the store whose last page has been received at least once. */
     private final Map<String, Long> finished = new HashMap<>();
 
     private Duration pause = Duration.ZERO;
@@ -79,7 +82,7 @@ final class StoreListing {
         return !remaining.isEmpty();
     }
 
-    /** Counts every store as unlisted until it has answered a later request. */
+    /** Returns every store to {@link #unlisted} until it has answered a later request. */
     void relist() {
         finished.clear();
         stale = true;
@@ -89,7 +92,7 @@ final class StoreListing {
         cancelled = true;
     }
 
-    /** The stores that have yet to be listed to their end. */
+    /** Returns the stores whose last page has not been received yet. */
     List<KnownStore> unlisted() {
         return context.catalog.of(position.key).stream()
                 .filter(store -> finished.getOrDefault(store.node(), 0L) != store.id())

@@ -8,8 +8,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The marks of a store, which define the stored order. A message has the lowest stamp among the marks that cover it, so
- * marks can be copied between stores in any order. Blocks; one thread at a time.
+ * A store's table of marks, which defines the order of messages across streams. A mark states that a stream's messages up to a number existed
+ * at a stamp, a time of the {@link StoreClock}. A message has the lowest stamp among the marks that cover it, so marks can be copied between
+ * stores in any order. Blocks; one thread at a time.
  */
 final class StoreLog {
 

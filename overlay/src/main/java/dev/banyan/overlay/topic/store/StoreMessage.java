@@ -59,7 +59,7 @@ sealed interface StoreMessage {
         return true;
     }
 
-    /** Whether a text from a peer is a topic name, or the key of a pattern. */
+    /** Whether a text from a peer is a topic name, or a pattern encoded by {@link TopicFilter#key}. */
     static boolean isKey(@Nullable String key) {
         try {
             if (key != null && TopicFilter.ofKey(key) == null) {
@@ -76,7 +76,7 @@ sealed interface StoreMessage {
         return items != null && items.stream().allMatch(item -> item != null && test.test(item));
     }
 
-    /** Whether this response has only well-formed chunks, and only of what was requested. */
+    /** Whether this is a well-formed response of the type that the request expects, and contains only what was requested. */
     default boolean answers(StoreMessage request) {
         return false;
     }
@@ -84,7 +84,7 @@ sealed interface StoreMessage {
     /**
      * Lists the streams that have changed after a revision. Within a page, they are in the order of their last messages.
      *
-     * @param keys topic names, or keys of patterns
+     * @param keys topic names, or patterns encoded by {@link TopicFilter#key}
      * @param sinceMicros omits streams whose messages are all older, except those of the publishers in {@code always}
      */
     record ListStreams(
@@ -166,7 +166,7 @@ sealed interface StoreMessage {
     /**
      * Answers {@link Read}.
      *
-     * @param chunks without a hole between them
+     * @param chunks consecutive messages
      * @param last the highest number that the store knows to exist
      * @param tooEarly the messages up to this number precede the start time
      * @param removed null if no message is removed
@@ -183,7 +183,7 @@ sealed interface StoreMessage {
         }
     }
 
-    /** Asks for a response when a range is synced, or its write has failed, or a few seconds have passed. */
+    /** A long poll: the store responds when a range of messages is synced to disk, or its write has failed, or after a few seconds. */
     record Confirm(StreamKey stream, long from, long to) implements StoreMessage {
         @Override
         public boolean isValid() {

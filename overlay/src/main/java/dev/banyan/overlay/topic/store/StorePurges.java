@@ -31,7 +31,7 @@ final class StorePurges {
         this.counters = new StoreCounters(sql);
     }
 
-    /** The key of a pattern starts with a null character, which SQLite does not support in text. */
+    /** Encodes a key as a BLOB, because an encoded pattern starts with a null character, which SQLite does not support in text. */
     private static byte[] encode(String key) {
         return key.getBytes(StandardCharsets.UTF_8);
     }
@@ -97,7 +97,7 @@ final class StorePurges {
         }
     }
 
-    /** Returns the keys that select no topic. A topic outlives its messages, so a repeated purge still matches. */
+    /** Returns the keys that select no topic. A topic's row outlives its messages, so a repeated purge still matches. */
     List<String> unmatched(List<Purge> purges) throws SQLException {
         List<String> unmatched = new ArrayList<>();
         List<String> topics = null;

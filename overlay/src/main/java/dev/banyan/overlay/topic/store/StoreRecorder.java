@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Writes the live messages of one pattern to the store. Publishers wait for a slow disk, but not for a failing disk. */
+/** Subscribes to one topic pattern, and writes its messages to this node's store. Publishers wait for a slow disk, but not for a failing disk. */
 final class StoreRecorder implements ChunkFeed.Receiver {
     private static final Logger LOG = LoggerFactory.getLogger(StoreRecorder.class);
     private static final int WINDOW_BYTES = 4 << 20;

@@ -10,8 +10,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Copies from one other store the marks, and then the messages, that this store lacks. The revision advances only when a
- * whole page is synced, so a failure repeats the page.
+ * Anti-entropy with one other store: copies the {@link StoreLog} marks, and then the messages, that this store lacks. The saved progress (the
+ * peer's revision) advances only when a whole page of streams is synced, so a failure repeats the page.
  */
 final class StoreRepair {
     private static final Duration INTERVAL = Duration.ofSeconds(1);
@@ -55,7 +55,7 @@ final class StoreRepair {
         pausedNanos = host.nanos();
     }
 
-    /** Restarts the round if the access fails, or if the database has been replaced since the round began. */
+    /** Accesses the database. Restarts the round if that fails, or if the database has been replaced since the round began. */
     private <T> void access(TopicStore.Access<T> access, Consumer<T> result) {
         long id = storeId;
         store.<Runnable>access(
@@ -75,7 +75,7 @@ final class StoreRepair {
         access(database -> database.marksCopiedFrom(progressKey), this::readLog);
     }
 
-    /** The request and the response also keep the two clocks in step. */
+    /** Copies the peer's marks after a stamp. The request and the response also keep the two clocks in step. */
     private void readLog(long stamp) {
         long clock = store.clock().next();
         client.ask(peer, new StoreMessage.ReadLog(listing(0), stamp, clock), response -> {

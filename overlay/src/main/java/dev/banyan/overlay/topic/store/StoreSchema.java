@@ -27,8 +27,8 @@ final class StoreSchema {
     private static final String ADD_CHECKSUMS = "ALTER TABLE chunks ADD COLUMN checksum INTEGER;";
 
     /**
-     * Version 3 adds the {@link StoreLog}. Existing chunks are marked in the order in which they were stored. Of the expired messages of a stream, the last mark
-     * remains, which places their gap. So does the mark of the last purged message, from which other stores learn what a purge covers.
+     * Version 3 adds the {@link StoreLog}. Existing chunks are marked in the order in which they were stored. The last mark of a stream's expired messages
+     * is kept, to position their gap in the stored order. So is the mark of the last purged message, from which other stores learn what a purge covers.
      */
     private static final String ADD_ORDER = """
     CREATE TABLE topics (id INTEGER PRIMARY KEY, name TEXT UNIQUE);

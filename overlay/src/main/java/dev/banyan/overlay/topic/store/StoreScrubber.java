@@ -3,7 +3,7 @@ package dev.banyan.overlay.topic.store;
 import java.sql.SQLException;
 import java.util.concurrent.TimeUnit;
 
-/** Erases the remains of deleted messages in the file and its log, and returns free pages to the file system. Blocks; one thread at a time. */
+/** Erases the remains of deleted messages in the database file and its write-ahead log, and shrinks the file. Blocks; one thread at a time. */
 final class StoreScrubber {
     /** The name of a counter that each purge increments. It is reset to 0 once no purged data remains in the file or its log. */
     static final String UNSCRUBBED = "unscrubbed";
@@ -13,7 +13,7 @@ final class StoreScrubber {
     /** The space that one transaction frees. The transaction's log must fit on a nearly full disk. */
     private static final int SHRINK_BYTES = 1 << 20;
 
-    /** The log holds earlier versions of pages until it is truncated. */
+    /** The minimum time between truncations of the write-ahead log, which holds earlier versions of pages until then. */
     private static final long TRUNCATE_INTERVAL_MILLIS = TimeUnit.SECONDS.toMillis(10);
 
     /** The minimum time between the passes over the file that erase expired messages. A purge starts a pass at once. */

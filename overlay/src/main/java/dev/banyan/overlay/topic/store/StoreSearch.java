@@ -15,7 +15,7 @@ final class StoreSearch {
         IN_FLIGHT,
         /** Some store that may have them is offline, or has been failing for long. */
         UNREACHABLE,
-        /** Some store that may have them has only just failed to respond. */
+        /** Some store that may have them has failed this request, but has not been failing for long. */
         FAILING
     }
 

@@ -115,7 +115,7 @@ final class StoreService {
         catalog.online(self.stream().toList());
     }
 
-    /** A store that cannot be opened keeps its last ID, because its messages may yet become readable. */
+    /** Returns the store ID to announce. A store that cannot be opened keeps its last ID, because its messages may yet become readable. */
     private static long announcedId(TopicStore store, StoreCatalog catalog, String node) {
         return store.id() != 0
                 ? store.id()
@@ -180,7 +180,7 @@ final class StoreService {
         }));
     }
 
-    /** Returns the known stores for a child, which has sent its own list. */
+    /** Returns the encoded list of known stores for a child in the tree, which has sent its own list. */
     CompletableFuture<byte[]> exchange(byte[] childStores, int bytesMax) {
         return CompletableFuture.supplyAsync(
                 () -> {
@@ -196,7 +196,6 @@ final class StoreService {
                 host.loop());
     }
 
-    /** Adds the stores that the parent knows. */
     CompletableFuture<Void> learnFromParent(String parent, byte[] stores) {
         return CompletableFuture.runAsync(
                 () -> runGuarded(() -> {

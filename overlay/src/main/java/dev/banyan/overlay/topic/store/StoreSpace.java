@@ -8,11 +8,11 @@ import java.util.Objects;
 import java.util.function.BooleanSupplier;
 
 /**
- * Keeps {@code messages.db} out of the node's disk reserve. A write that does not fit is refused; lack of disk space never deletes a message.
- * Blocks; one thread at a time.
+ * Keeps {@code messages.db} from growing into the free space that {@code banyan.storage.reserve} protects. A write that does not fit is
+ * refused; lack of disk space never deletes a message. Blocks; one thread at a time.
  */
 final class StoreSpace {
-    /** The file stops growing this far from the reserve, so that the log has room for a large transaction. */
+    /** The file stops growing this far from the reserve, so that the write-ahead log has room for a large transaction. */
     private static final long HEADROOM_BYTES_MAX = 10 << 20;
 
     private static final int HEADROOM_DIVISOR = 8;
@@ -22,7 +22,7 @@ final class StoreSpace {
 
     private static final long STEP_BYTES_MIN = 64 << 10;
 
-    /** Half of the space that any migration needs. That space is 19 pages for its tables and indexes, and 43 pages of log. */
+    /** The fixed cost of a migration: half of 19 pages of tables and indexes plus 43 of log. {@link #prepareMigration} doubles it. */
     private static final long MIGRATION_BASE_BYTES = 512 << 10;
 
     /** The space that a migration adds for each chunk and each stream. */
@@ -51,7 +51,7 @@ final class StoreSpace {
         this.reclaimFailedNanos = host.nanos() - RECLAIM_PAUSE.toNanos();
     }
 
-    /** Fails unless a write fits, if necessary after the node has evicted its dispensable content. */
+    /** Fails unless a write fits, if necessary after the node has evicted other content from its disk. */
     void admit(Sqlite sql, List<StoreUpdate> updates) throws SQLException {
         // Pages can be half empty.
         long bytes = 2

@@ -22,7 +22,7 @@ final class StoreThread implements Executor {
         serial.execute(this::runNext);
     }
 
-    /** Queues a task that {@link #runPending} skips, such as one that closes the database. */
+    /** Queues a task that never runs between the steps of a long task, such as one that closes the database. */
     void executeAlone(Runnable task) {
         serial.execute(task);
     }

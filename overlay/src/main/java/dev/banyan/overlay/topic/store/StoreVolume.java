@@ -11,7 +11,7 @@ interface StoreVolume {
         /** For a file system that does not report its space. */
         static final Room UNLIMITED = new Room(Long.MAX_VALUE / 2, Long.MAX_VALUE / 2, 0);
 
-        /** Negative if the reserve is breached. */
+        /** The free space beyond the reserve; negative if less than the reserve is free. */
         long spareBytes() {
             return freeBytes - reserveBytes;
         }
@@ -19,7 +19,7 @@ interface StoreVolume {
 
     Room room(Path directory);
 
-    /** Evicts the node's dispensable content. Returns whether {@code spareBytes} are then free beyond the reserve. */
+    /** Makes the {@link DiskBudget} evict content. Returns whether {@code spareBytes} are then free beyond the reserve. */
     default boolean reclaim(Path directory, long spareBytes) {
         return false;
     }

@@ -33,7 +33,7 @@ final class StoreWriter {
     /**
      * Applies all updates or none, with one sync.
      *
-     * @param delayed the arrivals of the messages whose first write failed
+     * @param delayed the stamps at which the messages of earlier, failed writes arrived; purges since then apply to those messages
      */
     void write(List<StoreUpdate> updates, List<UnwrittenUpdates.Arrival> delayed, long nowMillis) throws SQLException {
         Collection<StreamBatch> batches = StreamBatch.group(updates, clock);
@@ -52,7 +52,7 @@ final class StoreWriter {
         });
     }
 
-    /** A new row has revision 0, so that a stream is not listed while only its marks are known. */
+    /** Returns a stream's row. A new row has revision 0, so that a stream is not listed while only its marks are known. */
     private StreamRow findOrCreate(StreamKey key) throws SQLException {
         Optional<StreamRow> known = StreamRow.find(sql, key);
         if (known.isPresent()) {

@@ -19,8 +19,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Waits until enough stores have synced the messages of one publisher, and the other stores have passed the {@link ClockFence}. One request per store is outstanding,
- * and its response covers all messages.
+ * Acknowledges the messages of one publisher once enough stores have synced them to disk, and the {@link ClockFence} has raised the clocks of
+ * the other stores. One request per store is outstanding, and its response covers all messages.
  */
 public final class StoredAcks implements StoreContext.Activity {
     private record Waiting(long from, long to, long sinceNanos, CompletableFuture<Integer> copies) {}
@@ -37,7 +37,7 @@ public final class StoredAcks implements StoreContext.Activity {
         StoreMessage.Confirmed confirmed = new StoreMessage.Confirmed(NumberRanges.NONE, 0, "", 0);
         boolean asked;
 
-        /** Outlives {@link #failure}, so that a timeout can name it. */
+        /** Like {@link #failure}, but kept until the next response, so that a timeout can report the cause. */
         String lastFailure = "";
 
         /** The cause of the last request's failure, until the next tick repeats the request. */
@@ -66,7 +66,7 @@ public final class StoredAcks implements StoreContext.Activity {
     private final AtomicInteger pending = new AtomicInteger();
     private final AtomicBoolean woken = new AtomicBoolean();
     private final Map<KnownStore, Replica> replicas = new LinkedHashMap<>();
-    /** Its results count as {@link #pending}. */
+    /** The ranges whose outcome is known, but which wait for the fence. They still count as {@link #pending}. */
     private final Deque<Decided> decided = new ArrayDeque<>();
 
     private final Runnable fenceResponded = this::advance;
@@ -183,7 +183,7 @@ public final class StoredAcks implements StoreContext.Activity {
         replicas.forEach(this::ask);
     }
 
-    /** Skips the stores that have the messages, because those stores give later messages a higher stamp anyway. */
+    /** Whether the stores' clocks have passed the messages' stamp. Skips the stores that have the messages, whose clocks always have. */
     private boolean hasPassedFence(Decided messages) {
         // Requesting the newest stamp lets all waiting ranges share one request.
         long newest = Math.max(messages.stamp(), decided.getLast().stamp());

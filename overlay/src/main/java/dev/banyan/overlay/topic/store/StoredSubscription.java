@@ -110,7 +110,7 @@ public final class StoredSubscription implements IncomingStreams {
         }
     }
 
-    /** Ends the subscription if its dead letters would be lost, or would be delivered to it again. */
+    /** Returns whether opening may proceed. Closes the subscription if its dead letters would be lost, or delivered to it again. */
     private boolean hasDeadLetterStore() {
         String topic = request.options()
                 .deliveryLimit()
@@ -159,7 +159,7 @@ public final class StoredSubscription implements IncomingStreams {
         return Optional.ofNullable(initialCursor);
     }
 
-    /** A durable name is on disk before its subscription is ready, so that a crash cannot move its start. */
+    /** Starts from a new position. With a durable name, the position is saved first, so that a crash cannot move the start. */
     private void create(ReadPosition created) {
         baseline = null;
         request.options()

@@ -11,7 +11,7 @@ import java.util.TreeMap;
 /**
  * The updates of one stream within a transaction.
  *
- * @param stamps one for each consecutive run of this stream's updates, by its last message number. They preserve the
+ * @param stamps one stamp for each consecutive run of this stream's updates, keyed by the run's last message number. They preserve the
  *     order of arrival across streams
  */
 record StreamBatch(StreamKey stream, List<StoreUpdate> updates, NavigableMap<Long, Long> stamps) {

@@ -16,7 +16,7 @@ public record StreamKey(String topic, PublisherId publisher) {
         return new StreamId(topic, NodeId.outbound(publisher.node(), publisher.life()), publisher.number());
     }
 
-    /** Whether a record from a peer has all its fields. */
+    /** Whether this key, as decoded from a peer, has all its fields. */
     boolean isValid() {
         return topic != null && publisher != null && publisher.node() != null;
     }

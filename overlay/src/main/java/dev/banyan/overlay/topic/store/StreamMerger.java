@@ -19,8 +19,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides the order in which one subscription gets its streams. While it has a backlog, the {@link LogReader} decides, and live chunks wait in their buffers.
- * Once the subscription has caught up, live chunks are delivered as they arrive.
+ * Merges the stored and the live messages of all streams of one subscription, and decides their order of delivery. Each range of messages
+ * gets a turn in a {@link TurnQueue}. While the subscription has a backlog, the {@link LogReader} assigns the turns, and live chunks wait in
+ * their buffers. Once the subscription has caught up, live chunks are delivered as they arrive.
  */
 final class StreamMerger implements StoreListing.Owner, LogReader.Owner, ChunkFeed.Receiver {
 
@@ -240,7 +241,7 @@ final class StreamMerger implements StoreListing.Owner, LogReader.Owner, ChunkFe
         }
     }
 
-    /** Only a listing lets a position move past live messages. */
+    /** Requests a listing after live messages, because only a listing advances the position's revisions and the cursor. */
     private void renewPosition(MergedStream stream) {
         listing.later();
         if (cursors.needsRenewalAfter(stream)) {
@@ -342,7 +343,7 @@ final class StreamMerger implements StoreListing.Owner, LogReader.Owner, ChunkFe
         return output.pinnedBytes;
     }
 
-    /** Only the stores can tell whether an older message is a replay. Any thread. */
+    /** Rejects old live messages of stored topics, because only the stores can tell whether they are replayed. Any thread. */
     @Override
     public OptionalLong oldestMicros(String topic) {
         return context.catalog.of(topic).isEmpty() ? OptionalLong.empty() : OptionalLong.of(oldestMicros);
@@ -450,7 +451,7 @@ final class StreamMerger implements StoreListing.Owner, LogReader.Owner, ChunkFe
         }
     }
 
-    /** As for live streams, a start number does not apply to an open publisher that has not reached that number. */
+    /** Returns the number that precedes the requested start; 0 for an open stream that has not reached it, as in live delivery. */
     private long unwanted(StreamSummary summary) {
         long before = firstPass && !start.isLatest() ? Math.max(0, start.number() - 1) : 0;
         return summary.closed() || summary.last() >= before ? before : 0;
@@ -524,8 +525,8 @@ final class StreamMerger implements StoreListing.Owner, LogReader.Owner, ChunkFe
     }
 
     /**
-     * A pass runs ahead of delivery, so that notices precede the backlog and the log can be entered at the right place.
-     * Without a log, the listing's pages define the order.
+     * Whether the next page of the listing may be requested. A pass runs ahead of delivery, so that loss notices precede the backlog and
+     * reading of the {@link StoreLog} can start at the right stamp. If no log can be read, the pages define the order.
      */
     private boolean mayList() {
         Set<MergedStream> stalled = turns.stalled();
@@ -564,7 +565,7 @@ final class StreamMerger implements StoreListing.Owner, LogReader.Owner, ChunkFe
         return waiting.isEmpty() && turns.isIdle();
     }
 
-    /** Delivers the buffered messages that are in order. A durable name instead gets them in its next subscription. */
+    /** Delivers the buffered messages that are in order, unless the subscription has a durable name and so gets them next time. */
     void flush() {
         if (output.acknowledges) {
             caughtUp();

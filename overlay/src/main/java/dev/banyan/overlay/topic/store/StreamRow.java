@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 
-/** A row of the table {@code streams}. */
+/** A row of the table {@code streams}. {@code expired} and {@code expiredMicros} are the highest number and publication time deleted. */
 record StreamRow(long id, StreamSummary summary, long bytes, long expired, long expiredMicros, Removed removed) {
     static StreamRow read(ResultSet row) throws SQLException {
         NumberRanges synced = NumberRanges.decode(Objects.requireNonNullElse(row.getBytes("synced"), new byte[0]));

@@ -26,7 +26,7 @@ record StreamSummary(
         @Nullable Removed removed) {
     static final long UNKNOWN_TIME = Long.MIN_VALUE;
 
-    /** Whether a record from a peer has all its fields, and only well-formed chunks. */
+    /** Whether this summary, as decoded from a peer, has all its fields, and only well-formed chunks. */
     boolean isValid() {
         return stream != null
                 && stream.isValid()

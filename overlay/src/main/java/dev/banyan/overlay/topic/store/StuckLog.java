@@ -25,7 +25,7 @@ final class StuckLog {
     private static final int PAGE_SIZE_OFFSET = 8;
     private static final int FRAME_HEADER_BYTES = 24;
 
-    /** In the header of the database. */
+    /** The offset of the page count in the header of the database file. */
     private static final int PAGE_COUNT_OFFSET = 28;
 
     /** Replaces the page number of a frame that is no longer needed. */
@@ -46,7 +46,7 @@ final class StuckLog {
         return Path.of(file + "-checkpoint");
     }
 
-    /** Takes the log away from SQLite. {@link #finish} must succeed before the database is opened again. */
+    /** Truncates the log to its committed frames, and renames it. {@link #finish} must succeed before the database is opened again. */
     static void detach(Path file, long committedFrames) throws IOException {
         Path wal = Sqlite.logOf(file);
         try (FileChannel log = FileChannel.open(wal, READ, WRITE)) {

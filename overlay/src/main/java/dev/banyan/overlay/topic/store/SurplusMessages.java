@@ -6,9 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/**
- * Finds the messages of a topic that precede its last {@link RetentionRule#maxMessages}, in the order of the {@link StoreLog}. Blocks; one thread at a time.
- */
+/** Finds a topic's surplus: all but its last {@link RetentionRule#maxMessages} messages in the stored order. Blocks; one thread at a time. */
 final class SurplusMessages {
     /** The maximum number of marks that one search reads. */
     private static final int MARKS_MAX = 4096;

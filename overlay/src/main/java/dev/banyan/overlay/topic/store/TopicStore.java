@@ -22,7 +22,10 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs this node's {@link MessageDatabase} off the loop. Updates that arrive during one sync share the next sync. Callbacks run on the loop. */
+/**
+ * This node's store of durable topics. It serves requests and writes by running the {@link MessageDatabase} on a disk thread, with group
+ * commit: updates that arrive during one sync share the next sync. Callbacks run on {@link StoreHost#loop}.
+ */
 final class TopicStore {
     private static final Logger LOG = LoggerFactory.getLogger(TopicStore.class);
     private static final Duration CONFIRM_WAIT = Duration.ofSeconds(2);
@@ -85,7 +88,7 @@ final class TopicStore {
         return file.clock();
     }
 
-    /** A store whose file cannot be opened answers with failures until the file can be opened. Blocks. */
+    /** Opens the store. If its file cannot be opened, the store answers with failures until a retry succeeds. Blocks. */
     static TopicStore open(StoreHost host, StoreVolume volume, BooleanSupplier isOnlyCopy) {
         Path directory = host.directory()
                 .orElseThrow(() -> new OverlayException(
@@ -95,7 +98,7 @@ final class TopicStore {
         return new TopicStore(host, file, volume);
     }
 
-    /** Changes when the database is replaced; 0 until it has been opened. Any thread. */
+    /** Returns the ID of the database, which changes when it is replaced; 0 until it has been opened. Any thread. */
     long id() {
         return file.id();
     }
@@ -223,7 +226,7 @@ final class TopicStore {
         peers = progress;
     }
 
-    /** Delays the requests for messages, because the store may have missed a purge. */
+    /** Starts or stops delaying the requests for messages. They are delayed while the store may have missed a purge. */
     void holdReads(boolean hold) {
         holdsReads = hold;
         while (!hold && !heldReads.isEmpty()) {
@@ -314,7 +317,7 @@ final class TopicStore {
         }
     }
 
-    /** The messages of an unlisted publisher never arrive, so report a failure instead of letting the publisher time out. */
+    /** Returns the stream's failed write, if any. An unlisted publisher also gets a failure, because its messages never arrive. */
     private FailedWrite failureOf(StoreMessage.Confirm request) {
         StreamKey stream = request.stream();
         String publisher = stream.publisher().node();
@@ -391,7 +394,7 @@ final class TopicStore {
         }
     }
 
-    /** Completes after the pending writes. */
+    /** Closes the database after the pending writes. */
     CompletableFuture<Void> close() {
         return CompletableFuture.runAsync(
                 () -> {

@@ -12,8 +12,9 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Delivers ranges of messages in the order in which they were added: from a stream's buffer where it can, and otherwise from the stores. One request is
- * outstanding at a time. A stream that needs an offline store loses its place, so that it does not delay the others.
+ * The delivery queue of one subscription. Each entry, a turn, is a range of one stream's messages. Turns are delivered in FIFO order, from
+ * the stream's buffer if possible, and otherwise from the stores, with one request outstanding at a time. A stream that needs an offline
+ * store is stalled: it loses its place, so that it does not delay the others.
  */
 final class TurnQueue {
 
@@ -90,7 +91,6 @@ final class TurnQueue {
         }
     }
 
-    /** Queues a stream's undelivered messages again. */
     void repeat(MergedStream stream) {
         stream.queued = stream.sent;
         add(stream, stream.bookmark.known, false);
@@ -148,7 +148,7 @@ final class TurnQueue {
         }
     }
 
-    /** Delivers until the listener has been sent this many bytes, or a request is necessary. */
+    /** Delivers until the listener has been sent this many bytes in total, or a request to a store is necessary. */
     void serve(long grantedBytes) {
         while (!cancelled && !reading && !paused && !turns.isEmpty()) {
             Turn turn = turns.element();
@@ -300,7 +300,6 @@ final class TurnQueue {
         return turns.size() == retries;
     }
 
-    /** Stops all requests. */
     void cancel() {
         cancelled = true;
     }

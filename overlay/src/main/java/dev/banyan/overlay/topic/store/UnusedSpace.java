@@ -15,7 +15,7 @@ import java.util.Set;
  * at a time.
  */
 final class UnusedSpace {
-    /** The first pointer map. Each pointer map is followed by the pages whose types it lists. */
+    /** The page number of SQLite's first pointer map. Each pointer map is followed by the pages whose types it lists. */
     static final long FIRST_PAGE = 2;
 
     private static final int MAP_ENTRY_BYTES = 5;

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** The updates of failed writes, which the next write includes. Messages that do not fit are reduced to their numbers, and so become gaps. Not thread-safe. */
+/** The updates of failed writes, which the next write includes. Beyond {@link #BYTES_MAX}, only the numbers of messages are kept. Not thread-safe. */
 final class UnwrittenUpdates {
     static final int STREAMS_MAX = 4096;
     static final int BYTES_MAX = 4 << 20;

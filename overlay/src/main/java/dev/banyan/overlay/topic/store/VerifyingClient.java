@@ -86,7 +86,7 @@ final class VerifyingClient implements StoreClient {
         return Optional.of(summary.with(summary.stamp(), content.chunks()));
     }
 
-    /** Messages whose signature is not in the response are left to a later {@link StoreMessage.Read}. */
+    /** Keeps the authentic messages. Those whose signature is not in the response are left to a later {@link StoreMessage.Read}. */
     private StoreMessage.Content verified(KnownStore store, StoreMessage.Read read, StoreMessage.Content content) {
         if (!verifier.restricts(read.stream().topic())) {
             return content;
@@ -126,7 +126,7 @@ final class VerifyingClient implements StoreClient {
             });
         }
 
-        /** Trusts only the time from this node's store or a listed one, because other responses are not signed. */
+        /** Returns when the chunk was stored; {@link Instant#MAX} if unknown, or if the store is remote and unlisted, and so does not sign. */
         private Instant storedAt() {
             String topic = read.stream().topic();
             boolean trusted = store.node().equals(host.node())
@@ -177,7 +177,7 @@ final class VerifyingClient implements StoreClient {
             }
         }
 
-        /** The last number that no further signature can make authentic. */
+        /** Returns the number of the last message that has been accepted or rejected. Later messages await their signature. */
         private long settled() {
             return reached - reader.heldCount();
         }
