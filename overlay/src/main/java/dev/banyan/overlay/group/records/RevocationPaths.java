@@ -11,10 +11,10 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Chooses the paths on which a revocation bypasses the revoked node in one group. Each path exists twice, because any one node may be the revoked
- * one. Two members, the sentinels, stay connected to the seeds and take revocations to all members that accept links. A member that only
- * dials out stays connected to two members that accept links. A site behind NAT has two sentinels of its own, which stay connected to one public member each and
- * take revocations to the rest of the site.
+ * Chooses the standby links of one group: links outside the tree, over which the revocation of a certificate bypasses the revoked node.
+ * Each path exists twice, because any one node may be revoked. Two members, the sentinels, stay connected to the seeds and forward revocations
+ * to all members that accept links. A member that only dials out stays connected to two members that accept links. A site behind NAT has two
+ * sentinels of its own, which stay connected to one public member each and forward revocations to the rest of the site.
  *
  * @param self this node's name
  * @param members the known members, including this node
@@ -31,7 +31,7 @@ public record RevocationPaths(
     private static final int REDUNDANCY = 2;
     private static final int SEEDS_MAX = 3;
 
-    /** Whether this node is a sentinel. Core nodes are preferred, because every revocation is taken to them. */
+    /** Whether this node is a sentinel. Core nodes are preferred, because every revocation is sent directly to them. */
     public boolean isSentinel() {
         return sentinels().anyMatch(member -> member.name().equals(self));
     }

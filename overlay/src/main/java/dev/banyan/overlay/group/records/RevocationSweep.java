@@ -15,8 +15,8 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * Takes one revocation directly to other nodes, and collects their confirmations. Replication alone is not enough, because the revoked node may be the
- * only connection between parts of a tree. Thread-safe.
+ * Delivers one revocation directly to other nodes ({@link RecordVisits}), and collects their confirmations. Replication alone is not enough,
+ * because the revoked node may be the only connection between parts of a tree. Thread-safe.
  */
 public final class RevocationSweep {
     /**
@@ -54,14 +54,14 @@ public final class RevocationSweep {
         this.stamp = stamp;
     }
 
-    /** See {@link RecordService.Listener#held}. */
+    /** Counts the peer as confirmed if the revocation is among the records that it has stored, which {@code which} matches. */
     public void held(String peer, Predicate<RecordStamp> which) {
         if (which.test(stamp)) {
             confirmed.add(peer);
         }
     }
 
-    /** Visits the nodes that have not confirmed: running ones first and repeatedly, the others once. Does not block. */
+    /** Visits the nodes that have not confirmed: running nodes first and in every call, the others only once. Does not block. */
     public Progress advance(
             Collection<Target> targets, Function<String, CompletableFuture<RecordVisits.Outcome>> visit) {
         Map<String, Boolean> visited = Map.copyOf(responded);

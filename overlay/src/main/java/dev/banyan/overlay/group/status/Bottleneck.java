@@ -4,16 +4,16 @@ package dev.banyan.overlay.group.status;
  * The bottleneck of one recipient in a running transfer.
  *
  * @param member the recipient
- * @param node where the cause is; for {@link Cause#UNKNOWN}, the node whose sample is missing, or empty
+ * @param node where the cause is; for {@link Cause#UNKNOWN}, the node whose measurements are missing, or empty
  * @param peer for {@link Cause#LINK}, the receiving end; otherwise empty
- * @param limit for {@link Cause#LIMIT}, the setting or option; otherwise empty
+ * @param limit for {@link Cause#LIMIT}, the setting or option that limits the bandwidth; otherwise empty
  */
 public record Bottleneck(String member, Cause cause, String node, String peer, String limit) {
     /** The kinds of bottleneck. The constants' names appear in the admin API. */
     public enum Cause {
         UPLINK,
         DOWNLINK,
-        /** The path between two nodes, if the samples do not show which end is slow. */
+        /** The path between two nodes, if the measurements do not show which end is slow. */
         LINK,
         LIMIT,
         DISK,

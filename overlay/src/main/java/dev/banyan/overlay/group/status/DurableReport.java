@@ -3,7 +3,7 @@ package dev.banyan.overlay.group.status;
 import java.util.List;
 
 /**
- * The stores of a group, their topics, and the durable subscribers.
+ * A report on a group's durable topics: the nodes that store them, the stored topics, and the durable subscribers.
  *
  * @param incomplete the members that did not respond, or have more entries than fit into a response
  */
@@ -30,7 +30,7 @@ public record DurableReport(
      * A durable subscriber, identified by its durable name.
      *
      * @param topic a topic name or a pattern
-     * @param lag the number of messages that it has not processed, including expired ones
+     * @param lag the number of messages that the subscriber has not processed, including expired ones
      * @param lagComplete false if the lag may be higher, because a store could not be listed in time
      */
     public record DurableSubscriber(

@@ -4,7 +4,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The durable topics of one node.
+ * The status of one node's store of durable topics, and of its durable subscribers.
  *
  * @param store null if the node stores no topics
  * @param lags the number of unprocessed messages by durable name, as last measured; a request for metrics starts a new measurement

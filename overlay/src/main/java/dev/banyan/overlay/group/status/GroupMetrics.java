@@ -7,7 +7,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.function.Function;
 
-/** The per-group metrics of a node: tree, transfers and topics. */
+/** Adds a node's metrics for one group to a {@link MetricList}: tree, transfers, topics and deployments. */
 final class GroupMetrics {
     private static final double MILLIS_PER_SECOND = 1e3;
 

@@ -62,9 +62,9 @@ public record NodeStatus(
      * @param required always true, because a node with certificates rejects unsigned messages
      * @param rejected the number of rejected messages since the node started, by kind
      * @param unsignedMembers the members whose state reaches this node without a signature, or not at all; sorted
-     * @param durableTopics the patterns of the group's online stores, sorted
+     * @param durableTopics the topic patterns that the group's online nodes store durably, sorted
      * @param absentNodes the node names (not patterns) in this node's topic permissions that match no member; sorted
-     * @param restrictedElsewhere the patterns that another member has in {@code banyan.topic.from}, but this node lacks; sorted
+     * @param restrictedElsewhere the topic patterns that another member has in {@code banyan.topic.from}, but this node lacks; sorted
      */
     public record Signatures(
             boolean required,
@@ -88,7 +88,7 @@ public record NodeStatus(
      *
      * @param state a {@link dev.banyan.overlay.DeploymentStatus.MemberState}
      * @param version the ID of the version that the node has activated; empty if there is none
-     * @param behind whether the node is neither current nor waiting for its wave
+     * @param behind whether the node neither runs the desired version nor waits for its wave
      * @param unfinished whether the rollout is running or paused
      * @param environment empty for the default environment
      * @param unhealthy whether the health check has been failing since the node passed its health gate
@@ -165,7 +165,7 @@ public record NodeStatus(
     public record Disk(String use, String directory, long freeBytes, long sizeBytes, long reserveBytes) {}
 
     /**
-     * The certificate that expires first: the node's own or one in its chain.
+     * The status of the node's certificate. The subject and validity are those of the certificate in its chain that expires first.
      *
      * @param validUntil ISO 8601 in UTC
      * @param daysLeft whole days until then; negative after expiry

@@ -13,8 +13,8 @@ import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.apache.pekko.japi.function.Function;
 
 /**
- * Asks the {@link SurveyResponder} of another core node over the control channel, which may open a connection. Each returned stage fails if the member does
- * not respond within {@code timeout}. Only for core nodes; any thread.
+ * Asks another core node ({@link SurveyResponder}) for its position in the tree. Uses the control channel, which may open a connection.
+ * Each returned stage fails if the member does not respond within {@code timeout}. Only for core nodes; any thread.
  */
 public record ControlSurvey(ControlSystem system, String group, Duration timeout) {
     /** The member's position in the tree. */
@@ -23,7 +23,7 @@ public record ControlSurvey(ControlSystem system, String group, Duration timeout
                 .thenApply(Positions::of);
     }
 
-    /** The number of members in the tree, including the root; 0 if the member is not a root. */
+    /** The number of members in the tree, including the root; 0 if the given node is not a root. */
     public CompletionStage<Integer> memberCount(NodeId root) {
         return this.<SurveyMail.Description>ask(root, SurveyMail.Describe::new)
                 .thenApply(description ->

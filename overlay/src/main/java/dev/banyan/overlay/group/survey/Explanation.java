@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Converts the last change of a node's position to a message and back. Causes are strings, because other versions may
+ * Converts the event that last changed a node's position in the tree to a message and back. Causes are strings, because other versions may
  * define more causes.
  */
 final class Explanation {

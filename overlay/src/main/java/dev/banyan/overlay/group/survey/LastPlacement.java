@@ -3,7 +3,7 @@ package dev.banyan.overlay.group.survey;
 import dev.banyan.overlay.OverlayEvent;
 import java.util.Optional;
 
-/** The event that explains why this node has its position in the tree, or has none. Thread-safe. */
+/** Keeps the latest event that explains why this node has its position in the tree, or has none. Thread-safe. */
 public final class LastPlacement {
     private Optional<OverlayEvent> placement = Optional.empty();
     private Optional<OverlayEvent> loss = Optional.empty();
@@ -18,7 +18,7 @@ public final class LastPlacement {
         }
     }
 
-    /** Empty until the node has had a position. */
+    /** Returns the loss of the parent while the node is orphaned, else the event that placed it; empty until it has had a position. */
     public synchronized Optional<OverlayEvent> event() {
         return loss.or(() -> placement);
     }

@@ -10,13 +10,13 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 
-/** Describes a node's position in the tree. */
+/** Builds descriptions of a node's position in the tree, for surveys. */
 public final class Positions {
     private static final LinkCounters.PeerBytes NONE = new LinkCounters.PeerBytes(0, 0);
 
     private Positions() {}
 
-    /** This node's position. On the group's event loop; the cost does not depend on the size of the subtree. */
+    /** Returns this node's position. Call on the group's event loop; the cost does not depend on the size of the subtree. */
     public static TreeSurvey.Member of(NodeId self, Attachment tree, LinkCounters counters) {
         return of(describe(self, tree, counters));
     }

@@ -17,9 +17,9 @@ import java.util.Optional;
 import java.util.OptionalDouble;
 
 /**
- * The responses to survey queries along the tree, in the format of {@link DataOutput}. Decoders ignore trailing bytes, so a later version can append
- * fields. They throw an {@link IOException} for malformed input. Jackson is not used because every member responds at once, and its first use for a
- * type costs each JVM more than the rest of the survey.
+ * Encodes and decodes the responses to survey queries along the tree, in the format of {@link DataOutput}. Decoders ignore trailing bytes, so a
+ * later version can append fields. They throw an {@link IOException} for malformed input. Jackson is not used because every member responds
+ * at once, and Jackson's first use for a type costs each JVM more than the rest of the survey.
  */
 public final class SurveyCodec {
     private interface Content {
@@ -72,7 +72,6 @@ public final class SurveyCodec {
         return bytes(out -> out.writeInt(memberCount));
     }
 
-    /** Decodes a number of members. */
     public static int memberCount(byte[] bytes) throws IOException {
         return input(bytes).readInt();
     }
@@ -88,7 +87,6 @@ public final class SurveyCodec {
         });
     }
 
-    /** Decodes the last change of a position. */
     public static Optional<OverlayEvent> lastChange(byte[] bytes) throws IOException {
         DataInput in = input(bytes);
         return Explanation.event(

@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.OptionalDouble;
 import org.apache.pekko.actor.typed.ActorRef;
 
-/** The survey messages of the control channel. Their wire names are in reference.conf. */
+/** The messages with which one core node asks another for its position in the tree, over the control channel. Their wire names are in reference.conf. */
 public sealed interface SurveyMail {
     /** Asks a member for its position in the tree. */
     record Describe(ActorRef<Description> replyTo) implements SurveyMail {}
@@ -44,7 +44,7 @@ public sealed interface SurveyMail {
     record Explained(Optional<Change> last) implements SurveyMail {}
 
     /**
-     * A change of a member's position, with the fields of the API's event.
+     * A change of a member's position, with the fields of {@code OverlayEvent.ParentChanged} or {@code OverlayEvent.Orphaned}.
      *
      * @param atMillis by the member's clock, since the Unix epoch
      * @param lost whether it has lost the parent {@code from}, and is searching for another

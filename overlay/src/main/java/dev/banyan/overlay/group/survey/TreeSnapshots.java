@@ -7,7 +7,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A node's view of the tree, as applications see it. */
+/** Converts the tree builder's {@link TreeView} to the {@link TreeSnapshot} of the public API. */
 public final class TreeSnapshots {
     private TreeSnapshots() {}
 

@@ -8,8 +8,9 @@ import org.apache.pekko.remote.artery.tcp.SSLEngineProvider;
 import scala.Option;
 
 /**
- * The gate of the control port. Artery accepts no socket options, so the gate is passed as a setup of the ActorSystem and applies to its
- * first binding, which Artery makes while the system starts. One instance serves one ActorSystem.
+ * Limits the unauthenticated connections of the control port, through a {@link PortGate}. Artery (Pekko's remoting) accepts no socket options,
+ * so the gate is passed as a {@link Setup} of the ActorSystem and applies to its first binding, which Artery makes while the system starts.
+ * One instance serves one ActorSystem.
  */
 public final class ControlGate extends Setup {
     private final PortGate gate;

@@ -58,7 +58,7 @@ public final class GateMailbox implements MailboxType, ProducesMessageQueue<Unbo
                     connect.pullMode());
         }
 
-        /** Returns whether a new {@link GatedListener} takes over the request. That listener's own request passes, because the gate is attached by then. */
+        /** Starts a {@link GatedListener} if the port's gate has none yet, and returns whether it did. The listener's own request passes. */
         private synchronized boolean divert(Tcp.Bind bind, ActorRef manager) {
             Optional<PortGate> unattached = gateOf(bind).filter(gate -> !gate.isAttached());
             unattached.ifPresent(gate -> gate.attach(

@@ -10,11 +10,11 @@ import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Relays between an accepted socket and the stream that serves it. It reads the first bytes itself, so that a silent connection costs
- * no stream and no TLS buffers. The socket is reset when this actor stops.
+ * Relays between an accepted socket and the Pekko stream that serves it. This actor reads the first bytes itself, so that a silent connection
+ * costs no stream and no TLS buffers. The socket is reset when this actor stops.
  *
- * <p>An HTTP connection is closed when it is idle: no bytes move, none wait for the peer to read, and the server does not
- * {@linkplain PortGate#hold hold} it. Back-pressure is therefore never idleness. TCP detects a peer that has died meanwhile.
+ * <p>An HTTP connection is closed when it is idle: no bytes move, none wait for the peer to read, and the server has not
+ * {@linkplain PortGate#hold exempted} it. Back-pressure is therefore never idleness. TCP detects a peer that has died meanwhile.
  */
 final class GatedConnection extends AbstractActorWithTimers {
     /** The idle time of an HTTP connection is counted in ticks, so that a pause of this process, however long, counts as one tick. */

@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
 /**
  * A proxy between Pekko's TCP listener and the server stream that asked for it. Accepts connections at once, so that
  * the backlog of the kernel never fills, hands them to the server when they have sent data, and closes those that are
- * not authenticated in time or must make room. Each connection has a child, a {@link GatedConnection}; stopping the
+ * not authenticated in time or are evicted for newer ones. Each connection has a child, a {@link GatedConnection}; stopping the
  * child closes the socket.
  */
 final class GatedListener extends AbstractActorWithTimers {
@@ -274,7 +274,7 @@ final class GatedListener extends AbstractActorWithTimers {
         getTimers().cancel(connection);
     }
 
-    /** Connections outlive a port that is closed on request, so that requests under way can finish. */
+    /** After a deliberate unbind, this actor and its connections stay alive, so that requests under way can finish. */
     private void terminated(ActorRef actor) {
         if (actor.equals(server)) {
             unbinding = true;

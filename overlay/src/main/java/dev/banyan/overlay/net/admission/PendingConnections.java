@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.random.RandomGenerator;
 
 /**
- * The connections of one port whose handshake is incomplete, and the choice of the one to close when there are too many.
+ * Tracks one port's connections whose handshake is incomplete, and chooses which to close when there are too many.
  *
  * <p>Always refusing the newcomer would let idle connections lock real peers out. So connections are grouped by host and by whether
  * they have sent anything, and the oldest one of the largest group is closed. Always closing the oldest would let no handshake finish
@@ -30,6 +30,7 @@ public final class PendingConnections<C> {
     /** Grace period in which a busy node completes {@link #LIMIT} TLS handshakes. */
     public static final Duration TLS_GRACE = Duration.ofSeconds(2);
 
+    /** The key by which connections are grouped. */
     private record Kind(String host, boolean silent) {}
 
     /** @param number the connection's position in the order of arrival */

@@ -11,8 +11,8 @@ import org.apache.pekko.io.Inet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Admission control for one port that Pekko binds. It takes effect as a socket option of the binding, in an ActorSystem whose TCP
- * manager has a {@link GateMailbox}. Thread-safe; one instance serves one binding.
+ * Limits the number and lifetime of unauthenticated connections on one port that Pekko binds. Pass it as a socket option of the binding,
+ * in an ActorSystem whose TCP manager has a {@link GateMailbox}. Thread-safe; one instance serves one binding.
  */
 public final class PortGate extends Inet.AbstractSocketOption {
     /** The event that ends the handshake of a connection. */
@@ -52,7 +52,7 @@ public final class PortGate extends Inet.AbstractSocketOption {
         return new PortGate(name, Handshake.HTTP_REQUEST, timeout);
     }
 
-    /** Restarts the timeout of the connection from this peer. It can still be closed to make room for another. */
+    /** Reports a request from this peer, which restarts the connection's timeout. The connection can still be evicted for another. */
     public void requested(InetSocketAddress peer) {
         revocable(peer, () -> false);
         tell(new GatedListener.Requested(peer));

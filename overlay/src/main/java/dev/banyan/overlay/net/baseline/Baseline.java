@@ -13,7 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.regex.Pattern;
 
-/** Distinguishes older nodes from nodes of 0.3.0, and refuses the older ones. Thread-safe. */
+/** Recognises and refuses <em>older nodes</em>, which run a release before 0.3.0, the oldest supported one. Thread-safe. */
 public final class Baseline {
     /** The protocol version that 0.3.0 shares with older nodes. */
     private static final int SHARED_VERSION = 5;
@@ -25,7 +25,7 @@ public final class Baseline {
 
     private Baseline() {}
 
-    /** Whether a peer whose newest protocol version is this one must be tested. */
+    /** Whether a peer whose newest protocol version is this one may be an older node, and so must be tested. */
     public static boolean needsTest(int protocolVersion) {
         return protocolVersion == SHARED_VERSION;
     }
@@ -41,7 +41,7 @@ public final class Baseline {
         return node + " runs a Banyan version before 0.3.0: " + WireVersions.UPGRADE_STEP;
     }
 
-    /** Closes a link to an older node. The node receives the message, now and at its further handshakes. */
+    /** Closes a link to an older node. The node is sent the {@link #refusal}, now and at its further handshakes. */
     public static void refuse(Link link) {
         link.fail(
                 LinkReason.VERSION_MISMATCH,

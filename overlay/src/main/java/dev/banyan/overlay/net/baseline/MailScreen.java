@@ -16,8 +16,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Hides each mail link of protocol version 5 from its listener until the peer has responded to a question. This works for edge nodes, which
- * may not be dialable. On the event loop of the mail links.
+ * Refuses mail links to nodes before 0.3.0. Each link of protocol version 5 is hidden from its listener until the peer's response to a
+ * {@link Question} shows its release. Unlike a dial-back, this works for edge nodes that accept no links. Confined to the mail links' event loop.
  */
 public final class MailScreen {
     /** The evidence that a frame gives about its sender's release. */
@@ -37,7 +37,7 @@ public final class MailScreen {
         /** Sends the request. */
         void ask(Link link);
 
-        /** Reads a frame, without consuming it. */
+        /** Returns what a frame shows about the peer's release. Does not consume the frame. */
         Sign read(Frame frame);
     }
 
@@ -113,7 +113,7 @@ public final class MailScreen {
             }
         }
 
-        /** Two nodes that dial each other at once have two links, and respond on either. */
+        /** There can be several: two nodes that dial each other at once have two links, and respond on either. */
         private List<Port> linksTo(Link link) {
             return holding.stream()
                     .filter(port -> port.hold != null && port.hold.link().peer().equals(link.peer()))

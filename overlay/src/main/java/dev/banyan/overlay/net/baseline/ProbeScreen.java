@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Holds the discovery probes and responses of a core node until that node's release has been tested, and remembers the result by control address. Not
- * thread-safe. Time is monotonic.
+ * Holds back the discovery probes and responses from another core node until a test has shown whether it runs a release before 0.3.0
+ * ({@link Baseline#isOlderCoreNode}), and caches the result by control address. Not thread-safe. Time is monotonic.
  *
  * @param <M> a probe or a response
  */
@@ -31,12 +31,12 @@ public final class ProbeScreen<M> {
     /** Earliest first. */
     private final Map<String, Result> results = new BoundedMap<>(RESULTS_MAX);
 
-    /** Whether the node has recently passed. Only then may it learn of this node's cluster, because an older node would try to join. */
+    /** Whether a recent test showed no older release. Only then may that node learn of the cluster, as an older node would try to join. */
     public boolean hasPassed(long nowNanos, String address) {
         return hasResult(nowNanos, address, false);
     }
 
-    /** Whether the node has recently failed, and need not be probed. Its own probes are tested again, so that an upgrade takes effect at once. */
+    /** Whether a recent test found an older node, which need not be probed. A probe from it causes a new test, to detect an upgrade at once. */
     public boolean hasFailed(long nowNanos, String address) {
         return hasResult(nowNanos, address, true);
     }

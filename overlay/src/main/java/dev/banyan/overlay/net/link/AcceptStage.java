@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The handshake stage of an accepted connection. Validates the {@link Hello}, and then waits for the
- * {@link LinkAcceptor} to accept or refuse the link. For an enrolment, it answers the request instead.
+ * {@link LinkAcceptor} to accept or refuse the link. For an enrolment (a certificate request), it responds to the request instead.
  */
 final class AcceptStage implements Stage, OfferedLink {
     private static final Logger LOG = LoggerFactory.getLogger(LinkService.class);

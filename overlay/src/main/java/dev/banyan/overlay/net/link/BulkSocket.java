@@ -110,8 +110,8 @@ final class BulkSocket {
     }
 
     /**
-     * Returns a receipt for the peer's {@link OneWayDelay}; empty if the socket cannot be sampled, or if fewer than
-     * {@link #DATA_BYTES_MIN} bytes have arrived since the previous receipt.
+     * Returns a receipt (how many bytes have arrived, and when) for the peer's {@link OneWayDelay}; empty if the socket cannot be sampled,
+     * or if fewer than {@link #DATA_BYTES_MIN} bytes have arrived since the previous receipt.
      */
     OptionalLong nextReceipt() {
         TcpInfo info = TcpOptions.info(channel);

@@ -354,7 +354,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** Returns false if the caller is on the connection's event loop, which {@link #move} can change. Otherwise submits the task there. */
+    /** Submits the task to the connection's event loop, which {@link #move} can change, unless already on it. Returns whether it submitted. */
     private boolean forwardToLoop(Runnable task) {
         boolean moved = !loop().inEventLoop();
         if (moved) {

@@ -140,7 +140,9 @@ final class DelayBackoff {
      */
     private boolean hasDeepBuffer;
 
+    /** The highest queueing delay in the current series of drains; 0 outside such a series. */
     private long peakNanos;
+
     private long withheldNanos;
 
     /** The limit in bytes per second, or {@link #UNLIMITED}. */

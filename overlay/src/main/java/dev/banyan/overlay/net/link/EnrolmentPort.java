@@ -5,7 +5,7 @@ import io.netty.handler.ssl.SslContext;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Serves enrolment, which a client selects by the TLS server name. The client sends one frame of type
+ * Serves certificate requests (enrolment) on the link port. A client selects enrolment by the TLS server name, sends one frame of type
  * {@link FrameTypes#HELLO}, and receives one of type {@code FrameTypes.WELCOME}. The connection counts towards
  * {@code maxPendingHandshakes} until it closes.
  */

@@ -66,7 +66,7 @@ public final class Hosts {
         }
     }
 
-    /** Returns advice for the operator if a node cannot listen because its address {@linkplain #isAbsent is absent}. */
+    /** Returns advice for the operator if a node cannot listen because its address {@linkplain #isAbsent is not assigned}. */
     public static Optional<String> absenceAdvice(String host) {
         return Optional.of(host)
                 .filter(Hosts::isAbsent)

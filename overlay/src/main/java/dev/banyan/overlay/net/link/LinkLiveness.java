@@ -139,7 +139,7 @@ public final class LinkLiveness {
     }
 
     /**
-     * Sets whether this node is starved. If that changed, returns true, and the caller must send {@link #STARVED} or
+     * Sets whether this node is short of CPU time. If that changed, returns true, and the caller must send {@link #STARVED} or
      * {@link #RECOVERED}.
      */
     public boolean starved(long nowNanos, boolean nowStarved) {

@@ -56,7 +56,9 @@ final class LinkRuntime {
     volatile BooleanSupplier starved = () -> false;
     volatile boolean stopping;
     volatile boolean behindNat;
+    /** See {@link LinkService#revocationNotice}. */
     volatile Optional<String> revocationNotice = Optional.empty();
+
     volatile @Nullable SideChannel side;
     volatile @Nullable EnrolmentPort enrolment;
 
@@ -169,7 +171,6 @@ final class LinkRuntime {
         return false;
     }
 
-    /** Releases the slot that {@link #enter} reserved. */
     void leave() {
         connectionCount.decrementAndGet();
     }

@@ -240,7 +240,6 @@ public final class LinkService implements AutoCloseable {
         runtime.behindNat = value;
     }
 
-    /** The value of {@link #behindNat}. */
     public boolean isBehindNat() {
         return runtime.behindNat;
     }

@@ -32,7 +32,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The stage of an open link. Mutable fields are confined to its event loop, unless they are volatile or atomic. */
+/**
+ * Implements {@link Link} for a connection whose handshake is complete: sends frames, passes received frames to the listener, and runs the
+ * failure detector. Mutable fields are confined to the link's event loop, unless they are volatile or atomic.
+ */
 final class OpenLink implements Link, Stage {
     private static final Logger LOG = LoggerFactory.getLogger(LinkService.class);
     /** Up to this payload size, copying the payload behind the frame header is cheaper than queueing two buffers. */
@@ -238,8 +241,7 @@ final class OpenLink implements Link, Stage {
             return true;
         }
         // The caller will wait for drained(). Request that callback, and test again in case the link's loop has just
-        // made
-        // room without seeing the request.
+        // made room without seeing the request.
         owesDrained = true;
         return hasRoom();
     }

@@ -43,7 +43,6 @@ public final class DurableRecord {
                 .toBytes();
     }
 
-    /** The bytes that the proof signs. */
     public byte[] statement() {
         return statement(id(), stamp.sequence(), body);
     }

@@ -23,19 +23,19 @@ import org.jspecify.annotations.Nullable;
  * <p>A pure state machine: one thread, time and input in, calls of {@link Actions} out. Links are reliable and ordered; the caller numbers them.
  */
 public final class RecordCore {
-    /** Executes the core's effects. Must not call the core. */
+    /** Executes the effects of {@link RecordCore}. Must not call back into it. */
     public interface Actions {
         void send(int link, RecordMessage message);
 
         /** Applies a record before it returns, and persists it or adds it to {@link #unsaved}. */
         void store(DurableRecord record);
 
-        /** The slots whose latest change is not on disk yet. Their records are relayed, but not confirmed. */
+        /** The slots whose latest change is not on disk yet. Their records are relayed, but not reported to peers as stored. */
         Set<RecordId> unsaved();
 
         void delete(RecordId id);
 
-        /** The peer has stored and applied those of this node's records that match. The predicate is valid during the call only. */
+        /** The peer has stored and applied those of this node's records that the predicate matches. Do not keep the predicate. */
         void held(int link, Predicate<RecordStamp> which);
 
         /** Both ends have exchanged all records that they had when the link opened. Called at most once per link. */
@@ -48,21 +48,23 @@ public final class RecordCore {
     private static final int UPDATE_BURST = 2 * RecordTable.QUOTA;
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-    /** After a peer has delivered this many invalid records of nodes, only records of CAs are requested from it. */
+    /** After a peer has delivered this many invalid records authored by nodes, only records authored by CAs are requested from it. */
     private static final int REJECTED_MAX = 256;
 
-    /** The reconciliation with one peer. */
+    /** The state of the reconciliation with one peer. */
     private static final class Peer {
         /** Slots that have changed since they were last offered. */
         final TreeSet<RecordId> dirty = new TreeSet<>();
 
+        /** Slots that the peer has asked to be offered again later. */
         final TreeSet<RecordId> deferred = new TreeSet<>();
+
         final TreeSet<RecordId> wanted = new TreeSet<>();
 
         /** The digests of invalid records of nodes, and the author IDs of CAs with an invalid record. */
         final TreeSet<String> rejected = new TreeSet<>();
 
-        /** Null while no offer is unanswered. */
+        /** The offer that awaits the peer's answer, or null. */
         @Nullable
         List<RecordStamp> offered;
 
@@ -104,7 +106,7 @@ public final class RecordCore {
     /**
      * A link has opened.
      *
-     * @param insist whether to compare even without records, so that {@link Actions#reconciled} follows
+     * @param insist whether to compare digests even if the table is empty, so that {@link Actions#reconciled} follows
      */
     public void linkOpened(int link, boolean insist) {
         Peer peer = new Peer();
@@ -134,7 +136,10 @@ public final class RecordCore {
         }
     }
 
-    /** An author has been revoked or endorsed: deletes its void records, and offers the others again, since peers may have rejected them or deleted a later version. */
+    /**
+     * Deletes an author's void records after trust in the author has changed. Offers its other records again, since peers may have rejected
+     * them or deleted a later version.
+     */
     public void review(String author, Predicate<DurableRecord> isVoid) {
         for (DurableRecord record : table.of(author)) {
             if (isVoid.test(record)) {

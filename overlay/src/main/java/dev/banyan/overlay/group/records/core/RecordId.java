@@ -4,7 +4,7 @@ import java.util.Comparator;
 import java.util.regex.Pattern;
 
 /**
- * Identifies the slot of a record. Records of CAs sort first, so that revocations are replicated before anything else.
+ * Identifies a record, whatever its version. Records authored by CAs sort first, so that revocations are replicated before anything else.
  *
  * @param author a node name in lower case, or {@link #AUTHORITY} followed by an ID of a CA's key
  * @param key 1 to 200 printable ASCII characters
@@ -25,7 +25,6 @@ public record RecordId(String author, String key) implements Comparable<RecordId
         }
     }
 
-    /** Whether the author is a CA. */
     public boolean isOfAuthority() {
         return author.startsWith(AUTHORITY);
     }

@@ -7,7 +7,10 @@ public sealed interface RecordMessage {
     /** Maximum number of stamps in an offer. Their records fit into the send buffer of a link. */
     int OFFER_MAX = 32;
 
-    /** The digest of all the sender's records; sent once per link. If the two digests differ, each end offers all its records. A sender with unsaved records alters its digest to force that. */
+    /**
+     * The digest of all the sender's records; sent once per link. If the two digests differ, each end offers all its records. A sender with
+     * records that are not on disk yet alters its digest to force these offers.
+     */
     record Summary(String digest) implements RecordMessage {}
 
     /**

@@ -11,7 +11,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The newest record for each key and author. An author can displace only its own records. Not thread-safe. */
+/** Holds the newest durable record for each key and author. An author over its quota evicts only its own records. Not thread-safe. */
 public final class RecordTable {
     /** Maximum number of records of one node, including tombstones but not images. */
     public static final int QUOTA = 64;
@@ -49,7 +49,7 @@ public final class RecordTable {
         return records == null ? List.of() : List.copyOf(records.values());
     }
 
-    /** The record with the highest sequence among the authorised authors; the author's name breaks a tie. It may be a tombstone. */
+    /** The key's record with the highest sequence among the authorised authors; the author's name breaks a tie. It may be a tombstone. */
     public Optional<DurableRecord> winner(String key, Predicate<String> authorised) {
         return byAuthor.entrySet().stream()
                 .filter(author -> authorised.test(author.getKey()))
@@ -60,7 +60,7 @@ public final class RecordTable {
     }
 
     /**
-     * The sequence with which a new record beats those of all authorised authors.
+     * Returns the sequence number that makes a new record the {@link #winner} for its key.
      *
      * @throws IllegalStateException if the author's quota or the sequence is exhausted
      */
@@ -85,7 +85,7 @@ public final class RecordTable {
         return key.startsWith(IMAGES);
     }
 
-    /** The keys that count towards the same quota as a node's slot, in ascending order. */
+    /** The author's keys that count towards the same quota as this ID (images, or all others), in ascending order. */
     private List<String> keysInQuota(RecordId id) {
         return byAuthor.getOrDefault(id.author(), new TreeMap<>()).keySet().stream()
                 .filter(key -> isImage(key) == isImage(id.key()))
@@ -140,7 +140,7 @@ public final class RecordTable {
         return byAuthor.isEmpty();
     }
 
-    /** Equal for tables with the same records. */
+    /** Returns a hash of all records, which is equal for tables with the same records. */
     public String digest() {
         if (digest == null) {
             digest = Sha256.hex(new FieldWriter()

@@ -7,11 +7,11 @@ import java.util.Map;
 import java.util.regex.Pattern;
 
 /**
- * Decides which requests for a dial-back a seed serves. A node chooses its advertised address, so it could name another host. The decision never
- * depends on the outcome of an earlier dial, which would tell the node something about that host.
+ * Decides whether a seed connects back to a node that is testing for NAT ({@link NatTest}). A node chooses its advertised address, so it could
+ * name another host. The decision never depends on the outcome of an earlier dial, which would tell the node something about that host.
  */
 final class DialBackLimits {
-    /** The minimum interval between dial-backs to one node; shorter than any at which {@link NatTest} repeats a request. */
+    /** The minimum interval between dial-backs to one node; shorter than any interval at which {@link NatTest} repeats a request. */
     private static final long INTERVAL_NANOS = Duration.ofSeconds(1).toNanos();
 
     /** How long a node must wait before it may name another address. */

@@ -29,7 +29,7 @@ final class NatTest {
         REACHABLE
     }
 
-    /** A request for a connection that has not arrived yet. */
+    /** A dial-back that has been requested and has not arrived yet. */
     private record Pending(String publicAddress, long endsNanos) {}
 
     private final boolean metered;
@@ -40,7 +40,7 @@ final class NatTest {
     private String askedSeed = "";
     private @Nullable Pending pending;
 
-    /** Whether the last check has had no response. */
+    /** Whether the last {@link SeedMessage.Check} has had no response. */
     private boolean unanswered;
 
     private long retryNanos;
@@ -62,7 +62,7 @@ final class NatTest {
         return publicAddress;
     }
 
-    /** Whether the first result is about to be known. It decides where the node attaches, so groups wait for it. */
+    /** Whether the first test awaits its dial-back and no address is presumed. Groups wait, since the result decides where the node attaches. */
     boolean isDeciding() {
         return state == State.UNTESTED && pending != null && publicAddress.isEmpty();
     }

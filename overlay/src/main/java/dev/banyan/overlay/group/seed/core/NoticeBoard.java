@@ -10,8 +10,8 @@ import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A seed's recent knowledge of each group: the roots of its trees, and the latest newcomers. Its size does not depend on
- * the number of members, and nothing is persisted, because every root repeats its announcement.
+ * A seed's recent knowledge of each group: the roots of its trees, and the latest newcomers (nodes that have asked for members).
+ * Its size does not depend on the number of members, and nothing is persisted, because every root repeats its announcement.
  */
 final class NoticeBoard {
     private static final int GROUPS_MAX = 1024;
@@ -35,7 +35,9 @@ final class NoticeBoard {
     /** Least recently used first. */
     private final LinkedHashMap<String, Notices> groups = new LinkedHashMap<>(4, 0.75f, true);
 
+    /** The state of the rate limiter (GCRA): the theoretical arrival time of the next newcomer. */
     private long admittedUntilNanos = Long.MIN_VALUE;
+
     private long deferredUntilNanos = Long.MIN_VALUE;
 
     /** Admits a newcomer, or returns how many nanoseconds it must wait. The waits are staggered to match the rate of admission. */

@@ -43,7 +43,6 @@ final class RememberedContacts {
         return saveNanos;
     }
 
-    /** Returns the addresses if they are due to be saved. */
     Optional<List<SeedAddress>> takeDue(long nowNanos) {
         if (nowNanos < saveNanos) {
             return Optional.empty();

@@ -16,14 +16,14 @@ import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
 /**
- * Both sides of joining a group through a seed, for all groups of one node. The node asks seeds for members ({@link SeedSearch}), and
+ * Implements both sides of joining a group through a seed, for all groups of one node. The node asks seeds for members ({@link SeedSearch}), and
  * responds to other nodes from its {@link NoticeBoard} and its own contacts. Roots that announce themselves to the same seed learn of each other,
  * so that their trees merge. A core node sends nothing until edge nodes have been admitted to its cluster.
  *
  * <p>A pure state machine: one thread, time and input in, calls of {@link Actions} out. Time is monotonic and never decreases.
  */
 public final class SeedCore {
-    /** Executes the core's effects. Must not pass input to the core. */
+    /** Executes the effects of {@link SeedCore}. Must not pass input back to it. */
     public interface Actions {
         /** Sends a request. For a configured seed, {@link SeedCore#unreachable} reports a failure to connect. */
         void ask(SeedAddress seed, SeedMessage message);
@@ -34,7 +34,7 @@ public final class SeedCore {
         /** Passes members to a group of this node; see {@code GroupCore.introduced}. */
         void introduced(String group, List<NodeId> members);
 
-        /** Opens a new connection to the link port of a node that has asked for it, and reports nothing. That node's host then calls {@link SeedCore#dialledBack}. */
+        /** Connects to the link port of a node that has asked for it; reports no result. That node calls {@link SeedCore#dialledBack}. */
         void dialBack(NodeId node);
 
         /** Tells all groups of this node that {@link SeedCore#publicAddress} has changed. */
@@ -84,7 +84,7 @@ public final class SeedCore {
     private final NatTest nat;
     private final DialBackLimits dialBacks = new DialBackLimits();
 
-    /** By group, the members that were named while the {@link NatTest} was deciding. */
+    /** By group, the members from seeds' responses that are held back until the {@link NatTest} has its first result. */
     private final Map<String, Set<NodeId>> withheld = new TreeMap<>();
 
     private final TreeMap<String, SeedSearch> searches = new TreeMap<>();
@@ -116,13 +116,13 @@ public final class SeedCore {
         this.reportedPublicAddress = nat.publicAddress();
     }
 
-    /** An edge node has started. Whenever it is in no group, it checks its seeds, and counts as waiting unless one would admit it. */
+    /** An edge node has started. Whenever it is in no group, it polls its seeds, and logs a wait unless one of them would admit it. */
     public void started(long nowNanos) {
         watch.start(nowNanos);
         tick(nowNanos);
     }
 
-    /** Whether the latest request to any configured seed has succeeded. */
+    /** Whether the latest request to any configured seed has succeeded, or no seed is configured. */
     public boolean hasSeed() {
         return obstacles.hasSeed();
     }
@@ -331,7 +331,7 @@ public final class SeedCore {
         return obstacles.refusal();
     }
 
-    /** Returns the identity under which a node of that name and link address is reached; its incarnation is unknown. */
+    /** Returns the ID of the core node with this name and link address, or else an edge node's ID. The incarnation is unknown, and set to 0. */
     public NodeId nodeAt(String name, String address) {
         return cores().stream()
                 .filter(core -> core.name().equals(name) && core.linkAddress().equals(address))

@@ -41,9 +41,9 @@ public sealed interface SeedMessage {
     record DialBack() implements SeedMessage {}
 
     /**
-     * Names members of the group.
+     * The response to {@link Introduce} or {@link Check}, which lists members of the group.
      *
-     * @param members hints, in no order; empty if the seed knows none
+     * @param members possibly outdated, in no order; empty if the seed knows none, and in response to a check
      * @param cores the core nodes that the seed knows
      * @param observedHost the IP address from which the request came; its absence identifies a sender before 0.3.0
      * @param publicAddress the sender's public address, if the sender is behind NAT
@@ -78,7 +78,7 @@ public sealed interface SeedMessage {
         }
     }
 
-    /** Whether a message can name that node. */
+    /** Whether the node's name and address match {@link #TEXT}, so that a message can contain them. */
     static boolean canName(NodeId node) {
         return TEXT.matcher(node.name()).matches()
                 && TEXT.matcher(node.address()).matches();

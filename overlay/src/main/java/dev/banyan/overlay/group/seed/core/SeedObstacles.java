@@ -10,7 +10,7 @@ import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
-/** Records why an edge node's seeds have not introduced it, and logs that at growing intervals. */
+/** Records why an edge node's requests to its seeds fail, and logs the causes at growing intervals while the node waits for members. */
 final class SeedObstacles {
     /** The delay before a wait is first logged. That line is a warning only if a seed has rejected the node. */
     private static final long NOTICE_NANOS = TimeUnit.SECONDS.toNanos(3);
@@ -24,7 +24,7 @@ final class SeedObstacles {
     private static final int SEEDS_SHOWN = 7;
 
     private record Obstacle(String cause, SeedFailure failure) {
-        /** Whether the seed has responded, so that the cause is certain. */
+        /** Whether the seed has deferred or rejected the node with a reason, so that the cause is certain. */
         boolean refusal() {
             return failure == SeedFailure.DEFERRED || failure == SeedFailure.REJECTED;
         }
@@ -108,7 +108,6 @@ final class SeedObstacles {
         return logNanos;
     }
 
-    /** Logs the wait if a line is due. */
     void logIfDue(long nowNanos, SeedCore.Actions actions) {
         if (nowNanos < logNanos) {
             return;

@@ -68,7 +68,7 @@ final class SeedSearch {
     private long foundNanos = TreeProtocol.NEVER;
     private boolean hasFollowedCoreNode;
 
-    /** Positive while this node's tree may be cut off from the seeds. */
+    /** The number of responses still to be obtained. Positive while this node's tree may be cut off from the seeds. */
     private int responsesWanted;
 
     SeedSearch(long nowNanos, NodeId self, RandomGenerator random) {
@@ -92,7 +92,7 @@ final class SeedSearch {
         return responsesWanted > 0;
     }
 
-    /** Whether this node has neither a position in the tree nor an introduction. */
+    /** Whether this node has neither a position in the tree nor members from a seed. */
     boolean isWaiting() {
         return !introduced && position == Position.SEARCHING;
     }
@@ -126,7 +126,7 @@ final class SeedSearch {
     }
 
     /**
-     * When an attached member next asks a seed, which its root may be unable to reach. The interval grows with the number of contacts,
+     * When an attached member next asks a seed itself, since its root may reach none. The interval grows with the number of contacts,
      * so that all members of a small tree together ask about as often as the root.
      */
     private long nextWhileAttached(long nowNanos) {
@@ -217,7 +217,7 @@ final class SeedSearch {
         }
     }
 
-    /** A node has named members. Returns all that were named in this round, if any is new. */
+    /** A response has listed members. Returns all members listed in this round of requests, or empty if none is new. */
     Optional<List<NodeId>> named(long nowNanos, List<NodeId> members) {
         answeredInRound = true;
         if (responsesWanted > 0 && --responsesWanted == 0 && position == Position.ATTACHED) {
@@ -247,7 +247,7 @@ final class SeedSearch {
         }
     }
 
-    /** Whether the node founds the tree now, because its seeds know no members. */
+    /** Returns whether the node must now start a new tree, because its seeds know no members. If so, ends the wait. */
     boolean takeFounding(long nowNanos) {
         if (nowNanos < foundNanos) {
             return false;

@@ -32,7 +32,7 @@ public final class FrameDecoder {
     private @Nullable FramePieces pieces;
 
     /**
-     * A chunk up to this size is assembled in one buffer, which costs less than hashing, writing and encrypting it in
+     * A file chunk up to this size is assembled in one buffer, which costs less than hashing, writing and encrypting it in
      * pieces. That buffer is allocated in advance, so this limit grows only to the size of the largest frame received so
      * far: a peer cannot make this node allocate much more memory than the peer has sent.
      */
