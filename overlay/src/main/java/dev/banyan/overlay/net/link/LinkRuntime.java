@@ -56,9 +56,7 @@ final class LinkRuntime {
     volatile BooleanSupplier starved = () -> false;
     volatile boolean stopping;
     volatile boolean behindNat;
-    /** See {@link LinkService#revocationNotice}. */
     volatile Optional<String> revocationNotice = Optional.empty();
-
     volatile @Nullable SideChannel side;
     volatile @Nullable EnrolmentPort enrolment;
 
