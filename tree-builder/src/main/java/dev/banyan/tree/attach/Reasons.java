@@ -73,7 +73,7 @@ final class Reasons {
         return new PlaceReason.Option(node, verdict, rttNanos, parentDelayNanos + rttNanos / 2, costNanos);
     }
 
-    /** Whether the peer's cost is not comparable with the others. */
+    /** Whether the peer's cost is meaningless, because the peer is detached or follows a worse root. */
     private static boolean isIncomparable(PlaceReason.Option option) {
         return option.verdict() == Verdict.NOT_ATTACHED || option.verdict() == Verdict.WORSE_ROOT;
     }

@@ -5,7 +5,7 @@ import dev.banyan.tree.protocol.PlaceReason;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** The attach requests of a search, by sequence number. They are kept after their timeout, so that late responses can be used. */
+/** The attach requests that a {@link ParentSearch} has sent. They are kept after their timeout, so that late responses can be used. */
 final class Requests {
     private static final int REMEMBERED_MAX = 16;
 
@@ -16,7 +16,7 @@ final class Requests {
      * @param reason why the node was chosen
      */
     record Request(NodeId node, long sentNanos, long knownRttNanos, PlaceReason reason) {
-        /** Returns the known round-trip time, or else the response time, which a handover inflates. */
+        /** Returns the known round-trip time, or else the response time, which is too long if a child first had to vacate its slot. */
         long rttNanos(long answeredNanos) {
             return knownRttNanos != 0 ? knownRttNanos : Math.max(1, answeredNanos - sentNanos);
         }

@@ -18,9 +18,11 @@ final class RootClaims {
     private final AttachParts parts;
     private final AttachContext context;
     private final Place place;
+    /** When this node, as the successor, decides whether to replace the root that it has probed. */
     private long decisionNanos = Long.MAX_VALUE;
+
     private boolean decisionPostponed;
-    /** The root that this node, as its successor, has probed. {@link #askedAtHeartbeat} is its heartbeat number at that time. */
+    /** The probed root. {@link #askedAtHeartbeat} is the number of the last heartbeat received before the probe. */
     private @Nullable Member askedRoot;
 
     private long askedAtHeartbeat;

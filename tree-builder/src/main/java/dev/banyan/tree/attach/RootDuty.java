@@ -59,13 +59,14 @@ final class RootDuty {
         return Optional.empty();
     }
 
+    /** Starts the heartbeats and polls when this node becomes the root. */
     void start() {
         number = Math.max(number, place.beaconNumber());
         nextBeaconNanos = context.now();
         nextPollNanos = context.now();
     }
 
-    /** Makes the next heartbeat due now. If this node is the root, the next call of {@link #tick} sends it. */
+    /** Makes the next call of {@link #tick} send a heartbeat, if this node is the root. */
     void beatNow() {
         nextBeaconNanos = context.now();
     }
@@ -184,7 +185,6 @@ final class RootDuty {
         }
     }
 
-    /** Includes a member in the next poll. */
     void pollNext(NodeId member) {
         polledNext = member;
     }

@@ -4,7 +4,7 @@ import dev.banyan.tree.attach.Children.Child;
 import dev.banyan.tree.backoff.Backoff;
 
 /**
- * Requests a full report from a child that disagrees with the roster about the size of the child's subtree. Ordinary reports
+ * Requests a full report from a child whose reported subtree size differs from the size in this node's roster. Ordinary reports
  * carry only changes, so a wrongly removed member might otherwise not be reported again until it moves.
  */
 final class RosterAudit {

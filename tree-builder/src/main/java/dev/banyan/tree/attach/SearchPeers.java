@@ -10,12 +10,13 @@ import java.util.Set;
 
 /** Chooses the peers that a {@link ParentSearch} probes and excludes. */
 final class SearchPeers {
-    /** The number of random group members that a look probes. */
+    /** The number of random contacts probed in a look, which is a voluntary search for a better parent. */
     private static final int LOOK_CONTACTS = 6;
 
     /** The number of random contacts that {@link #outboundProspects} returns for comparison with the parent. */
     private static final int OUTBOUND_PROSPECTS = 2;
 
+    /** The number of random contacts that a node probes while it is short of CPU time. */
     private static final int STARVED_RANDOM_SOURCES = 2;
 
     private final AttachParts parts;

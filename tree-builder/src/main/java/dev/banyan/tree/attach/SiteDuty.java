@@ -17,8 +17,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Maintains this node's site and forwards messages about sites. After the tree has changed, the root also works in
- * periodic rounds, each of which runs {@link SiteInference} and then {@link SiteAdvice}.
+ * Maintains this node's {@link Site} and forwards {@link SiteMessage}s. After the tree has changed, the root also runs periodic rounds:
+ * {@link SiteInference} assigns sites to the members, and then {@link SiteAdvice} suggests new parents to them.
  */
 final class SiteDuty {
     /** The shortest interval between rounds. It leaves enough time for the measurements that a round requests. */
@@ -152,7 +152,7 @@ final class SiteDuty {
         }
     }
 
-    /** Returns to the shortest interval between rounds. */
+    /** Resets the interval between rounds to its minimum. */
     private void restartRounds() {
         rounds = 0;
         nextRoundNanos = Math.min(nextRoundNanos, context.now() + intervalNanos());

@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** The roster of an {@link Attachment}. It emits events for its changes, and tracks the highest-ranked member. */
+/** The roster of an {@link Attachment}: this node's descendants. It emits events for its changes, and tracks the highest-ranked member. */
 final class SubtreeMembers extends SubtreeRoster<MembershipRecord> {
     /** The maximum number of descendants that a node tracks. Each tracked descendant takes about 200 bytes. */
     private static final int ROSTER_LIMIT = 200_000;
@@ -20,7 +20,7 @@ final class SubtreeMembers extends SubtreeRoster<MembershipRecord> {
     private final AttachContext context;
     private final Place place;
     private final NatMembers behindNat = new NatMembers();
-    /** The highest-ranked member; null if it must be recomputed. */
+    /** Null if it must be recomputed. */
     private @Nullable Member best;
 
     private long revision;

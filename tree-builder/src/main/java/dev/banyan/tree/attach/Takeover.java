@@ -8,7 +8,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Selects which child of a full member to displace, so as to minimize the total cost of the child's and this node's subtrees.
+ * Selects which child of a full member this node should displace, that is, whose slot it should take. The choice minimizes the total
+ * {@link ParentCost} of the child's and this node's subtrees.
  */
 final class Takeover {
     /**

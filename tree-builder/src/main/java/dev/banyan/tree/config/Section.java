@@ -36,7 +36,9 @@ public final class Section {
     /** The origin that error messages show, in place of a file and line, for a value that was set in code. */
     public static final String SET_BY_APPLICATION = "set by the application";
 
+    /** The key under which a single value is wrapped in a {@link Config}, whose typed getters then parse the value. */
     private static final String VALUE = "value";
+
     private static final String DURATION_FORM = " with a unit, such as 500ms or 2s";
     private static final List<String> SIZE_UNITS = List.of(" bytes", " KiB", " MiB", " GiB", " TiB");
 

@@ -17,7 +17,7 @@ import java.nio.file.Path;
 import java.util.regex.Pattern;
 
 /**
- * The reader of all text files that people write. It accepts UTF-8, UTF-16 and UTF-32, with or without a byte order
+ * Reads hand-written text files, such as settings. It accepts UTF-8, UTF-16 and UTF-32, with or without a byte order
  * mark. Other encodings are rejected, because 8-bit encodings cannot be distinguished from each other.
  *
  * <p>A {@link CharConversionException} means that the content is not such text. Its message gives the cause and the

@@ -1,6 +1,6 @@
 package dev.banyan.tree.forest;
 
-/** Limits the number of members whose parent may differ from that in the previous plan. */
+/** Limits how many members {@link StripeImprovement} may move away from the parent that they had in the previous {@link Forest}. */
 final class ChangeBudget {
     private static final int UNLIMITED = Integer.MAX_VALUE;
 

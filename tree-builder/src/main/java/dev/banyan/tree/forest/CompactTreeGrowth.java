@@ -23,7 +23,7 @@ final class CompactTreeGrowth {
     private final int[] withRoom;
 
     private int withRoomCount;
-    /** Nodes not yet in the tree, in no order. */
+    /** Unordered. */
     private final int[] outside;
 
     private int outsideCount;
@@ -104,7 +104,6 @@ final class CompactTreeGrowth {
         }
     }
 
-    /** Recomputes the node's best parent. */
     private void chooseParentAgain(int node) {
         soonestNanos[node] = Long.MAX_VALUE;
         via[node] = NONE;

@@ -7,8 +7,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Assigns homes, so that every stripe has enough slots for all members. Otherwise, the stripes that are planned first
- * would use up the best parents. The source and members with a child limit of 0 have no home.
+ * Assigns each member of a {@link Forest} its home, the only stripe in which it may have children, so that every stripe has enough
+ * slots for all members. Without homes, the stripes that are planned first would use up the best parents. The source and members with
+ * a child limit of 0 have no home.
  */
 final class Homes {
     private final ForestRoster roster;

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.function.IntConsumer;
 
 /**
- * One tree of a {@link Forest}, with each member's delay from the source. Within a detached piece, only the differences
+ * One tree of a {@link Forest}, with each member's delay from the source. Within a detached subtree, only the differences
  * between these delays are meaningful. The size and the sum of delays of every subtree are maintained, so that
  * {@link #costOfMove} takes constant time.
  */
@@ -31,7 +31,7 @@ final class Stripe {
     private final long[] delayNanos;
     private final double[] subtreeDelaySumMillis;
 
-    /** Creates a stripe without edges. Takes ownership of {@code rooms}, the room of each member. */
+    /** Creates a stripe without edges. Takes ownership of {@code rooms}, each member's child limit in this stripe. */
     Stripe(DelayFunction delays, ForestRoster roster, int[] rooms) {
         int bound = roster.indexBound();
         this.delays = delays;
@@ -94,7 +94,6 @@ final class Stripe {
         return rooms[member];
     }
 
-    /** Returns the number of further children that the member may have. */
     int spare(int member) {
         return rooms[member] - childCounts[member];
     }
@@ -235,7 +234,7 @@ final class Stripe {
         return member < parents.length ? subtreeSizes[member] : 0;
     }
 
-    /** Attaches all other pieces to the source's piece. {@code tops} lists the roots of those pieces. */
+    /** Attaches the detached subtrees, whose roots {@code tops} lists, to the source's tree. */
     void attachAll(List<Integer> tops) {
         new StripeGrowth(this, delayNanos.length).attach(tops);
     }

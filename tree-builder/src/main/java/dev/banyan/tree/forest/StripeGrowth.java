@@ -5,8 +5,8 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Joins the pieces of a stripe, greedily attaching the one with the lowest delay from the source. Pieces with free
- * slots are attached in a first phase and the others in a second, so that the tree does not run out of slots early.
+ * Attaches the pieces (detached subtrees) of a {@link Stripe} to the source's tree, greedily, by lowest delay from the source. Pieces with
+ * free slots are attached in a first phase and the others in a second, so that the tree does not run out of slots early.
  *
  * <p>The best parent and the delay of each piece are cached. Once that parent is full, the cached delay is only a lower
  * bound, and is recomputed when the piece is next in line.
@@ -19,7 +19,7 @@ final class StripeGrowth {
     private final List<Integer> outside = new ArrayList<>();
 
     private final List<Integer> secondPhase = new ArrayList<>();
-    /** The members of the source's piece that have a free slot. Members that have become full are removed lazily. */
+    /** The members of the source's tree that have a free slot. Members that have become full are removed lazily. */
     private List<Integer> withRoom = new ArrayList<>();
 
     private final long[] soonestNanos;

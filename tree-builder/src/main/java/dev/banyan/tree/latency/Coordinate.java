@@ -60,7 +60,6 @@ public record Coordinate(List<Float> seconds, float heightSeconds, float adjustm
         return adjusted > 0 ? adjusted : raw;
     }
 
-    /** Returns the predicted round-trip time without the adjustments. */
     double rawSeconds(Coordinate other) {
         if (seconds.size() != other.seconds.size()) {
             throw new IllegalArgumentException("coordinates must have the same number of dimensions, had "

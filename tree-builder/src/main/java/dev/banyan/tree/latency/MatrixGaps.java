@@ -2,7 +2,7 @@ package dev.banyan.tree.latency;
 
 import java.util.Arrays;
 
-/** Fills the gaps of a {@link LatencyMatrix}. */
+/** Estimates the round-trip times that are missing from the measurements for a {@link LatencyMatrix}. */
 final class MatrixGaps {
     private MatrixGaps() {}
 

@@ -64,7 +64,9 @@ public final class Vivaldi {
     private final RandomGenerator random;
     private final Coordinate origin;
     private final double[] point;
+    /** Ring buffers of the recent samples: measured minus predicted time, and in {@link #errors} the relative error. */
     private final double[] residuals;
+
     private final double[] errors;
     /** In access order, with the least recently measured peer first. */
     private final LinkedHashMap<NodeId, Samples> samplesByPeer = new LinkedHashMap<>(16, 0.75f, true);

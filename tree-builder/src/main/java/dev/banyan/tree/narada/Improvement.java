@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Optimises the mesh: probes random members, adds links of high utility, and drops links that few routes use. */
+/** Optimises {@link Narada}'s mesh: probes random members, adds links that make routes cheaper, and drops links that few routes use. */
 final class Improvement {
     /** The number of members probed in each round. */
     private static final int PROBES_PER_ROUND = 2;
@@ -96,6 +96,7 @@ final class Improvement {
         return utility;
     }
 
+    /** Returns the members that the reply's costs refer to; null if the reply omits its member list, and this member's list differs. */
     private Known @Nullable [] destinations(MeshMessage.ProbeReply reply) {
         if (reply.members().isEmpty()) {
             Known[] own = state.members.listed();

@@ -5,11 +5,9 @@ import dev.banyan.tree.protocol.BuilderPeer;
 import dev.banyan.tree.protocol.NodeId;
 import org.jspecify.annotations.Nullable;
 
-/** The local member's state for one member of the group, which may be itself. */
+/** An entry of {@link Members}: the status, route and pending requests that {@link Narada} tracks for one member, possibly the local one. */
 final class Known extends BuilderPeer {
-    /** The membership status of a member. */
     enum Standing {
-        /** A living member. */
         LIVING,
         /** The member was declared dead. */
         DEAD,

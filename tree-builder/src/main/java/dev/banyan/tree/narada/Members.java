@@ -9,8 +9,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The live members and, for a while, tombstones of those that died or left, so that stale gossip does not revive them.
- * {@code member-limit} bounds the live members. A tombstone for an unknown member is stored only while the table has
+ * {@link Narada}'s table of the live members. It keeps tombstones of those that died or left, so that stale gossip does not revive them.
+ * The setting {@code member-limit} bounds the live members. A tombstone for an unknown member is stored only while the table has
  * fewer than twice that many entries.
  */
 final class Members {
@@ -127,8 +127,7 @@ final class Members {
         Known member = known.get(news.member());
         if (member == self) {
             // Refute the report with a higher sequence number. Sequence numbers are clock times in milliseconds, so
-            // adopt
-            // the reported number only up to the current time.
+            // adopt the reported number only up to the current time.
             self.sequence = Math.max(self.sequence, Math.min(news.sequence(), state.now / 1_000_000));
             state.updateSoon();
         } else if (member == null) {
@@ -164,7 +163,6 @@ final class Members {
                 && state.now - member.goneNanos < NaradaSettings.LEAVE_LINGER.toNanos();
     }
 
-    /** Invalidates the cached list, which is rebuilt on its next use. */
     void listChanged() {
         listStale = true;
     }

@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 
-/** Creates and drops this member's links, within the maximum degree. */
+/** Creates and drops this member's links in the {@link Narada} mesh, and limits their number to {@link NaradaSettings#MAX_DEGREE}. */
 final class Mesh {
     private final MeshState state;
     private final Routing routing;
@@ -247,8 +247,8 @@ final class Mesh {
     }
 
     /**
-     * Tries to drop a link that has an alternative route and is not near, and returns whether it did. A link to a
-     * neighbour with at most the minimum degree is dropped only for a REPAIR request.
+     * Tries to drop a link that has an alternative route and does not lead to one of the nearest members, and returns whether it did.
+     * A link to a neighbour with at most the minimum degree is dropped only for a REPAIR request.
      *
      * @param utility for an IMPROVE request, the new link's utility, which must exceed the {@linkplain Routing#loss loss}
      */

@@ -37,7 +37,7 @@ final class MeshState extends BuilderState {
     boolean leaving;
 
     boolean routesDue;
-    /** The time of the next routing update that a change has triggered ahead of the periodic one, or NEVER. */
+    /** The time of the refresh that {@link #updateSoon} has scheduled, or NEVER. */
     long updateAtNanos = NEVER;
 
     private int nonce;

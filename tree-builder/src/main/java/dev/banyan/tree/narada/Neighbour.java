@@ -1,6 +1,6 @@
 package dev.banyan.tree.narada;
 
-/** The state of one link, and of the member at its other end. */
+/** The state of one link in the {@link Narada} mesh, and of the member at its other end. */
 final class Neighbour {
     /** A link's cost is updated only if its delay changes by more than a tenth. This keeps routes stable. */
     private static final int CHANGE_DIVISOR = 10;
@@ -12,9 +12,9 @@ final class Neighbour {
 
     long sequenceHeard;
     long sequenceHeardNanos;
-    /** Whether the neighbour is leaving the group. {@link #reportedDigest} is the digest in its last refresh. */
     boolean leaving;
 
+    /** The hash of the neighbour's member list, as of its last refresh. */
     int reportedDigest;
     /** The neighbour's last advertised routes; empty until its first refresh. */
     PathVector vector = PathVector.EMPTY;

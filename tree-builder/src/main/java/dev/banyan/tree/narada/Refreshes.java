@@ -6,9 +6,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends and receives refreshes, periodically and when members or links have changed. A refresh carries the sender's
- * routes, the members that have died or left, and each member's latest sequence number. A growing number shows that the member is
- * alive.
+ * Sends and receives {@link Narada}'s routing updates (refreshes), periodically and when members or links have changed. A refresh
+ * carries the sender's routes, the members that have died or left, and each member's latest sequence number. A growing number shows
+ * that the member is alive.
  */
 final class Refreshes {
     private static final int SEQUENCES_KEPT = 16;
@@ -17,7 +17,9 @@ final class Refreshes {
 
     private final MeshState state;
     private final Mesh mesh;
+    /** Ring buffers of the last refreshes sent. A neighbour echoes a sequence number, which yields the round-trip time. */
     private final long[] sequences = new long[SEQUENCES_KEPT];
+
     private final long[] sentNanos = new long[SEQUENCES_KEPT];
     private int next;
 
@@ -26,7 +28,6 @@ final class Refreshes {
         this.mesh = mesh;
     }
 
-    /** Sends a refresh to all neighbours. */
     void send() {
         state.updateAtNanos = MeshState.NEVER;
         if (state.neighbours.isEmpty()) {

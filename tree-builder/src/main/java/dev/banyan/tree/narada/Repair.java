@@ -22,7 +22,7 @@ final class Repair {
         this.mesh = mesh;
     }
 
-    /** Checks the suspected members. Called once per refresh interval. */
+    /** Called once per refresh interval. */
     void beat() {
         List<Known> suspects = suspects();
         int size = suspects.size();

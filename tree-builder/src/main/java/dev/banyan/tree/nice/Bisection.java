@@ -5,7 +5,8 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Splits a cluster into two halves whose sizes differ by at most one, and minimises the larger of their centres' radii.
+ * Splits a {@link Cluster} into two halves whose sizes differ by at most one, and minimises the larger of their radii. The radius of
+ * a half is the longest round-trip time from its most central member to another of its members.
  *
  * <p>Up to {@link #EXACT_SIZE_MAX} members, all partitions are tried; ties go to the smaller sum of radii, then to the first
  * partition found. In a larger cluster, the two members that are farthest apart serve as poles. The members are sorted

@@ -8,8 +8,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * This member's view of one of its clusters: the members in ascending order, the distances that they reported, and
- * their last heartbeats. Memory use is quadratic in the size, which {@link NiceSettings#MAX_CLUSTER_SIZE} bounds.
+ * This member's view of one of its {@link Nice} clusters: the members in ascending order, the distances (round-trip times) that they
+ * reported, and their last heartbeats. Memory use is quadratic in the size, which {@link NiceSettings#MAX_CLUSTER_SIZE} bounds.
  */
 final class Cluster {
     /** The substitute for an unknown distance, larger than any real distance. */
@@ -27,6 +27,7 @@ final class Cluster {
 
     private Peer[] peers = new Peer[0];
     private long[] heardNanos = new long[0];
+    /** Row i holds the distances that member i has reported; 0 if unknown. */
     private int[][] micros = new int[0][0];
     /** The cached result of {@link #roster()}; null if the members have changed since it was built. */
     private @Nullable ClusterRoster roster;
@@ -37,7 +38,7 @@ final class Cluster {
     private Peer[] abovePeers = new Peer[0];
     /** The distances that this member last sent in a heartbeat, for detecting changes. */
     int[] sentMicros = new int[0];
-    /** The beats since the members or the leader changed. Optional changes, such as a merge, wait for a few such beats. */
+    /** The heartbeat intervals since the members or the leader changed. Optional changes, such as a merge, wait for a few of them. */
     int quietBeats;
     /** The number of upcoming heartbeats that must carry the full member list. */
     int fullBeatsLeft;
@@ -146,7 +147,6 @@ final class Cluster {
         takeoverAtNanos = NiceState.NEVER;
     }
 
-    /** Whether this member is the leader. */
     boolean isLed() {
         return leader.equals(state.self);
     }
@@ -319,8 +319,8 @@ final class Cluster {
     }
 
     /**
-     * Returns the centre of a subset. Ties go to the first index, so callers pass ascending indices, and all members
-     * break ties alike.
+     * Returns the member of a subset with the smallest {@link #radius}. Ties go to the first index, so callers pass ascending
+     * indices, and all members break ties alike.
      */
     int centre(int[] subset) {
         int best = subset[0];

@@ -5,9 +5,9 @@ import dev.banyan.tree.protocol.WireBytes;
 import java.util.List;
 
 /**
- * The membership of one cluster.
+ * The membership of one {@link Nice} cluster, as sent in messages.
  *
- * @param term a membership with a larger term supersedes one with a smaller term
+ * @param term the cluster's count of leader changes; a roster with a larger term supersedes one with a smaller term
  * @param members all members in ascending order of their IDs
  */
 public record ClusterRoster(int layer, long term, NodeId leader, List<NodeId> members) {

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.RandomAccess;
 
 /**
- * One member's distances to the members of its cluster, in microseconds. Immutable. It is a {@code List} for the
+ * One member's round-trip times to the members of its cluster, in microseconds. Immutable. It is a {@code List} for the
  * message codec, but backed by a primitive array, because members process many heartbeats.
  */
 final class Distances extends AbstractList<Integer> implements RandomAccess {

@@ -7,9 +7,9 @@ import java.util.Optional;
 /**
  * Maintains the soft state of clusters through heartbeats. A heartbeat echoes the receiver's last sequence number and
  * the time since that number arrived, from which the receiver computes the round-trip time. Member lists and distances
- * are sent when they have changed, and in full heartbeats.
+ * are sent when they have changed, and also periodically, in <em>full</em> heartbeats.
  *
- * <p>Deviation from the paper: a non-leader's heartbeat without distances goes only to the leader. A non-leader needs
+ * <p>Deviation from the NICE paper: a non-leader's heartbeat without distances goes only to the leader. A non-leader needs
  * its peers' state only when the leader fails, and the peers' less frequent full heartbeats suffice for that. In a cluster of n
  * members, a round then costs 2(n - 1) messages instead of n(n - 1).
  */

@@ -9,11 +9,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Joins a cluster: a new member in layer 0, and a leader in the next higher layer. The join first tries the leaders
- * that the caller suggests (hints), and then walks. In each layer, the walk probes the members of the current cluster,
- * and descends into the cluster that the first responder leads.
+ * Makes this member join a {@link Nice} cluster: in layer 0 if it is new, or in the next higher layer if it has become a leader. The
+ * join first tries the leaders that the caller suggests (hints), and then <em>walks</em> down the hierarchy from the top leader. In each
+ * layer, the walk probes the members of the current cluster, and descends into the cluster that the first responder leads.
  *
- * <p>To find the top leader, a walk asks the rendezvous. Every second walk asks a random member instead, in case the
+ * <p>To find the top leader, a walk asks the {@link Rendezvous}. Every second walk asks a random member instead, in case the
  * rendezvous has failed, and the rendezvous itself always asks a random member. A failed walk is repeated after a pause: indefinitely
  * in layer 0, and {@link #MAX_FAILURES_OF_A_LEADER} times in a higher layer.
  */
@@ -22,6 +22,7 @@ final class Join {
     /** After this many retries, a leader acts as a top leader. {@link Rendezvous} merges the hierarchies later. */
     private static final int MAX_FAILURES_OF_A_LEADER = 3;
 
+    /** {@code ASKING} awaits the response to a query, {@code ENTERING} awaits admission, and {@code PAUSED} awaits a retry. */
     private enum Step {
         IDLE,
         ASKING_RENDEZVOUS,

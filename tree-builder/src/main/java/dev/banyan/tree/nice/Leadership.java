@@ -6,11 +6,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Follows new leaders, resolves conflicts between two leaders, and transfers leadership to a cluster's centre. In a
- * conflict, the larger term wins, then the smaller ID. A leaving leader hands over to the centre of the remaining
- * members.
+ * Handles leader changes in {@link Nice} clusters: accepts new leaders, resolves conflicts between two leaders, and transfers leadership
+ * to a cluster's centre, its most central member. In a conflict, the larger term (count of leader changes) wins, then the smaller ID.
+ * A leaving leader hands over to the centre of the remaining members.
  *
- * <p>Deviation from the paper: the new leader takes the old leader's place in all upper layers, so that one transfer
+ * <p>Deviation from the NICE paper: the new leader takes the old leader's place in all upper layers, so that one transfer
  * repairs them all. In the paper, the new leader inherits one layer, and each layer above holds an election.
  */
 final class Leadership {

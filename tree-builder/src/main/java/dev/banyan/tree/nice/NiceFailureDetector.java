@@ -8,7 +8,7 @@ import java.util.Optional;
 
 /**
  * Detects failed members. A leader removes silent members from its cluster. If the leader becomes silent, the most
- * central survivor takes over immediately. If no new leader has appeared after one beat, the next most central takes
+ * central survivor takes over immediately. If no new leader has appeared after one heartbeat interval, the next most central takes
  * over, and so on. The cluster therefore gets a leader even if the members disagree about the ranking, or the most
  * central one has failed too.
  */

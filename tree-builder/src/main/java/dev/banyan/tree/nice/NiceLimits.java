@@ -4,7 +4,7 @@ import dev.banyan.tree.protocol.NodeId;
 import java.util.List;
 
 /**
- * The limits on the contents of a message. A message that exceeds them is malformed.
+ * The limits on the contents of a {@link NiceMessage}. A message that exceeds them is malformed.
  *
  * @param maxLayers the maximum number of layers, which are numbered from 0
  * @param maxMembers the maximum number of members in one list

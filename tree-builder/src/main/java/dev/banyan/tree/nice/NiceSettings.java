@@ -25,7 +25,7 @@ public record NiceSettings(
      */
     public static final int K = 3;
 
-    /** One in this many heartbeats is full. A larger value saves traffic, but delays the repair of a missed member list. */
+    /** One in this many heartbeats repeats unchanged state. A larger value saves traffic, but delays the repair of a missed member list. */
     static final int FULL_BEAT_EVERY = 5;
 
     /** The maximum number of layers, as in the OverSim simulator. */

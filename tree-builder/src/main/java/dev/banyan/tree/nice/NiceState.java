@@ -13,7 +13,7 @@ final class NiceState extends BuilderState {
     /** The number of recent samples whose minimum is the round-trip time. */
     private static final int RTT_SAMPLES = 8;
 
-    /** The number of send times kept for echoes. Each beat uses one entry per layer, and an echo may be several beats old. */
+    /** The number of send times kept for peers to echo. Each heartbeat round uses one per layer, and an echo may be several rounds old. */
     private static final int SEQUENCES_KEPT = 64;
 
     final NiceSettings settings;

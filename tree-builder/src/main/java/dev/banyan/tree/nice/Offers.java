@@ -5,7 +5,7 @@ import dev.banyan.tree.protocol.BuilderState;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Offers the live, measured members of this node's clusters and of its highest cluster's super-cluster as candidate parents. */
+/** Offers as candidate parents the live, measured members of this node's {@link Nice} clusters and of the cluster above its highest. */
 final class Offers {
     private final NiceState state;
     private final List<Peer> gathered = new ArrayList<>();

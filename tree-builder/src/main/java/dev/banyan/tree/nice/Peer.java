@@ -17,7 +17,7 @@ final class Peer extends BuilderPeer {
     long probeSentNanos = -1;
     /** Whether the peer's process is known to be dead. A later heartbeat or probe reply clears the flag. */
     boolean gone;
-    /** The beat in which this peer was last used; see {@link PeerTable}. */
+    /** The heartbeat round in which this entry was last used; see {@link PeerTable}. */
     long usedBeat;
     /** The last pass in which {@link Offers} collected this peer, which may be in several clusters. */
     long gatherMark;

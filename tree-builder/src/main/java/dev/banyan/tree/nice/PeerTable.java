@@ -6,8 +6,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The peers in this member's clusters, in their super-clusters, and in the clusters that this member probes on a walk. An
- * entry expires {@link #KEEP_BEATS} beats after its last use, which bounds the table.
+ * The peers in this member's {@link Nice} clusters, in their super-clusters, and in the clusters that it probes during a {@link Join}.
+ * An entry expires {@link #KEEP_BEATS} heartbeat rounds after its last use, which bounds the table.
  */
 final class PeerTable {
     private static final long KEEP_BEATS = 10;
@@ -37,7 +37,7 @@ final class PeerTable {
         return Optional.ofNullable(peers.get(id));
     }
 
-    /** Marks the members of the clusters and their super-clusters as used, and removes expired entries. */
+    /** Starts a heartbeat round: marks the members of the clusters and their super-clusters as used, and removes expired entries. */
     void beat(Iterable<Cluster> clusters) {
         beat++;
         for (Cluster cluster : clusters) {

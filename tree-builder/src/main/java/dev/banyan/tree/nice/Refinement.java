@@ -4,11 +4,11 @@ import dev.banyan.tree.protocol.NodeId;
 import java.util.List;
 
 /**
- * Moves this member, in its topmost layer, to the cluster of a nearer leader. The alternatives to the current leader
- * are the members of the super-cluster. As in the OverSim simulator, the new leader must be nearer by both a relative
- * and an absolute margin. The member leaves its old cluster only after the new leader has admitted it.
+ * Moves this member, in its topmost {@link Nice} layer, to the cluster of a nearer leader. The alternatives to the current leader
+ * are the members of the leader's cluster in the next layer (the super-cluster). As in the OverSim simulator, the new leader must be
+ * nearer by both a relative and an absolute margin. The member leaves its old cluster only after the new leader has admitted it.
  *
- * <p>Deviation from the paper: a member does not leave a cluster that would become too small and have to merge.
+ * <p>Deviation from the NICE paper: a member does not leave a cluster that would become too small and have to merge.
  */
 final class Refinement {
     /** The fraction by which another cluster or leader must be nearer to be preferred, as in OverSim. */

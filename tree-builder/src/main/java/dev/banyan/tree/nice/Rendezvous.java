@@ -4,11 +4,11 @@ import dev.banyan.tree.protocol.NodeId;
 import java.util.List;
 
 /**
- * Both sides of the rendezvous protocol, which heals partitions. Every top leader polls the rendezvous, except while it
- * is joining a cluster or paused. The rendezvous registers the best top leader and names it in each response. The best is the one
- * with the highest layer, then the largest term, then the smallest ID. Any other top leader joins that leader's
- * hierarchy with all its clusters. The order is total, so two leaders never yield to each other. While the rendezvous
- * does not respond, the next oldest member stands in.
+ * Merges separate {@link Nice} hierarchies after a partition. The top leader of each hierarchy polls the group's oldest member, the
+ * <em>rendezvous</em>, except while it is joining a cluster or paused. The rendezvous registers the best top leader and names it in each
+ * response. The best is the one with the highest layer, then the largest term, then the smallest ID. Any other top leader joins that
+ * leader's hierarchy with all its clusters. The order is total, so two leaders never yield to each other. While the rendezvous does not
+ * respond, the next oldest member stands in. This class implements both roles.
  *
  * <p>A member that is asked for the top cluster redirects the query to the registered top leader. If it knows of no such leader, it
  * answers as a top leader or redirects to its own topmost leader. A new rendezvous therefore needs no prior state.

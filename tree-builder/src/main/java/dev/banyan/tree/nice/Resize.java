@@ -6,10 +6,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Keeps each cluster that this member leads between k and 3k-1 members; its topmost cluster may be smaller. Admits
+ * Keeps each cluster that this member leads between {@link NiceSettings#K k} and 3k-1 members; its topmost cluster may be smaller. Admits
  * joining members, splits and merges clusters, and removes a top layer above 0 in which this member is alone.
  *
- * <p>Splits and merges wait until a cluster has been unchanged for {@link #QUIET_BEATS} beats, so that one change has
+ * <p>Splits and merges wait until a cluster has been unchanged for {@link #QUIET_BEATS} heartbeat intervals, so that one change has
  * taken effect before the next begins ("leader confirmed" in OverSim). A cluster of 6k members is split without
  * waiting.
  */

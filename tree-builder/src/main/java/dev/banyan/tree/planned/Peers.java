@@ -14,9 +14,9 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Measures the round-trip times to the planned peers, the offered candidates and random contacts. Each response also
- * updates this member's coordinate. When the table is full, a new peer replaces the farthest peer that is not planned
- * and has no outstanding probe.
+ * Measures the round-trip times to the <em>planned peers</em> (the parent and alternatives in this member's {@link Place}), the offered
+ * candidate parents and random contacts. Each response also updates this member's coordinate. When the table is full, a new peer
+ * replaces the farthest peer that is not planned and has no outstanding probe.
  */
 final class Peers {
     /** The mean interval between the rounds of probes that measure round-trip times, with 10% jitter. */

@@ -5,9 +5,9 @@ import dev.banyan.tree.protocol.TreeEvent;
 import java.util.Optional;
 
 /**
- * The member's side of the protocol, which sends heartbeats to the planner. It keeps the assigned position until the
- * planner has been silent for {@link PlannedSettings#HERE_TIMEOUT} or refuses this member. If this member is the
- * planner itself, it sends no heartbeats and its position does not time out.
+ * An ordinary member's side of the {@link Planned} protocol. It sends heartbeats to the planner, the group's oldest member, and keeps the
+ * assigned {@link Place} until the planner has been silent for {@link PlannedSettings#HERE_TIMEOUT} or refuses this member. If this
+ * member is the planner itself, it sends no heartbeats and its position does not time out.
  *
  * <p>When the planner changes, this class sends the new planner a heartbeat immediately. The previous position stays
  * valid until the new planner assigns another, refuses this member or times out.

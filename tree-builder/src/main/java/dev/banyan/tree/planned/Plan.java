@@ -13,9 +13,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Maps the roster to indices, predicts the delays, and computes the plan as a {@link Forest} of a single tree. An
- * incremental plan is preferred, unless the root has changed or a plan from scratch saves more than
- * {@link #RENEW_GAIN}.
+ * Computes the tree of the {@link Planned} builder for the members of a {@link PlanRoster}, as a {@link Forest} of a single tree, with
+ * delays predicted from their coordinates. An incremental plan is preferred, unless the root has changed or a plan from scratch saves
+ * more than {@link #RENEW_GAIN}.
  */
 final class Plan {
     /** The fraction of the mean delay that a plan from scratch must save to replace an incremental plan. */

@@ -70,7 +70,7 @@ public sealed interface PlanMessage extends TreeMessage {
     /**
      * The receiver's position in the sender's plan. Resent until a {@link Here} acknowledges its epoch.
      *
-     * @param epoch the epoch of the plan in which the position last changed; positive
+     * @param epoch the version of the plan in which the position last changed; positive
      * @param parent empty for the root, and for a member that no parent has room for
      * @param alternatives other possible parents, best first; at most {@value #ALTERNATIVES_MAX}
      */

@@ -9,7 +9,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The planner's roster. It is rebuilt from heartbeats alone, and {@code member-limit} bounds its size.
+ * The members for which the {@link Planner} plans a tree. The roster is built from heartbeats alone, and {@code member-limit} bounds it.
  *
  * <p>Any member that receives heartbeats keeps a roster, even before it knows that it is the planner. Members learn of
  * a planner's failure at different times, so some send heartbeats to the next planner before that member has noticed
