@@ -17,7 +17,7 @@ import java.util.function.Function;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
-/** Copies content into the target of {@code get}: resumes after interruptions, and starts again if the content has changed. Not thread-safe. */
+/** The download of {@code banyan get}. Resumes after interruptions, and starts again if the content has changed. Not thread-safe. */
 final class ResumableDownload {
     private static final int PART_BYTES = BlockChecksums.BLOCK_BYTES;
     private static final int RESTARTS_MAX = 3;
@@ -60,7 +60,7 @@ final class ResumableDownload {
         this.retries = Retries.upTo(timeout);
     }
 
-    /** Downloads everything. Returns where the content came from. */
+    /** Downloads the whole content, and returns where it came from, as in {@link ContentSource.Opened#from}. */
     String run(ContentSource first) {
         ContentSource source = first;
         version = target.resume(url, console::note).orElse("");
@@ -72,7 +72,8 @@ final class ResumableDownload {
                     if (!resumed || target.hasDigest() || !target.canRestart()) {
                         return from;
                     }
-                    // The parts may have come from different content.
+                    // Without a digest, nothing proves that the bytes before and after the interruption belong to the
+                    // same content.
                     restart();
                 } catch (ContentSource.Changed e) {
                     restart();
@@ -118,6 +119,7 @@ final class ResumableDownload {
         }
     }
 
+    /** Returns the source for the next attempt, after waiting if a back-off is due. */
     private ContentSource afterInterruption(ContentSource source, IOException failure, Duration lasted) {
         if (source instanceof NodeSource node) {
             if (!node.isReachable()) {

@@ -156,7 +156,7 @@ public final class CommandHelp {
                 Objects.requireNonNull(spec.subcommands().get(name), name).getCommandSpec());
     }
 
-    /** Returns the last word of the name with the summary. */
+    /** Returns this command's row in a list of commands: the last word of its name, and its summary. */
     Entry indexEntry() {
         return new Entry(spec.name(), summary());
     }
@@ -171,7 +171,7 @@ public final class CommandHelp {
                 .toList();
     }
 
-    /** Picocli's texts are format strings, so they contain {@code %%} for each percent sign, also in default values. */
+    /** Returns the non-blank texts with {@code %%} unescaped. Picocli's texts, including default values, are format strings. */
     private static Stream<String> lines(String[] texts) {
         return Arrays.stream(texts).filter(text -> !text.isBlank()).map(text -> text.replace("%%", "%"));
     }

@@ -6,9 +6,9 @@ import java.util.regex.Pattern;
 import picocli.AutoComplete;
 import picocli.CommandLine;
 
-/** The completion script for bash and zsh. */
+/** Generates the completion script for bash and zsh with picocli, and corrects three defects in it. */
 public final class CompletionScript {
-    /** The declaration or the use of an array of candidates. */
+    /** Matches the declaration or a use of a shell array that holds the completions of one option or argument. */
     private static final Pattern CANDIDATES = Pattern.compile("(?:local |\\$\\{)\\w*_(?:option|pos_param)_args\\b");
 
     /** Picocli passes file names to {@code compgen -W}, which in bash expands the names and so runs any command embedded in one. */

@@ -44,7 +44,7 @@ public final class HelpText implements IHelpSectionRenderer {
         return String.join(System.lineSeparator(), lines) + System.lineSeparator();
     }
 
-    /** The overview must fit one screen, so it has no blank lines and only names the global options. */
+    /** Renders the top-level help. It must fit one screen, so it has no blank lines and does not describe the global options. */
     private List<String> overview(CommandHelp root) {
         List<String> lines = new ArrayList<>();
         String options = root.globalOptions().stream()
@@ -72,7 +72,7 @@ public final class HelpText implements IHelpSectionRenderer {
         return lines;
     }
 
-    /** Returns the help that {@link #install} has given to {@code root}. */
+    /** Returns the renderer that {@link #install} has set on {@code root}. */
     static HelpText of(CommandLine root) {
         return (HelpText) Objects.requireNonNull(root.getHelpSectionMap().get(SECTION));
     }
@@ -142,7 +142,7 @@ public final class HelpText implements IHelpSectionRenderer {
         return table(entries, termWidth(entries));
     }
 
-    /** Terms take at most a third of the width. A longer term gets a line of its own. */
+    /** Returns the width of the left column, at most a third of the line. A longer term gets a line of its own. */
     private int termWidth(List<Entry> entries) {
         return entries.stream()
                 .mapToInt(entry -> entry.term().length())

@@ -80,7 +80,7 @@ public final class ManualPage {
         page.append(line).append('\n');
     }
 
-    /** A leading dot would start a roff request. Bare hyphens and quotes may be typeset as characters that a shell does not accept. */
+    /** Escapes text for roff, where a leading dot starts a request, and hyphens and quotes may become characters that a shell rejects. */
     private static String escaped(String text) {
         String plain = text.replace("\\", "\\e").replace("-", "\\-").replace("'", "\\(aq");
         return plain.startsWith(".") ? "\\&" + plain : plain;

@@ -21,7 +21,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code banyan ca adopt}: makes a node of an existing cluster its issuer. */
+/** {@code banyan ca adopt}: makes a core node the issuer, which signs certificates with the cluster's existing CA. */
 @Command(
         name = "adopt",
         description = {

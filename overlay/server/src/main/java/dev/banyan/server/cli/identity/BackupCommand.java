@@ -16,7 +16,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** {@code banyan ca backup}: saves the issuer to one file. */
+/** {@code banyan ca backup}: saves the issuer's state, including the CA's key, to one file. */
 @Command(
         name = "backup",
         description = {

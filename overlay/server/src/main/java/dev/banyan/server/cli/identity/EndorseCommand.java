@@ -22,7 +22,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code banyan ca endorse}: signs the cluster's records with a new CA. Only a cluster without an issuer needs this. */
+/** {@code banyan ca endorse}: signs the cluster's deployments and revocations with a new CA. Only a cluster without an issuer needs this. */
 @Command(
         name = "endorse",
         description = {

@@ -27,7 +27,7 @@ import java.util.stream.Stream;
 
 /** {@code banyan node reset}: deletes what a cloned machine must not share with its original. Contacts no node, and can be repeated after a crash. Blocking. */
 public final class IdentityReset {
-    /** The files to delete, besides the identity. The cache, deployed versions and the positions that prevent replays stay. */
+    /** The entries to delete from the state directory, besides the identity. The cache, deployed versions and replay protection stay. */
     private static final List<String> NODE_STATE = List.of(
             AdminFiles.TOKEN,
             AdminFiles.ADDRESS,

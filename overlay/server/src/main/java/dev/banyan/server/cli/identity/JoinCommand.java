@@ -74,7 +74,7 @@ public final class JoinCommand implements Runnable {
         this.console = console;
     }
 
-    /** @param obtained whether a certificate was obtained */
+    /** Whether the join obtained a new certificate, and the description of its route to the issuer. */
     private record Outcome(boolean obtained, String route) {}
 
     /**

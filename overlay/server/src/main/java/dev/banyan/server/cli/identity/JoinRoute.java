@@ -18,7 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Chooses whether {@code join} and the node connect directly or through a proxy. Blocking. */
+/** Chooses and stores the route of {@code banyan join} and the joined node: a direct connection, or a proxy. Blocking. */
 final class JoinRoute {
     /** The description of the route without a proxy. */
     static final String DIRECT = "direct";

@@ -43,7 +43,10 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** Chooses the name, address and files of a new node, and writes its configuration. A file that exists is extended, never replaced. Blocking. */
+/**
+ * The steps that {@code banyan init} and {@code join} share: chooses the addresses and directories of a new node, and writes its
+ * configuration file. An existing file is appended to, never replaced. Blocking.
+ */
 final class NodeSetup {
     private static final int LINK_PORT = 7360;
     private static final int PORT_MAX = 65_535;
@@ -100,7 +103,7 @@ final class NodeSetup {
         return IdentityDirectory.in(stateDirectory());
     }
 
-    /** Whether the file already refers to the node's identity. */
+    /** Whether the configuration file already refers to the node's identity. */
     boolean isConfigured() {
         return existing.getString("security.certificate")
                 .equals(identity().files().certificate().toString());
@@ -133,7 +136,7 @@ final class NodeSetup {
         }
     }
 
-    /** The name that the operator has chosen, by option or in the file. */
+    /** The name that the operator has chosen, with {@code --name} or in the configuration file. */
     Optional<String> givenName() {
         return Optional.ofNullable(options.name)
                 .or(() -> Optional.of(existing.getString("name")).filter(name -> !name.isEmpty()));
@@ -143,7 +146,7 @@ final class NodeSetup {
         return options.address != null;
     }
 
-    /** Returns the link address of a node without peers. */
+    /** Returns the link address for a node that has no peers to reach. */
     ListenSettings link() {
         return link(List.of(), ProxySettings.DIRECT);
     }
@@ -182,7 +185,7 @@ final class NodeSetup {
                         + text + "'");
     }
 
-    /** The host that the file advertises; empty if it names none. */
+    /** The host that the configuration file advertises; empty if it names none. */
     private String configuredHost() {
         String advertised = existing.getString("link.advertised-host");
         String host = existing.getString("link.host");
@@ -228,7 +231,7 @@ final class NodeSetup {
         return Declaration.of(link.advertised(link.port()), Section.at(existing, ""));
     }
 
-    /** Checks the labels and name patterns, before a token is spent. */
+    /** Validates {@code --label} and {@code --application-hooks}, so that a mistake does not use up a join token. */
     void checkLabels() {
         NodeSettings.of(OverlaySettings.load()
                 .withName("any")
@@ -272,7 +275,7 @@ final class NodeSetup {
     }
 
     /**
-     * Appends the node's settings to the file, unless the file already has them.
+     * Appends the node's settings to the configuration file. If the file already has them, only replaces an address that the machine has lost.
      *
      * @param isNew whether the identity has just been created; the file may then describe an earlier identity
      * @param more further lines for the section {@code banyan}
@@ -324,7 +327,7 @@ final class NodeSetup {
         append(lines);
     }
 
-    /** Whether this node gets the standard admin port. Further nodes on a machine differ in directory, address or port. */
+    /** Whether this seems to be the machine's main node, which gets a fixed admin port. Further nodes differ in directory, address or port. */
     private boolean isMainNode(ListenSettings link) {
         if (options.directory == null) {
             return options.address == null || !link.host().matches("127\\.(?!0\\.0\\.1$).*");
@@ -387,7 +390,7 @@ final class NodeSetup {
         AtomicFile.at(file).syncName();
     }
 
-    /** Whether the file already has all these values. */
+    /** Whether the configuration file already has all these values. */
     private boolean hasValues(Config values) {
         return values.entrySet().stream()
                 .allMatch(entry -> existing.hasPath(entry.getKey())
@@ -423,7 +426,6 @@ final class NodeSetup {
         printStart(console, file);
     }
 
-    /** Prints how to start the node of a configuration file. */
     static void printStart(Console console, Path file) {
         console.print("start the node with:");
         console.print(

@@ -28,7 +28,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code banyan ca restore}: makes this machine the issuer of a backup. */
+/** {@code banyan ca restore}: restores the issuer on this machine from the output of {@code banyan ca backup}. */
 @Command(
         name = "restore",
         description = {

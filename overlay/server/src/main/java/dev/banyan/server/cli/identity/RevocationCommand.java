@@ -10,7 +10,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code banyan revocation}: the revocations that a node knows. */
+/** {@code banyan revocation}: lists the revocations that a node knows. */
 @Command(
         name = "revocation",
         description = {"List the revoked nodes.", "'banyan revoke' creates a revocation. It cannot be removed."},

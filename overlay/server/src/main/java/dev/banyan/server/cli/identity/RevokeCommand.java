@@ -159,8 +159,8 @@ public final class RevokeCommand implements Runnable {
     }
 
     /**
-     * On the issuer, submits a revocation, and deletes or keeps the node's token. If the node has obtained a new key since
-     * the revocation was signed, returns a revocation that covers that key too.
+     * If this node is the issuer, submits the revocation, and deletes or keeps the revoked node's join token. Returns {@code record},
+     * or a wider revocation if the revoked node has obtained a new key since {@code record} was signed.
      */
     private DurableRecord applyOnIssuer(DurableRecord record) throws IOException {
         IssuerDirectory issuer = IssuerDirectory.in(node.stateDirectory());
@@ -174,7 +174,7 @@ public final class RevokeCommand implements Runnable {
             issuer.keepTokenOf(holder.get());
         }
         boolean hadToken = holder.filter(issuer::hasTokenOf).isPresent();
-        // Submit the revocation before deleting the token, so that the node has verified the signature.
+        // Submit the revocation before deleting the token, so that the local node has verified the signature.
         node.client().revoke(RecordCodec.toText(record));
         // The running issuer may have deleted the token already.
         if (!keepToken && hadToken && (issuer.deleteTokenOf(holder.get()) || !issuer.hasTokenOf(holder.get()))) {
@@ -200,7 +200,7 @@ public final class RevokeCommand implements Runnable {
         }
     }
 
-    /** Fails if the node may have a certificate that the revocation does not cover, because it was renewed after the signing. */
+    /** Fails if the revoked node may have renewed its certificate since the revocation was signed, and so escapes it. */
     private void requireCovered(DurableRecord record) throws IOException {
         Revocation revocation = RecordSignatures.revocationIn(record).orElseThrow();
         IssuerDirectory issuer = IssuerDirectory.in(node.stateDirectory());

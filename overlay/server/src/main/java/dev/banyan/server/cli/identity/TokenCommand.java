@@ -54,8 +54,9 @@ public final class TokenCommand {
      * A token in JSON.
      *
      * @param expires the expiry time in ISO 8601; null for never
+     * @param used the number of uses so far
      * @param uses the maximum number of uses; null for no limit
-     * @param token the secret text; null except when it is created
+     * @param token the secret text; null except in the result of {@code token create}
      */
     record Line(
             String id,

@@ -1,4 +1,4 @@
-/** Commands that give machines their identity, and take it away. */
+/** Commands that set up nodes, manage join tokens and revocations, and maintain the issuer: the node that signs certificates. */
 @NullMarked
 package dev.banyan.server.cli.identity;
 

@@ -20,7 +20,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code banyan image}: container images without a registry. */
+/** {@code banyan image}: distributes container images to members without a registry, and manages them. */
 @Command(
         name = "image",
         description = {

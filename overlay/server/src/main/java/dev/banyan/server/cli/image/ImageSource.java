@@ -24,7 +24,7 @@ import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
 import org.apache.commons.compress.archivers.tar.TarConstants;
 import org.apache.commons.compress.archivers.zip.ZipEncodingHelper;
 
-/** Reads an archive, an OCI layout or standard input as a tar archive. */
+/** Opens the input of {@code banyan image push} (an archive, an OCI layout directory or stdin) as a tar archive. */
 final class ImageSource {
     private static final int RECORD_BYTES = TarConstants.DEFAULT_RCDSIZE;
 

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/** Formats pushed images and the states of their members. */
+/** Formats pushed images, and the state of a push on each member. */
 final class ImageText {
     private static final int DIGEST_CHARS = "sha256:".length() + 12;
     private static final int NAMES_MAX = 10;
@@ -59,7 +59,7 @@ final class ImageText {
         return image.replaced() ? "(was " + image.tag() + ")" : image.tag() + (image.pinned() ? " (pinned)" : "");
     }
 
-    /** One line for each state and cause. */
+    /** Groups the members by state and detail, and returns one line for each group. */
     static List<String> members(List<PushReport.Member> members) {
         Map<List<String>, List<String>> names = new LinkedHashMap<>();
         members.forEach(

@@ -18,7 +18,7 @@ import java.util.Set;
 final class Browser {
     private Browser() {}
 
-    /** Returns the command that opens a file, or an empty list without a desktop or over SSH. */
+    /** Returns the command that opens a file in its default application; empty if there is no desktop or the session uses SSH. */
     static List<String> opener(OperatingSystem system, Map<String, String> environment) {
         if (environment.containsKey("SSH_CONNECTION")) {
             return List.of();

@@ -66,7 +66,7 @@ public final class DoctorCommand implements Callable<Integer>, OwnLogging {
         this.console = console;
     }
 
-    /** Disables logging, since the findings already explain the libraries' warnings. */
+    /** Disables logging, since the findings already explain the problems that libraries would log. */
     @Override
     public void applyLogging() {
         LogLevel.off.apply();
@@ -99,8 +99,7 @@ public final class DoctorCommand implements Callable<Integer>, OwnLogging {
         try {
             running = client().filter(AdminClient::isReachable).map(AdminClient::status);
         } catch (CommandFailedException e) {
-            // Something at the admin address responds, but not with a status. Further findings would only follow from
-            // that.
+            // Something at the admin address responds, but not with a status. Further checks would only mislead.
             return new Report(false, List.of(new Finding("node", true, String.valueOf(e.getMessage()))));
         }
         return new Report(
@@ -131,7 +130,7 @@ public final class DoctorCommand implements Callable<Integer>, OwnLogging {
         return findings;
     }
 
-    /** Returns empty if the node has never written its admin address. */
+    /** Returns the client of the node's admin API; empty if there is none, as when the node has never written its admin address. */
     private Optional<AdminClient> client() {
         try {
             return Optional.of(node.client());

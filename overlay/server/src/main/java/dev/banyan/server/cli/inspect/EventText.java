@@ -52,7 +52,7 @@ final class EventText {
         }
     }
 
-    /** An unknown kind, from a newer node, is shown by its name. */
+    /** Describes the event. An unknown kind, from a newer node, is shown by its name. */
     private static String summary(JournalEntry entry) {
         return switch (entry.kind()) {
             case "PARENT_CHANGED" -> parent(entry.from(), entry.to());
@@ -114,7 +114,7 @@ final class EventText {
         return CODES.matcher(detail).replaceAll("");
     }
 
-    /** An unknown cause, from a newer node, is shown by its name. */
+    /** Describes the event's cause. An unknown cause, from a newer node, is shown by its name. */
     private static String cause(JournalEntry entry) {
         String cause = entry.cause() == null ? "" : entry.cause();
         String old = nameOf(entry.from());
@@ -132,7 +132,7 @@ final class EventText {
         };
     }
 
-    /** A root has neither a round trip to a parent nor a delay from the root. */
+    /** Formats the event's durations. A root has neither a round trip to a parent nor a delay from the root. */
     private static String measurements(JournalEntry entry) {
         boolean root = entry.kind().equals("PARENT_CHANGED") && entry.to() == null;
         String without = entry.kind().equals("CONTROL_RESTORED") ? " outside the cluster" : " without a parent";

@@ -9,7 +9,7 @@ import java.util.List;
 public final class LimitsText {
     private LimitsText() {}
 
-    /** Such as {@code limited to 40 Mbit/s up, 10 Mbit/s as a source}. */
+    /** Formats the limits, as in {@code limited to 40 Mbit/s up, 10 Mbit/s as a source}. */
     public static String of(LimitsReport limits) {
         List<String> words = new ArrayList<>();
         add(words, limits.upBitsPerSecond(), "up");

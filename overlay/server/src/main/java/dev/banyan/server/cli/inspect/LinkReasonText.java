@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
 final class LinkReasonText {
     private LinkReasonText() {}
 
-    /** Such as {@code 5 closed by the peer, 1 rejected (no free slot)}; the most frequent first. */
+    /** Formats counts by reason, the highest first, as in {@code 5 closed by the peer, 1 rejected (no free slot)}. */
     static String of(SortedMap<String, Long> ends) {
         Map<String, Long> words = new LinkedHashMap<>();
         ends.forEach((reason, count) -> words.merge(describe(reason), count, Long::sum));
@@ -23,7 +23,7 @@ final class LinkReasonText {
                 .collect(Collectors.joining(", "));
     }
 
-    /** An unknown reason, from a newer node, is shown by its name. */
+    /** Describes one reason. An unknown reason, from a newer node, is shown by its name. */
     static String describe(String reason) {
         return switch (reason) {
             case "CLOSED_HERE" -> "closed by this node";

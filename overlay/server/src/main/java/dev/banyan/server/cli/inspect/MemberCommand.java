@@ -2,7 +2,7 @@ package dev.banyan.server.cli.inspect;
 
 import picocli.CommandLine.Command;
 
-/** {@code banyan member}: the members of the group. */
+/** {@code banyan member}: the parent command of {@code member list}. */
 @Command(
         name = "member",
         description = {

@@ -16,7 +16,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code banyan tree}: the tree of a running node's group. */
+/** {@code banyan tree}: draws the tree of a running node's group. */
 @Command(
         name = "tree",
         description = {

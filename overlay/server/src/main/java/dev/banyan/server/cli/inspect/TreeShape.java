@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** Navigates a {@link TreeReport}. If a parent and a child disagree, the child's report wins. Reports may contain cycles. */
+/** Navigates the tree of a {@link TreeReport}, as defined by the parent that each member reports. Tolerates cycles. */
 final class TreeShape {
     private final Map<String, TreeReport.Node> nodes = new LinkedHashMap<>();
     private final Map<String, List<String>> children = new HashMap<>();

@@ -16,10 +16,11 @@ import java.util.Set;
 final class TreeText {
     private static final String CHILD = "CHILD";
 
-    /** The part of the tree to draw.
+    /**
+     * The part of the tree to draw.
      *
      * @param top the member whose subtree is drawn; empty for the whole group
-     * @param depth the number of levels below the top; if empty, as many as the listing allows
+     * @param depth the number of levels below the top; if empty, as many as fit the row limit of {@code listing}
      */
     record View(Optional<String> top, OptionalInt depth, Listing listing) {}
 
@@ -42,7 +43,7 @@ final class TreeText {
         this.shown = shape.below(tops, depth);
     }
 
-    /** Returns the greatest depth that fits the listing, but at least 1, so that more than the root is drawn. */
+    /** Returns the greatest depth that fits the listing's row limit, but at least 1, so that more than the root is drawn. */
     private static int fittingDepth(List<List<String>> levels, Listing listing) {
         int rows = 0;
         for (int level = 0; level < levels.size(); level++) {

@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine;
 
-/** Creates the cluster in the first core pod, and publishes the join tokens. Safe to repeat after a crash. Blocking. */
+/** Prepares the first core pod, which is the issuer: creates the cluster, and publishes join tokens. Repeatable after a crash. Blocking. */
 final class IssuerPod {
     private final Pod pod;
     private final KubernetesApi api;
@@ -34,7 +34,7 @@ final class IssuerPod {
         this.issuer = IssuerDirectory.in(pod.state());
     }
 
-    /** Returns the reason why the pod must wait; empty if the node can start. */
+    /** Makes one attempt to prepare the pod. Returns the reason why the pod must wait; empty if the node can start. */
     Optional<String> prepare() throws IOException {
         if (!pod.identity().exists()) {
             // Creating a new CA here would silently replace the existing cluster.

@@ -10,8 +10,9 @@ import java.util.Base64;
 import java.util.Optional;
 
 /**
- * A Secret that the chart creates empty, and in which the issuer's pod publishes a join token. Blocking.
+ * A Kubernetes Secret that the Helm chart creates empty, and in which the issuer's pod publishes a join token. Blocking.
  *
+ * @param path the path of the Secret in the Kubernetes API
  * @param object the Secret as it was read
  */
 record JoinSecret(String path, ObjectNode object) {
@@ -31,7 +32,7 @@ record JoinSecret(String path, ObjectNode object) {
         return value("ca");
     }
 
-    /** Empty if unpublished, or if the operator manages the tokens. A damaged token counts as missing, so the issuer replaces it. */
+    /** Returns the join token; empty if it is unpublished or managed by the operator, or if it is damaged, so that the issuer replaces it. */
     Optional<JoinToken> token() {
         try {
             return value("token").map(JoinToken::parse);

@@ -16,9 +16,9 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.util.Optional;
 
-/** Enrols a pod other than the issuer's, and discards the identity of a deleted cluster. Blocking. */
+/** Prepares a pod other than the issuer's: discards any identity left by another cluster, and enrols the node. Blocking. */
 final class JoiningPod {
-    /** The token's file in {@link Pod#output}. */
+    /** The name of the file in {@link Pod#output} that passes the join token to the node. */
     static final String TOKEN = "join-token";
 
     private static final int CONNECT_MILLIS = 3_000;
@@ -39,7 +39,7 @@ final class JoiningPod {
         this.console = console;
     }
 
-    /** Returns the reason why the pod must wait; empty if the node can start. */
+    /** Makes one attempt to prepare the pod. Returns the reason why the pod must wait; empty if the node can start. */
     Optional<String> prepare(Joiner joiner) throws IOException {
         if (pod.hasOperatorToken()) {
             return Optional.empty();
@@ -74,7 +74,7 @@ final class JoiningPod {
         if (secret.isBound()) {
             return joiner.join(token.get());
         }
-        // The issuer still runs 0.3.0, because an upgrade restarts it last.
+        // An unbound token comes from an issuer that still runs 0.3.0, because an upgrade restarts it last.
         SecretFiles.write(SecretFiles.Content.secret(
                 pod.output().resolve(TOKEN), token.get().text()));
         return Optional.empty();

@@ -7,10 +7,11 @@ import dev.banyan.tree.config.Section;
 import java.nio.file.Path;
 
 /**
- * The chart's settings for one pod.
+ * The Helm chart's settings for one pod.
  *
  * @param config the configuration file
- * @param name the node name
+ * @param state the state directory
+ * @param name the name of the Banyan node
  * @param machine the name of the Kubernetes node
  * @param siteLabel the label of the Kubernetes node that becomes the site; empty for none
  * @param operatorToken where the operator's own token Secret is mounted, if it exists
@@ -32,7 +33,7 @@ record Pod(
         Path output,
         boolean awaitsRestore) {
     /**
-     * The StatefulSet or the DaemonSet.
+     * The StatefulSet of the core pods, or the DaemonSet of the edge pods.
      *
      * @param hasOperatorToken whether the Helm values name a token Secret that the operator supplies
      */
@@ -66,7 +67,6 @@ record Pod(
                 pod.flag("await-restore"));
     }
 
-    /** The name of the issuer's pod. */
     String issuer() {
         return core.name() + "-0";
     }

@@ -63,7 +63,7 @@ public final class PodCommand {
                 });
     }
 
-    /** Obtains a certificate, unless the pod has a valid one. The timeout is short, so that a retry soon rereads the Secret and the pod's token. */
+    /** Implements {@link JoiningPod.Joiner}. The timeout is short, so that a retry soon rereads the Secret and the service account token. */
     private static Optional<String> join(Pod pod, JoinToken token) throws IOException {
         OverlaySettings settings = NodeConfig.load(pod.config(), List.of("banyan.join.timeout=20s"))
                 .with(
@@ -77,7 +77,7 @@ public final class PodCommand {
         }
     }
 
-    /** Makes one attempt to write {@code pod.conf}, which the node's configuration includes. Returns the reason to wait, if any. */
+    /** Tries once to prepare the pod and write {@code pod.conf}, which the node's configuration includes. Returns any reason to wait. */
     static Optional<String> prepare(Pod pod, KubernetesApi api, Console console, JoiningPod.Joiner joiner)
             throws IOException {
         Optional<String> pending = pod.isIssuer()

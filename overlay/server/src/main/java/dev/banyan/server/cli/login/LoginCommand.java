@@ -45,7 +45,7 @@ public final class LoginCommand implements Runnable {
         this(console, System.in);
     }
 
-    /** Reads from the given stream instead of the stdin of this process. */
+    /** Creates a command that reads the given stream instead of this process's stdin. */
     public LoginCommand(Console console, InputStream stdin) {
         this.console = console;
         this.stdin = new Stdin(stdin);

@@ -166,12 +166,11 @@ public final class AnswerCommand implements Runnable {
         }
     }
 
-    /** The program is not required to read the query. */
     private static void write(Process program, String question) {
         try (OutputStream stdin = program.getOutputStream()) {
             stdin.write(question.getBytes(StandardCharsets.UTF_8));
         } catch (IOException e) {
-            // The program has exited or closed its stdin.
+            // The program has exited or closed its stdin. It is not required to read the query.
         }
     }
 }

@@ -32,7 +32,7 @@ final class MessageProgram {
         }
     }
 
-    /** The command has rejected a message. */
+    /** The command exited with a non-zero code, or could not be run safely for this message. */
     static final class Failure extends RuntimeException {
         private static final long serialVersionUID = 1;
 
@@ -79,7 +79,7 @@ final class MessageProgram {
     /**
      * Runs the command with the message on its stdin.
      *
-     * @throws Failure if the command rejects the message
+     * @throws Failure if the command fails on this message
      * @throws NotStarted if the command cannot be started
      */
     void run(TopicLine message, String topic) {

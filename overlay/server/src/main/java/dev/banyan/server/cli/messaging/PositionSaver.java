@@ -10,13 +10,13 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Acknowledges the events of one connection once they have been read from stdout. It has its own thread, because a slow
- * reader blocks the thread that prints. Thread-safe.
+ * Saves a durable subscription's position during one connection to the node, by acknowledging the events that the reader of stdout
+ * has consumed. Has its own thread, because a slow reader blocks the thread that prints. Thread-safe.
  */
 final class PositionSaver implements AutoCloseable {
     private static final Duration INTERVAL = Duration.ofSeconds(1);
 
-    /** Sends an acknowledgement to the node. */
+    /** Sends an acknowledgement to the node; {@code end} also ends the subscription. */
     interface Node {
         void acknowledge(@Nullable String ack, boolean end);
     }
@@ -56,7 +56,7 @@ final class PositionSaver implements AutoCloseable {
         }
     }
 
-    /** Ends the subscription, and waits until its position is on disk. */
+    /** Stops saving. If an event has been read, acknowledges it, ends the subscription, and waits until the position is on disk. */
     synchronized void end() {
         isClosed = true;
         printed.lastRead().ifPresent(ack -> node.acknowledge(ack, true));
@@ -68,7 +68,7 @@ final class PositionSaver implements AutoCloseable {
         node.acknowledge(printed.lastRead().orElse(null), true);
     }
 
-    /** Ends the subscription when this process receives a termination signal. Does nothing if already closed. */
+    /** Ends the subscription early, after a termination signal or a gap. Does nothing if already closed. */
     synchronized void stop(boolean hasDeliveryLimit) {
         if (isClosed) {
             return;
@@ -80,7 +80,7 @@ final class PositionSaver implements AutoCloseable {
         }
     }
 
-    /** Saves once more, ignoring failure. Unless the node has restarted, it accepts acknowledgements even after the connection has ended. */
+    /** Saves once more, ignoring failure. A node that has not restarted accepts acknowledgements even after the connection has ended. */
     @Override
     public synchronized void close() {
         timer.shutdown();

@@ -10,8 +10,8 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The events of a durable subscription that have been printed but not acknowledged. An event that is still in the pipe is
- * not acknowledged, because it is lost if the reader exits. Thread-safe, but only one thread may acknowledge at a time.
+ * The events of a durable subscription that have been printed but not acknowledged. An event that is still in the stdout
+ * pipe is not acknowledged, because it is lost if the reader exits. Thread-safe, but only one thread may acknowledge at a time.
  */
 final class PrintedEvents {
     private static final long POLL_NANOS = 1_000_000;

@@ -47,11 +47,11 @@ public final class PublishCommand implements Runnable {
 
     /** The values of {@code --ack}. */
     enum Acknowledgement {
-        /** Acknowledged once it is sent. */
+        /** A message is acknowledged once it is sent. */
         sent,
-        /** Acknowledged once every subscribed member has received it. */
+        /** A message is acknowledged once every subscribed member has received it. */
         all,
-        /** Acknowledged once it is on disk. */
+        /** A message is acknowledged once it is on disk. */
         stored
     }
 
@@ -113,7 +113,7 @@ public final class PublishCommand implements Runnable {
         this(console, System.in);
     }
 
-    /** Reads from the given stream instead of the stdin of this process. */
+    /** Creates a command that reads the given stream instead of this process's stdin. */
     public PublishCommand(Console console, InputStream stdin) {
         this.console = console;
         this.stdin = new Stdin(stdin);

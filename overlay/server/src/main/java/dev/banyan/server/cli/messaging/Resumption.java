@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** The position that {@code subscribe} keeps across reconnections. Not thread-safe. */
+/** Lets {@code subscribe} resume after a reconnection: parses Server-Sent Events for their IDs, and detects duplicates. Not thread-safe. */
 final class Resumption {
     /** Beyond this limit, publishers are forgotten, and their messages may be printed again after a reconnection. */
     private static final int PUBLISHERS_MAX = 10_000;
@@ -22,7 +22,7 @@ final class Resumption {
     private @Nullable String nextId;
     private @Nullable String data;
 
-    /** Returns the headers for a new connection. An unnamed subscription resumes after the ID of the last Server-Sent Event. */
+    /** Discards any partial event, and returns the request headers with which a non-durable subscription resumes after its last event. */
     Map<String, String> headers() {
         data = null;
         nextId = null;
@@ -37,7 +37,7 @@ final class Resumption {
         return lastId != null;
     }
 
-    /** Takes a line of Server-Sent Events, and returns the data of the event that it completes. */
+    /** Parses one line of a Server-Sent Events stream. Returns the event's data if the line completes an event. */
     Optional<String> eventEndedBy(String line) {
         if (line.startsWith(DATA)) {
             data = line.substring(DATA.length());

@@ -25,7 +25,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code banyan state}: the values that members of a running node's group share. */
+/** {@code banyan state}: reads and writes the replicated tables of a running node's group. */
 @Command(
         name = "state",
         description = {

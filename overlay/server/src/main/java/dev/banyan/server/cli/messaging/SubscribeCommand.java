@@ -57,7 +57,7 @@ public final class SubscribeCommand implements Runnable {
     private static final String LEAVING = "the subscription ended because the node is leaving its group";
     private static final long ENDLESS = Long.MAX_VALUE;
 
-    /** A busy durable subscription acknowledges after this many lines. */
+    /** A busy durable subscription acknowledges after this many events. */
     private static final int ACK_EVERY = 512;
 
     private static final Duration EXPLAIN_AFTER = Duration.ofSeconds(3);
@@ -161,7 +161,7 @@ public final class SubscribeCommand implements Runnable {
     private final SubscriptionStop stop;
     private final Resumption resumption = new Resumption();
 
-    /** Whether the command has its result, or an error that a reconnection would repeat. */
+    /** Whether reconnecting is pointless: the command is done, or has failed with an error that would recur. */
     private boolean isFinished;
 
     private boolean wasConnected;
@@ -247,7 +247,7 @@ public final class SubscribeCommand implements Runnable {
         }
     }
 
-    /** Whether to reconnect. --durable alone does not retry the first attempt, whose failure is more likely a mistake than a restart. */
+    /** With --durable alone, the first attempt is not retried, because its failure is more likely a mistake than a restart. */
     private boolean resumes() {
         return reconnect || (durable != null && wasReady);
     }
@@ -299,7 +299,7 @@ public final class SubscribeCommand implements Runnable {
         return reconnect && durable == null;
     }
 
-    /** Returns true if the node ended the subscription. */
+    /** Handles the events of one connection. Returns true if the node, rather than this command, ended the subscription. */
     private boolean consume(TopicClient client, LineStream stream) {
         try (PositionSaver saver = new PositionSaver(
                 console, printed, (ack, end) -> client.acknowledge(topic, Objects.requireNonNull(durable), ack, end))) {
@@ -348,7 +348,7 @@ public final class SubscribeCommand implements Runnable {
         return parameters;
     }
 
-    /** Returns whether to continue. */
+    /** Prints one event or runs {@code --exec} for it, and returns whether to read further events. */
     private boolean handle(PositionSaver saver, String line) throws IOException {
         TopicLine event = Json.read(line, TopicLine.class);
         lastEventNanos = System.nanoTime();
@@ -468,7 +468,7 @@ public final class SubscribeCommand implements Runnable {
         }
     }
 
-    /** Prints one event, and returns the number of messages in it. */
+    /** Prints one event, or throws if it is an error. Returns 1 for a message, and 0 for any other event. */
     private int show(TopicLine event, String line) {
         if (TopicLine.ERROR.equals(event.type())) {
             isFinished = event.cause() != null;

@@ -11,8 +11,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * Ends {@code subscribe} on a signal: a running command finishes, and the position is saved. Merely dropping the connection
- * would repeat processed messages, and count against a delivery limit. Thread-safe.
+ * Ends {@code subscribe} on a signal, after any running {@code --exec} command has finished and the position is saved. Merely dropping
+ * the connection would repeat processed messages, and count against a delivery limit. Thread-safe.
  */
 final class SubscriptionStop {
     /** A signal to the process group can end the command of {@code --exec} up to this long before this process handles the signal. */
@@ -39,7 +39,7 @@ final class SubscriptionStop {
         endSubscription = action;
     }
 
-    /** The main thread may be blocked on its connection or on stdout, so the signal's thread ends the process. */
+    /** Ends the subscription and halts the process on the signal's thread, because the main thread may be blocked on I/O. */
     private void received(String name, int number) {
         exitCode = ExitCode.ofSignal(number);
         signalled.countDown();
@@ -73,7 +73,7 @@ final class SubscriptionStop {
         }
     }
 
-    /** Runs the command of a message unless a signal has arrived. The handler of a later signal waits for the command to finish. */
+    /** Runs the {@code --exec} command for a message unless a signal has arrived. A later signal lets the command finish. */
     void process(Runnable command) {
         processing.lock();
         try {

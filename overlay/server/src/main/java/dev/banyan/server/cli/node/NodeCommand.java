@@ -57,9 +57,7 @@ import picocli.CommandLine.Option;
             "banyan node --config /etc/banyan/node.conf --check"
         })
 public final class NodeCommand implements Runnable, OwnLogging {
-    /**
-     * After a signal during startup, how long the node may take to finish starting, so that it can leave gracefully.
-     */
+    /** After a signal during startup, how long the node may take to finish starting, so that it can leave gracefully. */
     private static final Duration START_TIME = Duration.ofSeconds(10);
 
     private final Console console;

@@ -14,7 +14,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import org.apache.pekko.Done;
 
-/** Runs a real node. */
+/** The production {@link NodeRunner}: starts a {@link StandaloneNode} in this process. */
 final class StandaloneRunner implements NodeRunner {
     @Override
     public OverlaySettings load(Path config, List<String> overrides) {

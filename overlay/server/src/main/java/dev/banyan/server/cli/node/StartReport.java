@@ -20,9 +20,9 @@ import picocli.CommandLine.TypeConversionException;
 /**
  * Notifies systemd when the node is ready, or why it is not. Does nothing unless the unit has {@code Type=notify}. Used by one thread; blocking.
  *
- * <p>A start fails if the node does not reach its cluster in time, so an active unit implies a connected node. Later starts wait longer, because
- * a node whose seeds are down still serves its cache. Their wait is still limited, because commands and other units may be waiting too. A marker file in the
- * unit's runtime directory records that an earlier start has failed.
+ * <p>A start fails if the node does not reach its cluster in time, so an active unit implies a connected node. A marker file in
+ * the unit's runtime directory records the failure, and the next start waits longer, because a node whose seeds are down still serves its
+ * cache. That wait is limited too, because commands and other units may be waiting for the start.
  */
 final class StartReport {
     private static final String TIMEOUT_VARIABLE = "BANYAN_READY_TIMEOUT";
@@ -84,7 +84,7 @@ final class StartReport {
         }
     }
 
-    /** Shows the cause in {@code systemctl status}. */
+    /** Sends the failure's message to systemd, which shows it in {@code systemctl status}. */
     void failed(RuntimeException failure) {
         if (systemdListens()) {
             systemd.accept(List.of(status(String.valueOf(failure.getMessage()))));
@@ -121,7 +121,7 @@ final class StartReport {
         }
     }
 
-    /** Replaces control characters: the text may come from a peer, and systemd would read a second line as another assignment. */
+    /** Builds the notification without control characters, because a peer's text could otherwise inject a second assignment. */
     private static String status(String text) {
         return "STATUS="
                 + text.substring(0, Math.min(text.length(), STATUS_CHARS_MAX)).replaceAll("\\p{Cc}+", " ");

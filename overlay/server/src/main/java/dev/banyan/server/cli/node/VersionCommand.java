@@ -20,10 +20,9 @@ public final class VersionCommand implements Runnable, IVersionProvider {
     private boolean json;
 
     /**
-     * @param banyan version of Banyan
+     * The versions of Banyan, the JVM and the operating system.
+     *
      * @param commit the Git commit of the build; see {@link BuildCommit#get}
-     * @param java version of the JVM
-     * @param javaVendor vendor of the JVM
      * @param os name, version and architecture of the operating system
      */
     record Versions(String banyan, String commit, String java, String javaVendor, String os) {

@@ -9,7 +9,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The options for reading a directory and retaining its versions. */
+/** The command-line options for sending a directory: its files, their metadata, and the number of versions to retain. */
 public final class DirectoryArguments {
     private static final Set<String> BUILD_DIRECTORIES = Set.of("dist", "build", "out", "target", "public", "_site");
 
@@ -61,7 +61,6 @@ public final class DirectoryArguments {
         return withOwners;
     }
 
-    /** Whether {@code --executable} is given. */
     public boolean namesExecutables() {
         return !executable.isEmpty();
     }

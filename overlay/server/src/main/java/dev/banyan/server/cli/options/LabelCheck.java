@@ -10,7 +10,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Finds the conditions of {@code --where} that do not select what they appear to. */
+/** Detects two mistakes in {@code --where}: a misspelled label, and a condition on a site that is inferred rather than set as a label. */
 public final class LabelCheck {
     /** The member list shows a site column even if the site is inferred, so users may take an inferred site for a label. */
     private static final String SITE = "site";

@@ -106,7 +106,7 @@ public final class NodeOptions {
         return !isDefault() || !overrides.isEmpty();
     }
 
-    /** Returns the configuration file to set up, which need not exist. If the example file is selected, switches to {@link #installed}. */
+    /** Returns the configuration file to set up, which need not exist. Selects {@link #installed} instead of the example in a checkout. */
     public Path fileToSetUp() {
         if (config.equals(Path.of("conf/node-1.conf"))) {
             config = installed();
@@ -204,7 +204,7 @@ public final class NodeOptions {
         return localClient();
     }
 
-    /** Tells a user who has only an access token that the command needs a node, rather than that a file is missing. */
+    /** If the configuration file is missing and the user has only an access token, throws a usage error: the command needs a local node. */
     public void explainMissingNode() {
         if (Files.notExists(config)) {
             requireNoRemoteUser();

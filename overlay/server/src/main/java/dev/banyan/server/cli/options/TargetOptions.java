@@ -74,14 +74,14 @@ public final class TargetOptions {
         }
     }
 
-    /** The recipients of a request, which may include the node itself; empty means all members. See {@link #others}. */
+    /** As {@link #others(Console, AdminClient)}, but the recipients may include the node itself. */
     public List<String> members(Console console, AdminClient client) {
         return choose(to(), console, client, true);
     }
 
     /**
-     * The recipients of a transfer, which exclude the sending node; empty means all members. With {@code --where}, or with labels of different
-     * names in {@code --to}, this prints the chosen members and returns exactly their names.
+     * Returns the recipients of a transfer; empty means all members. With {@code --where}, or with different label keys in {@code --to},
+     * prints and returns the names of the matching members, except the sending node. Otherwise returns the entries of {@code --to}.
      *
      * @throws CommandFailedException if no member matches
      */

@@ -5,13 +5,13 @@ import dev.banyan.server.cli.DurationConverter;
 import java.time.Duration;
 import picocli.CommandLine.TypeConversionException;
 
-/** Parses the option {@code --ttl} of tokens and grants. */
+/** Parses the option {@code --ttl} of join tokens and access grants. */
 public final class Ttl {
     private static final Duration MAX = Duration.ofDays(3650);
 
     private Ttl() {}
 
-    /** Returns zero for {@code none}. The error for an invalid value includes {@code examples}. */
+    /** Parses a lifetime, and returns zero for {@code none}. The error for an invalid value includes {@code examples}. */
     public static Duration parse(String text, String examples) {
         try {
             Duration lifetime = text.equals("none") ? Duration.ZERO : new DurationConverter().convert(text);

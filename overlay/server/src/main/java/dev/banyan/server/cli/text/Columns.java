@@ -15,7 +15,7 @@ public final class Columns {
 
     private Columns() {}
 
-    /** Returns the alignments of left-aligned columns. */
+    /** Returns the alignment list for this number of left-aligned columns. */
     public static List<Align> left(int columns) {
         return Collections.nCopies(columns, Align.LEFT);
     }

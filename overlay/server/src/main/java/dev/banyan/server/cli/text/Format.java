@@ -7,19 +7,19 @@ import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 
-/** Formats numbers with decimal units, independently of the locale. */
+/** Formats sizes, rates, times, counts and lists of names for people. Uses decimal units, and ignores the locale. */
 public final class Format {
     /** The maximum number of names in one message. */
     public static final int NAMES_MAX = 50;
 
     private Format() {}
 
-    /** As in {@code 128.7 MB}. */
+    /** Formats a size, as in {@code 128.7 MB}. */
     public static String bytes(long bytes) {
         return scaled(bytes, "bytes", "kB", "MB", "GB", "TB");
     }
 
-    /** As in {@code 400.0 Mbit/s}. */
+    /** Formats a rate, as in {@code 400.0 Mbit/s}. */
     public static String bitRate(long bitsPerSecond) {
         return scaled(bitsPerSecond, "bit/s", "kbit/s", "Mbit/s", "Gbit/s", "Tbit/s");
     }
@@ -37,17 +37,17 @@ public final class Format {
         return decimal(value, 1) + " " + thousands[unit];
     }
 
-    /** As in {@code 41 ms} or {@code 0.4 ms}. */
+    /** Formats a time, as in {@code 41 ms} or {@code 0.4 ms}. */
     public static String millis(Duration duration) {
         return millis(duration.toNanos() / (double) TimeUnit.MILLISECONDS.toNanos(1));
     }
 
-    /** As in {@code 41 ms} or {@code 0.4 ms}. */
+    /** Formats a time, as in {@code 41 ms} or {@code 0.4 ms}. */
     public static String millis(double millis) {
         return decimal(millis, millis < 10 ? 1 : 0) + " ms";
     }
 
-    /** As in {@code 11.3 s}. */
+    /** Formats a time, as in {@code 11.3 s}. */
     public static String seconds(double seconds) {
         return decimal(seconds, 1) + " s";
     }
@@ -87,12 +87,12 @@ public final class Format {
         return NameList.abbreviated(names, max);
     }
 
-    /** As in {@code 1 child}, {@code 3 children}. */
+    /** Formats a count with its noun, as in {@code 1 child} or {@code 3 children}. */
     public static String count(long count, String one, String many) {
         return count + " " + (count == 1 ? one : many);
     }
 
-    /** As in {@code 2.66}. */
+    /** Formats a number with {@code digits} decimal places, as in {@code 2.66}. */
     public static String decimal(double value, int digits) {
         return String.format(Locale.ROOT, "%." + digits + "f", value);
     }

@@ -25,7 +25,7 @@ public final class TreeDrawing {
      * The content of a node's line.
      *
      * @param label the text in the tree
-     * @param figures right-aligned columns; the same number for every node
+     * @param figures the cells of the right-aligned columns; every node must have equally many
      * @param remark the text at the end of the line
      */
     public record Row(String label, List<String> figures, String remark) {
@@ -74,8 +74,7 @@ public final class TreeDrawing {
     }
 
     /**
-     * Returns the lines of the drawing. To fit the width, it omits the last columns and then shortens labels in the
-     * middle.
+     * Returns the lines of the drawing. To fit the width, omits figures from the right, and then shortens labels in the middle.
      */
     public List<String> text(int width) {
         if (rows.isEmpty()) {

@@ -3,7 +3,7 @@ package dev.banyan.server.cli.text;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Fits text into a width without truncating numbers. */
+/** Fits text into a width: wraps it at spaces, or shortens a name in the middle. */
 public final class Wrapping {
     private static final String ELLIPSIS = "~";
     /** The minimum length of a shortened name; fewer characters would not identify the name. */

@@ -15,7 +15,7 @@ final class CrossSiteText {
 
     private CrossSiteText() {}
 
-    /** Such as {@code between sites: 64 MB (32 MB into b, 32 MB into c)}; empty if it was not measured. */
+    /** Formats the traffic, as in {@code between sites: 64 MB (32 MB into b, 32 MB into c)}; empty if it was not measured. */
     static Optional<String> of(@Nullable CrossSite traffic) {
         if (traffic == null || traffic.bytes() == null) {
             return Optional.empty();

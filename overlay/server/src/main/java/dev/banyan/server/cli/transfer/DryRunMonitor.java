@@ -12,10 +12,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 
-/**
- * Waits until the recipients of a dry run have reported how much data they need, and prints the result. Not
- * thread-safe.
- */
+/** Waits until the recipients of {@code send --dry-run} have reported how much data they need, and prints the result. Not thread-safe. */
 final class DryRunMonitor {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 

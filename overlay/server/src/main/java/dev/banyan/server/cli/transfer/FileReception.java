@@ -27,12 +27,12 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 
 /**
- * Receives one file with a node that has just started: the newest available file, or else the next file that is sent,
+ * Receives the file of {@code banyan receive} on its temporary node: the newest available file, or else the next file that is sent,
  * optionally restricted to one name. Other files remain in the staging directory. Used once, by one thread.
  */
 final class FileReception {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
-    /** Longer than a cluster needs to admit a node. */
+    /** The limit on the wait for admission to the cluster, which normally takes less time. */
     private static final Duration JOIN_TIMEOUT = Duration.ofSeconds(30);
     /** The wait for the parent's announcements of available transfers, which arrive right after this node attaches. */
     private static final Duration ANNOUNCEMENT_DELAY = Duration.ofMillis(200);
@@ -106,7 +106,7 @@ final class FileReception {
         }
     }
 
-    /** The size of a stream is unknown until it ends. */
+    /** Updates the display. A stream shows only a byte count, because its size is unknown until it ends. */
     private static void show(TransferStatus status, Progress progress) {
         if (status.growing()) {
             progress.remark(Format.bytes(status.verifiedBytes()) + " so far");
@@ -218,7 +218,7 @@ final class FileReception {
                         + String.join(", ", groups) + "; check the group name");
     }
 
-    /** Ignores transfers that ended before this node joined. */
+    /** Returns false for a transfer that ended before this node received any of it. */
     private static boolean isRelevant(TransferStatus status) {
         return status.state() != TransferStatus.State.ENDED || status.verifiedBytes() > 0;
     }

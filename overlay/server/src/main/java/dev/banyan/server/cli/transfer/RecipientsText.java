@@ -66,7 +66,7 @@ final class RecipientsText {
         };
     }
 
-    /** As in {@code sending}, {@code failed, no space left} or {@code cancelled by an operator at node-1}. */
+    /** Describes the transfer's state, as in {@code sending}, {@code failed, no space left} or {@code cancelled by an operator at node-1}. */
     private static String stateAndDetail(TransferReport transfer) {
         String state = TransferTable.state(transfer);
         String detail = TransferTable.note(transfer);
@@ -78,7 +78,7 @@ final class RecipientsText {
         return receivers == null ? "" : ", " + receivers.verified() + " of " + receivers.members() + " verified";
     }
 
-    /** Omits the reason for a cancellation, which is already in the heading. */
+    /** Returns the member's last column. Omits the reason for a cancellation, which is already in the heading. */
     private static String detail(Member member) {
         if (member.hook() != null) {
             return "hook: " + HookText.of(member.hook());
@@ -99,7 +99,7 @@ final class RecipientsText {
         };
     }
 
-    /** Returns an empty string if the progress is unknown. */
+    /** Formats the member's progress as a percentage, or as bytes while a stream grows; empty if the progress is unknown. */
     private static String progress(Member member, TransferReport transfer) {
         boolean known = member.state().equals("RECEIVING") || member.verifiedBytes() > 0;
         if (!known && !member.state().equals(VERIFIED)) {

@@ -2,7 +2,7 @@ package dev.banyan.server.cli.transfer;
 
 import picocli.CommandLine.Command;
 
-/** {@code banyan release}: the versions of received directories. */
+/** {@code banyan release}: the parent command of {@code release list}. */
 @Command(
         name = "release",
         description = {

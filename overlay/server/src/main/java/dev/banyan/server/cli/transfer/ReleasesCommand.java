@@ -117,7 +117,7 @@ public final class ReleasesCommand implements Runnable {
         }
     }
 
-    /** Names the members that do not run the most common version. The nodes that sent the directory are not expected to have it. */
+    /** Prints the members whose current version is not the most common one, and those that lack the directory, other than its senders. */
     private void noteDifferences(String directory, ReleasesReport report) {
         Map<String, List<String>> running = new TreeMap<>();
         Set<String> lacking = new TreeSet<>(report.members());

@@ -21,7 +21,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code banyan rollback}: switches members to another version of a directory. */
+/** {@code banyan rollback}: switches members to another version of a directory or deployment. */
 @Command(
         name = "rollback",
         description = {

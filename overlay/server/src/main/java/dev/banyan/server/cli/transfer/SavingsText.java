@@ -10,7 +10,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Describes what compression, reuse and patches have saved. */
+/** Formats the bytes that a transfer has saved through compression, patches and the reuse of local data. */
 public final class SavingsText {
     private SavingsText() {}
 

@@ -149,7 +149,7 @@ public final class SendCommand implements Runnable {
         this(console, System.in, new JvmSignals());
     }
 
-    /** Reads from the given stream instead of the stdin of this process. */
+    /** Creates a command that reads the given stream instead of this process's stdin. */
     public SendCommand(Console console, InputStream stdin, Signals signals) {
         this.console = console;
         this.stdin = new Stdin(stdin);

@@ -18,7 +18,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code banyan transfer}: the transfers at a running node. */
+/** {@code banyan transfer}: lists, inspects, limits and cancels a running node's transfers. */
 @Command(
         name = "transfer",
         description = {
@@ -98,7 +98,7 @@ public final class TransferCommand {
                 () -> RecipientsText.of(report, console.resultColumns(), new Listing(console.outIsTerminal() && !all)));
     }
 
-    /** The outcome alone does not tell: a download has its outcome once this node has the file, while others may still be receiving. */
+    /** Also checks the members, because a download has an outcome once this node has the file, while others may still be receiving. */
     private static boolean isRunning(TransferMembers found) {
         return found.transfer().outcome() == null
                 || found.members().stream().anyMatch(member -> member.state().equals("RECEIVING"));
