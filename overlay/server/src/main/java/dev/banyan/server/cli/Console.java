@@ -84,7 +84,7 @@ public final class Console {
         this(out, err, features, Map.of());
     }
 
-    /** @param environment the variables that select a remote node */
+    /** @param environment the environment variables, some of which select a remote node */
     public Console(OutputStream out, OutputStream err, Features features, Map<String, String> environment) {
         this(out, err, features, environment, Optional.empty(), () -> 0);
     }

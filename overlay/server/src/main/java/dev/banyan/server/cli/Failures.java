@@ -98,7 +98,7 @@ public final class Failures {
         return exitCode;
     }
 
-    /** Appends the root cause, because the outer exception often lacks the reason. */
+    /** Formats an error with its root cause, because the outer exception often lacks the reason. */
     private static String withCause(Throwable error) {
         Throwable root = error;
         while (root.getCause() != null) {
@@ -116,7 +116,7 @@ public final class Failures {
                 .findFirst();
     }
 
-    /** Lists only the documented values of an enum. Picocli would add the Java names of its constants. */
+    /** Returns the error's message, listing only the documented values of an enum. Picocli would add the Java names of the constants. */
     private static String withDocumentedValues(ParameterException error) {
         String message = String.valueOf(error.getMessage());
         ArgSpec argument = error.getArgSpec();

@@ -3,7 +3,7 @@ package dev.banyan.server.cli;
 import java.time.Duration;
 import java.util.function.LongSupplier;
 
-/** Forwards the first signal. A second one stops the process immediately. */
+/** Forwards the first termination signal to another receiver. A second signal stops the process immediately. */
 public class FirstSignal implements Signals.Receiver {
     /**
      * The same signal within this time is a duplicate: timeout(1), for example, signals the process and then its group.

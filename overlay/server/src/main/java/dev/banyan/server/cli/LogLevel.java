@@ -44,7 +44,7 @@ public enum LogLevel {
                 .findFirst();
     }
 
-    /** Applies this level to a node. Pekko logs only warnings and errors unless the level is debug or trace. */
+    /** Applies this level in a process that runs a node. Pekko logs at most warnings and errors unless the level is debug or trace. */
     public void applyToNode() {
         isLevelSet = true;
         apply();

@@ -20,7 +20,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Sends logs to stderr, because results go to stdout. Logback is configured in code, because an XML file with a pattern layout
+ * Configures Logback to write to stderr, because results go to stdout. This is done in code, because an XML file with a pattern layout
  * would load 500 more classes at every start. A file that
  * {@code logback.configurationFile} names, or {@code logback.xml} on the class path, replaces this configuration.
  */

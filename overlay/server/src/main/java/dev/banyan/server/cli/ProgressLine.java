@@ -6,7 +6,7 @@ import me.tongfei.progressbar.ConsoleProgressBarConsumer;
 import me.tongfei.progressbar.ProgressBar;
 import me.tongfei.progressbar.ProgressBarBuilder;
 
-/** Progress in the last line of a terminal. */
+/** Displays a progress bar in the last line of a terminal. */
 final class ProgressLine implements Progress {
     private static final int UPDATE_MILLIS = 200;
 

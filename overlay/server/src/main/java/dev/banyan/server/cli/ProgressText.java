@@ -83,7 +83,6 @@ final class ProgressText implements ProgressBarRenderer {
                         .collect(Collectors.joining());
     }
 
-    /** Returns the width of a part, including the gap before it. */
     private static int length(String text) {
         return text.isEmpty() ? 0 : text.length() + 2;
     }

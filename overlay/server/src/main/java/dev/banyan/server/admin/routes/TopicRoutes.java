@@ -22,7 +22,7 @@ final class TopicRoutes {
         return report(request.backend().topics().durableTopics());
     }
 
-    /** Responds with 202 while a store is pending. */
+    /** Deletes the stored messages of a topic or pattern. Responds with 202 until every store has confirmed the purge. */
     static Route purge(LocalRequest request) {
         PurgeRequest body = request.body(PurgeRequest.class);
         if (!body.pattern() && body.topic().matches("(.*\\.)?[*>](\\..*)?")) {

@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** The topic tokens that are in effect. Thread-safe. */
+/** The tokens that currently give clients of the admin API access to topics. Thread-safe. */
 public final class TopicTokens {
     private volatile Map<TopicToken, TopicAccess> current = Map.of();
 

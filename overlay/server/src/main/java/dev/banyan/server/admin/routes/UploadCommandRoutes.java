@@ -42,7 +42,8 @@ final class UploadCommandRoutes {
     static Route deploy(RemoteRequest request) {
         DeployUploadRequest body = request.body(DeployUploadRequest.class);
         DeployOptions options = body.options();
-        // Refuse a selector outside the grant early. The view checks it too, but only after the upload has been found.
+        // Refuse a selector outside the grant early. The Deployments view checks it too, but only after the upload has
+        // been found.
         request.caller().bound(options.selector());
         Deployments view = DeploymentRoutes.view(request).onBehalfOf(requester(request, body.upload()));
         UploadCommands uploads = request.gateway().uploads;
@@ -78,7 +79,7 @@ final class UploadCommandRoutes {
                         repository -> request.require(Verb.PUSH, repository)));
     }
 
-    /** The fields are validated as the parameters of a local push are. */
+    /** Converts the body to the query parameters of a local push, so that both are validated by the same code. */
     private static ImageRequest options(RemoteRequest request, PushUploadRequest body) {
         Map<String, List<String>> options = new HashMap<>();
         options.put("allMembers", List.of(String.valueOf(body.allMembers())));

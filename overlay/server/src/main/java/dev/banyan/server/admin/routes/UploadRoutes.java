@@ -29,11 +29,11 @@ import java.util.function.Function;
 import org.apache.pekko.http.javadsl.model.StatusCodes;
 import org.apache.pekko.http.javadsl.server.Route;
 
-/** Receives uploads on the remote port. */
+/** Handles the requests on the remote port that begin an upload, append chunks to it, or delete it. */
 final class UploadRoutes {
     private static final String ID = "id";
 
-    /** The size limit of an upload's description. It fits the largest chunk index in Base64, and the notes. */
+    /** The size limit of an upload's description. It fits the largest chunk index in Base64, and the client's warnings. */
     private static final int DESCRIPTION_BYTES_MAX = 2 << 20;
 
     /** A body that trickles in is dropped after this time. A silent connection is closed sooner. */

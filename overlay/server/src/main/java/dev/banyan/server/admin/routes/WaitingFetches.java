@@ -23,7 +23,8 @@ final class WaitingFetches {
     /**
      * Serves a request from the waiting fetch with the same ID and body, or starts a new one.
      *
-     * @param answer completes when the first bytes have arrived
+     * @param id the request ID that the client has chosen; if it is empty, a new fetch is always started
+     * @param answer builds the response; its stage completes when the first bytes have arrived
      */
     <T> CompletionStage<T> join(
             String id,

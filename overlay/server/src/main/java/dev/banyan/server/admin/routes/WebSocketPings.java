@@ -65,7 +65,7 @@ final class WebSocketPings extends GraphStage<FlowShape<SslTlsOutbound, SslTlsOu
                 });
             }
 
-            /** An element waits in the inlet if a ping has used the demand for it. */
+            /** Passes on an element if there is demand. The element waits in the inlet if a ping has used up the demand. */
             private void forward() {
                 if (isAvailable(in) && isAvailable(out)) {
                     push(out, grab(in));

@@ -27,7 +27,7 @@ public final class ChunkBatch {
     /** The maximum size of an encoded batch: the largest possible chunk plus overhead. */
     public static final int BYTES_MAX = (int) (ChunkIndex.BYTES_MAX / ChunkIndex.CHUNKS_MAX) + OVERHEAD_BYTES;
 
-    /** The sample that decides whether a batch is compressed. Compressing incompressible content would only limit the upload rate. */
+    /** The size of the sample that decides whether a batch is compressed. Compressing incompressible content only slows the upload. */
     private static final int SAMPLE_BYTES = 4096;
 
     private ChunkBatch() {}
@@ -64,7 +64,7 @@ public final class ChunkBatch {
     /**
      * Decodes and verifies an untrusted batch. Appends its chunks to {@code into}, and returns their numbers.
      *
-     * @throws UploadException if it is malformed, or a chunk has another digest
+     * @throws UploadException if it is malformed, or a chunk does not match its digest
      */
     static List<Integer> decode(InputStream body, UploadDescription upload, ByteBuf into) {
         ChunkIndex index = upload.index();

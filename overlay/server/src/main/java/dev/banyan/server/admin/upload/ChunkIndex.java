@@ -50,7 +50,7 @@ public final class ChunkIndex {
         this.entries = new byte[(int) ((bytes + size - 1) / size) * ENTRY_BYTES];
     }
 
-    /** Reads all of the content, on several processors. Throws {@link IllegalArgumentException} if it exceeds {@link #BYTES_MAX}. */
+    /** Indexes the content, on several processors. Throws {@link IllegalArgumentException} if the content exceeds {@link #BYTES_MAX}. */
     public static ChunkIndex of(SourceContent content) throws StoreException {
         ChunkIndex index = new ChunkIndex(content.sizeBytes());
         int run = Math.max(1, RUN_BYTES / index.chunkBytes);
@@ -113,7 +113,7 @@ public final class ChunkIndex {
         return Base64.getEncoder().encodeToString(entries);
     }
 
-    /** Identifies the content. */
+    /** Returns the SHA-256 of the index in hexadecimal, which identifies the content. */
     String digest() {
         return Sha256.hex(entries);
     }

@@ -24,7 +24,7 @@ final class ChunkReuse implements ChunkSearch.Hit<IOException> {
         this.upload = upload;
     }
 
-    /** Reads the base once. The chunks that were copied before a failure remain. */
+    /** Copies the chunks found in {@code base}, the earlier version, in one pass. Chunks copied before a failure remain. */
     static void copy(SourceContent base, Upload upload) throws IOException {
         ChunkIndex index = upload.description().index();
         ChunkSearch.Reading<IOException> reading = (position, into, from, length) -> base.read(

@@ -8,8 +8,9 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Remembers which grant has sent which content, so that only that grant may use it as a base. A client could otherwise infer the content of a base from
- * the chunks that the node reports as missing, and the node does not record the recipients of a retained version. Thread-safe.
+ * Remembers which grant has sent which content, so that a grant limited to some members reuses chunks only from its own content. A client
+ * could otherwise infer other content from the chunks that the node reports as missing. The node cannot compare the recipients with the
+ * grant instead, because it does not record the recipients of a retained version. Thread-safe.
  */
 final class SentContent {
     /** Beyond this many, the oldest entry is evicted, and the next version of that content is uploaded completely. */

@@ -92,7 +92,7 @@ public final class Upload {
     /**
      * Verifies and stores the chunks of a {@link ChunkBatch}. Idempotent.
      *
-     * @throws UploadException if the batch is malformed, a chunk has another digest, or the disk is full
+     * @throws UploadException if the batch is malformed, a chunk does not match its digest, or the disk is full
      */
     public void append(InputStream batch) {
         int bytesMax =
@@ -158,7 +158,7 @@ public final class Upload {
         return content;
     }
 
-    /** Opens the chunks that have arrived, as a base for another upload. The gaps read as zeros. */
+    /** Opens the chunks that have arrived, so that another upload can reuse them. The gaps read as zeros. */
     synchronized SourceContent openPartial() throws IOException {
         return new Content(isDiscarded ? 0 : file.channel().size());
     }
@@ -180,7 +180,7 @@ public final class Upload {
         }
     }
 
-    /** An open upload. */
+    /** A reader of the upload's content. It keeps the file open until it is closed. */
     public final class Content implements SourceContent {
         private final long sizeBytes;
         private final AtomicBoolean isClosed = new AtomicBoolean();

@@ -36,7 +36,7 @@ import java.util.stream.Stream;
 public final class UploadCommands {
     /** The transfers and images of the node. The methods block. */
     public interface Node {
-        /** See {@code FileSender.sendUploaded}. */
+        /** Starts a transfer of uploaded content. See {@code FileSender.sendUploaded}. */
         SendReport send(
                 String name,
                 SourceContent content,
@@ -50,7 +50,7 @@ public final class UploadCommands {
         /**
          * Pushes the images of an archive.
          *
-         * @param limit the grant's selector
+         * @param limit the selector of the grant, which limits the recipients; empty for all members
          * @param authorise is given every repository before anything is recorded, and throws to refuse it
          */
         PushReport push(InputStream archive, ImageRequest request, String limit, Consumer<String> authorise);
@@ -72,8 +72,8 @@ public final class UploadCommands {
     }
 
     /**
-     * The owner includes the grant's ID. An upload can hold chunks of any content that its grant may read, so a later grant of the
-     * same name must not see the upload.
+     * Returns the caller as an owner, which includes the grant's ID. An upload can hold chunks of any content that its grant may read,
+     * so a later grant of the same name must not see the upload.
      */
     private static Upload.Owner owner(Caller caller) {
         return new Upload.Owner(caller.grant().name(), caller.grant().id() + " " + caller.subject());
@@ -220,7 +220,7 @@ public final class UploadCommands {
     /**
      * Pushes the images of an archive.
      *
-     * @param request the request, whose selector must be within the grant unless it is inherited
+     * @param request the options of the push; a selector in them must already be limited to the grant
      * @param authorise as in {@link Node#push}
      */
     public CompletionStage<PushReport> push(

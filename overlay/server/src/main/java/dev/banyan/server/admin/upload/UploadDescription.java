@@ -7,13 +7,13 @@ import dev.banyan.overlay.engine.bulk.transfer.TransferHeader;
 import java.util.List;
 
 /**
- * The content of an upload and its use. The constructor throws {@link IllegalArgumentException} if they do not fit together.
+ * Describes an upload's content and purpose. The constructor throws {@link IllegalArgumentException} if the components are inconsistent.
  *
  * @param names the one name of a deployment or a transfer, or the repositories of an image archive as far as the client knows them
  * @param manifestBytes the length of the manifest at the start of the content; 0 for a plain file
  * @param singleFile whether the manifest of a deployment wraps one file
  * @param metadata the file metadata, if the content is a plain file
- * @param notes the warnings of the client's scan, which the result repeats
+ * @param notes the warnings from the client's scan of its files, which the command's report includes
  */
 public record UploadDescription(
         Purpose purpose,
@@ -62,7 +62,7 @@ public record UploadDescription(
                 .toString());
     }
 
-    /** Describes the content in messages. */
+    /** Returns the name of the content, or "the image archive" for a push. */
     String label() {
         return purpose == Purpose.PUSH ? "the image archive" : names.get(0);
     }

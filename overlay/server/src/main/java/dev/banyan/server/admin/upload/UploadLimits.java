@@ -20,6 +20,6 @@ public record UploadLimits(long bytesMax) {
     /** The number of uploads that all grants together may have at a time. */
     public static final int TOTAL_MAX = 64;
 
-    /** At either limit, a new upload replaces an upload of its grant that has been idle this long, so that cancelled jobs block nothing. */
+    /** At either count limit, a new upload evicts an upload of its grant that has been idle this long, such as that of a cancelled CI job. */
     public static final Duration REPLACEABLE_AFTER = Duration.ofMinutes(3);
 }

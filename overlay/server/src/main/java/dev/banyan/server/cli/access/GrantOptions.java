@@ -21,7 +21,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The terms of a new grant. Invalid options cause an {@link IllegalArgumentException} or a usage error. */
+/** The command-line options that define a new grant. Invalid options cause an {@link IllegalArgumentException} or a usage error. */
 final class GrantOptions {
 
     private static final Pattern NAME = Pattern.compile("[^\\p{Cntrl}]{1,255}");

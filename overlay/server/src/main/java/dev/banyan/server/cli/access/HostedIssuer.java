@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * An OIDC issuer at which anyone can obtain tokens, with any audience, branch or environment.
+ * A public OIDC issuer, such as GitHub Actions, at which anyone can obtain tokens, with any audience, branch or environment.
  *
  * @param ownerClaims the claims that identify a customer and that other customers cannot forge; error messages suggest the first claim
  */

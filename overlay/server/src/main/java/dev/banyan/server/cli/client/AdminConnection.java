@@ -99,7 +99,7 @@ abstract class AdminConnection {
         }
     }
 
-    /** As {@link #get}, for the progress of an operation. A remote request waits while a restarted node rejoins its group. */
+    /** As {@link #get}, for the progress of an operation. A remote request is retried while a restarted node rejoins its group. */
     <T> T poll(String target, Class<T> type) {
         return get(target, type);
     }
@@ -144,7 +144,7 @@ abstract class AdminConnection {
     }
 
     /**
-     * Opens a response that continues for as long as the node runs.
+     * Sends a GET whose response is an endless stream of JSON lines.
      * @param name describes the stream in error messages
      * @throws CommandFailedException with an {@link IOException} as its cause if the failure is transient
      */

@@ -60,7 +60,7 @@ public final class DeploymentClient {
                 () -> connection.postDeferred(path + query(), dryRun, DeploymentPlan.class));
     }
 
-    /** The node keeps the upload of a dry run, so that the deployment need not upload the content again. */
+    /** Uploads the content and requests its deployment. The node keeps the upload of a dry run for the real deployment. */
     private <T> T upload(Path file, String name, DeployOptions options, boolean dryRun, Class<T> type) {
         return new Uploader(connection.remote().orElseThrow(), UploadDescription.Purpose.DEPLOY, query(), name)
                 .execute(
@@ -135,7 +135,7 @@ public final class DeploymentClient {
                 .orElse(false);
     }
 
-    /** The environments of a name; none if the node is too old to know environments. */
+    /** Returns the environments of a deployment; none if the node is too old to support environments. */
     public List<String> environments(String name) {
         return find(path(name) + "/environments", DeploymentEnvironments.class)
                 .map(DeploymentEnvironments::environments)

@@ -15,7 +15,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
-/** The admin API calls for content from origins. See {@link AdminClient} for threads and errors. */
+/** The admin API calls that download content from its origin, such as an HTTP server. See {@link AdminClient} for threads and errors. */
 public final class DownloadClient {
     private final AdminConnection connection;
 

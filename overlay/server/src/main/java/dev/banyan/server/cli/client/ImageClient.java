@@ -79,7 +79,7 @@ public final class ImageClient {
         return connection.get("/v1/images", Listed.class).images();
     }
 
-    /** Asks the members for the status of a push. With {@code byDigest}, a tag that now names another image is not a failure. */
+    /** Asks the members for the status of the push with this ID. With {@code byDigest}, a tag that now names another image is not a failure. */
     public PushReport status(String push, boolean byDigest) {
         return connection.poll(
                 "/v1/images/pushes/" + UrlText.segment(push) + (byDigest ? "?by=digest" : ""), PushReport.class);

@@ -31,7 +31,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
-/** The admin API of a node on this machine. Not thread-safe. */
+/** A connection to the admin API of a node on this machine. Not thread-safe. */
 final class LocalConnection extends AdminConnection {
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(3);
     private static final int PART_BYTES = 128 * 1024;
@@ -93,7 +93,7 @@ final class LocalConnection extends AdminConnection {
         }
     }
 
-    /** Avoids {@code java.net.http}, which takes longer to initialise than a short command needs to run. */
+    /** Prepares a request. Avoids {@code java.net.http}, which takes longer to initialise than a short command needs to run. */
     private HttpURLConnection connection(
             String target, @Nullable String bearer, Duration readTimeout, Map<String, String> headers)
             throws IOException {
@@ -227,8 +227,8 @@ final class LocalConnection extends AdminConnection {
     }
 
     /**
-     * Has no connect timeout, because the JDK would count the client's start-up and a WebSocket's handshake against it. Both can be slow
-     * on a busy machine. {@link #await} limits the whole request.
+     * Returns the client for line streams and WebSockets. It has no connect timeout, because the JDK would count the client's start-up and
+     * a WebSocket's handshake against that timeout. Both can be slow on a busy machine. {@link #await} limits the whole request.
      */
     private HttpClient streamingClient() {
         if (streamingClient == null) {

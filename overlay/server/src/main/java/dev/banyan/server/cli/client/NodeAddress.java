@@ -117,7 +117,7 @@ public record NodeAddress(Path config, String hostAndPort, Path tokenFile) {
         return new CommandFailedException("cannot read " + file + ": " + why, e);
     }
 
-    /** Returns advice to append to an error message. */
+    /** Returns advice on starting the node, for the end of an error message. */
     String howToStart() {
         return howToStart(config);
     }

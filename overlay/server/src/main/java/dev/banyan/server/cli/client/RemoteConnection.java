@@ -22,7 +22,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The remote port of a node. Repeats requests, with the same request key, while the node is unreachable or busy. Thread-safe. */
+/** A connection to a node's remote port. Retries requests, with the same idempotency key, while the node is unreachable or busy. Thread-safe. */
 final class RemoteConnection extends AdminConnection {
     private static final String ACCESS = "/v1/access";
     private static final int SMALL_BODY_BYTES = 16 * 1024;
@@ -34,7 +34,7 @@ final class RemoteConnection extends AdminConnection {
     /** The error codes of transient failures that the node reports in the body, after it has sent a success status. */
     private static final Set<String> TRANSIENT_CODES = Set.of("unavailable", UploadException.Reason.TOO_MANY.code());
 
-    /** @param code identifies the cause; null for most errors */
+    /** The error in a response; both components are null if it has none. Most errors have a message, but no {@code code}. */
     record Failure(@Nullable String error, @Nullable String code) {
         static Failure in(Response response) {
             try {
@@ -107,7 +107,7 @@ final class RemoteConnection extends AdminConnection {
         return login.file().resolveSibling(name);
     }
 
-    /** Returns a key for one request and its repetitions. */
+    /** Returns an idempotency key for one request and its retries. */
     static String newRequestKey() {
         return UUID.randomUUID().toString();
     }

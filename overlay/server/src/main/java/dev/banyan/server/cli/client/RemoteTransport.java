@@ -21,7 +21,7 @@ import java.util.function.Supplier;
 import javax.net.ssl.SSLSocketFactory;
 import org.jspecify.annotations.Nullable;
 
-/** Makes one attempt at an authenticated request to a remote port, at each address of the token in turn. Thread-safe. */
+/** Sends authenticated requests to a remote port. Tries each address in the access token once, and leaves retries to the caller. Thread-safe. */
 final class RemoteTransport {
 
     /** No address has responded. */

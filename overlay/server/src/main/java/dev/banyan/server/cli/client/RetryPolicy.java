@@ -44,7 +44,7 @@ final class RetryPolicy {
         this.notes = notes;
     }
 
-    /** Sets one timeout for the next upload and its queueing. The timeout also caps the retries while the node is unreachable. */
+    /** Limits the total time for uploading and waiting in the node's queue. The limit also caps the retries while the node is unreachable. */
     synchronized void limitTo(Duration limit) {
         timeout = Optional.of(limit);
         startNanos = Optional.empty();
@@ -120,7 +120,7 @@ final class RetryPolicy {
         return true;
     }
 
-    /** Pauses while the node is busy, or throws {@link CommandFailedException} after the timeout. */
+    /** Pauses once before a retry at a busy node, or throws {@link CommandFailedException} if the time limit has passed. */
     void awaitTurn(String reason) {
         synchronized (this) {
             startClock();

@@ -17,7 +17,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A PUT without TLS whose body has an unknown length. Unlike the usual clients, it awaits the response while it sends, so
+ * Sends a plain HTTP PUT whose body has an unknown length. Unlike the usual clients, it awaits the response while it sends, so
  * that the node can end an upload whose input has paused.
  */
 final class StreamingPut {

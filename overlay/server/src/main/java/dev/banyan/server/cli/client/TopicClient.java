@@ -52,12 +52,12 @@ public final class TopicClient {
         return subscribe(topic, parameters, Map.of());
     }
 
-    /** As above, with further headers. */
+    /** Subscribes to a topic, with the given query parameters and request headers. */
     public LineStream subscribe(String topic, Map<String, String> parameters, Map<String, String> headers) {
         return connection.lines(target(topic, "messages", parameters), "the subscription", headers);
     }
 
-    /** Acknowledges the lines of a durable subscription, up to the line with this {@code ack} value. {@code end} ends the subscription. */
+    /** Acknowledges a durable subscription's messages, up to the one with this {@code ack} value. {@code end} ends the subscription. */
     public void acknowledge(String topic, String durableName, @Nullable String ack, boolean end) {
         connection.post(
                 target(topic, "ack", Map.of("durable", durableName)), new AckRequest(Optional.ofNullable(ack), end));

@@ -122,7 +122,7 @@ public final class TransferClient {
         return progress(id, false);
     }
 
-    /** As above. With {@code awaitsEnd}, the node may delay its response by {@link #END_WAIT} while the transfer runs. */
+    /** As {@link #progress(String)}. With {@code awaitsEnd}, the node waits up to {@link #END_WAIT} for the transfer to end. */
     public SendReport progress(String id, boolean awaitsEnd) {
         long startNanos = System.nanoTime();
         while (true) {

@@ -70,6 +70,7 @@ final class TunnelSocketFactory extends SSLSocketFactory {
         throw bypass();
     }
 
+    /** The overloads that connect by themselves would bypass the proxy, so they throw this exception instead. */
     private static SocketException bypass() {
         return new SocketException("the connection was closed before the TLS handshake");
     }

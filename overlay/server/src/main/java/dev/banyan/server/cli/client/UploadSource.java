@@ -28,9 +28,9 @@ import java.util.zip.GZIPInputStream;
 import java.util.zip.ZipException;
 
 /**
- * Content on this machine, scanned exactly as a node scans its own files.
+ * The local content of an upload. Files and directories are scanned exactly as a node scans those that it sends.
  *
- * @param manifestBytes 0 for a plain file
+ * @param manifestBytes the length of the directory manifest at the start of the content; 0 for a plain file
  * @param singleFile whether the manifest wraps one file
  * @param notes warnings for the user
  */
@@ -44,7 +44,6 @@ record UploadSource(SourceContent content, long manifestBytes, boolean singleFil
         UploadSource open() throws IOException;
     }
 
-    /** A directory or a file as the version of a deployment. */
     static UploadSource version(Path path, DirectoryOptions options) throws IOException {
         return Files.isDirectory(path)
                 ? directory(path, options)
@@ -58,7 +57,6 @@ record UploadSource(SourceContent content, long manifestBytes, boolean singleFil
                         true);
     }
 
-    /** A directory or a file for a transfer. */
     static UploadSource transfer(Path path, DirectoryOptions options) throws IOException {
         return Files.isDirectory(path) ? directory(path, options) : file(path, options);
     }
@@ -87,7 +85,7 @@ record UploadSource(SourceContent content, long manifestBytes, boolean singleFil
         return new UploadSource(scanned.content(), scanned.header().manifestBytes(), singleFile, scanned.notes());
     }
 
-    /** An image archive. Gzip compression is removed, because it would hide the layers that the node already has. */
+    /** Opens an image archive. Gzip compression is removed, because it would hide the layers that the node already has. */
     static UploadSource archive(String name, ImageClient.Archive archive) throws IOException {
         UploadSource raw = archive.file().isPresent()
                 ? new UploadSource(SourceFile.open(archive.file().get(), FileOpener.SYSTEM), 0, false, List.of())
@@ -119,7 +117,7 @@ record UploadSource(SourceContent content, long manifestBytes, boolean singleFil
         }
     }
 
-    /** The file is unlinked at once, so it disappears even if the process crashes. */
+    /** Creates a file and unlinks it at once, so that it disappears even if the process crashes. */
     private static FileChannel temporaryFile() throws IOException {
         String configured = System.getenv().getOrDefault("TMPDIR", "");
         Path directory = configured.isEmpty() ? Scratch.directory() : Path.of(configured);

@@ -41,7 +41,7 @@ final class Uploader {
     /** Concurrent requests hide the round-trip time. The JDK keeps five idle connections to a server. */
     private static final int REQUESTS_IN_FLIGHT = 4;
 
-    /** A node forgets an upload when it restarts, or when another job's command has consumed the same upload. */
+    /** How often the upload is attempted. A node forgets an upload when it restarts, or when another job's command has used it. */
     private static final int ATTEMPTS_MAX = 10;
 
     /** Without a terminal, only an upload of at least this size prints its progress. */
@@ -57,7 +57,7 @@ final class Uploader {
     /** @param sentBytes the size after compression */
     private record SentBatch(long contentBytes, long sentBytes) {}
 
-    /** @param batchBytes the limit for the next batch; 0 if the node states none */
+    /** The node's response to a batch. {@code batchBytes} is the size limit of the next batch, or 0 if the node states none. */
     record Stored(int batchBytes) {}
 
     private final RemoteConnection connection;
@@ -78,7 +78,7 @@ final class Uploader {
     }
 
     /**
-     * Returns the result of the command, which takes effect at most once.
+     * Uploads the content, posts the command to {@code path}, and returns its result. The command takes effect at most once.
      *
      * @param names the names under which the node looks for earlier versions
      * @param request creates the command's body from the ID of the upload
@@ -172,7 +172,7 @@ final class Uploader {
         return state.id();
     }
 
-    /** Returns the bytes sent. */
+    /** Sends the given chunks to the URL path {@code upload}, and returns their size after compression. */
     private long send(String upload, SourceContent content, ChunkIndex index, BitSet chunks, long totalBytes)
             throws IOException {
         BlockingQueue<Integer> unsent =

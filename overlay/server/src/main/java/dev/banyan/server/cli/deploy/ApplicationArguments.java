@@ -26,7 +26,7 @@ final class ApplicationArguments {
             description = "Deploy the version without hooks, instead of keeping those of the running one.")
     private boolean noHooks;
 
-    /** The command line overrides the project file. Throws {@link IllegalArgumentException} for an invalid option. */
+    /** Sets the hooks and images; the command line overrides the project file. Throws {@link IllegalArgumentException} if invalid. */
     DeployOptions applyTo(DeployOptions given, Optional<ProjectFile> project) {
         if (noImages && !images.isEmpty()) {
             throw new IllegalArgumentException("--image and --no-images contradict each other; omit one");

@@ -13,7 +13,7 @@ final class Confirmation {
                     "Do not ask for confirmation. There is no question without a terminal, or if CI is set in the environment.")
     private boolean yes;
 
-    /** False if {@code CI} is set, because some CI systems give their jobs a terminal that nobody reads. */
+    /** Whether to ask the operator. False if {@code CI} is set, because some CI systems give their jobs a terminal that nobody reads. */
     @SuppressWarnings("SystemConsoleNull") // The launcher has checked the output streams.
     boolean isNeeded(Console console) {
         return !yes

@@ -75,7 +75,7 @@ final class DeploymentText {
         return counts;
     }
 
-    /** Names the members that count as current although their stable version differs from the desired one. */
+    /** Returns lines naming the members that count as current although they run their own stable version, not the desired one. */
     static List<String> otherVersions(DeploymentReport report) {
         return report.in(MemberState.CURRENT).stream()
                 .filter(member -> !version(member.version()).equals(desired(report.generation())))

@@ -53,7 +53,7 @@ record ProjectFile(Path file, Config config) {
     /** The options whose values from the top level, the environment and the command line are combined instead of overridden. */
     private static final List<String> CUMULATIVE = List.of("shared", "exclude", "include", "executable");
 
-    /** The option that names the file. */
+    /** The {@code --project} option, and the search for the project file if the option is absent. */
     static final class Locator {
         @Option(
                 names = "--project",
@@ -119,6 +119,7 @@ record ProjectFile(Path file, Config config) {
     static ProjectFile read(Path file) {
         ProjectFile project =
                 new ProjectFile(file.toAbsolutePath(), ConfigFile.parse(file).resolve());
+        // These calls only validate the file; their results are not needed.
         project.name();
         project.hooks();
         project.images();

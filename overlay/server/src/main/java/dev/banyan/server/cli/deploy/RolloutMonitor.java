@@ -42,7 +42,9 @@ public final class RolloutMonitor {
     private final boolean json;
     private final Set<String> reportedFailures = new HashSet<>();
     private String confirmedNote = "";
+    /** The node that was last reported to run the rollout. */
     private String driver = "";
+
     private String shownStage = "";
     private String tally = "";
     private long tallyNanos;
@@ -109,7 +111,7 @@ public final class RolloutMonitor {
         }
     }
 
-    /** Returns the last report, which is unfinished if the limit has passed. */
+    /** Polls until the rollout has finished or the time limit has passed, and returns the last report. */
     DeploymentReport await(DeploymentClient client, DeploymentReport started, Optional<Duration> limit) {
         return Interruptible.await(signals, continuationMessage(started), () -> {
             long startNanos = System.nanoTime();

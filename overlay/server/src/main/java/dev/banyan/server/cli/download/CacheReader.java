@@ -71,7 +71,7 @@ final class CacheReader extends InputStream {
         return openFile(complete);
     }
 
-    /** The command may have more privileges than the owner of the cache, so it does not follow links. */
+    /** Opens a file without following links, because this command may have more privileges than the owner of the cache. */
     private static FileChannel openFile(Path path) throws IOException {
         if (!Files.isRegularFile(path, LinkOption.NOFOLLOW_LINKS)) {
             throw new NoSuchFileException(path.toString());

@@ -121,7 +121,7 @@ final class ContentTarget implements AutoCloseable {
     }
 
     /**
-     * Continues the file that an interrupted command has kept, and returns its version. Call it before the first write.
+     * Resumes the partial file of an interrupted command, if any, and returns its content's version. Call it before the first write.
      *
      * @param notices receives messages for the user
      */

@@ -22,7 +22,7 @@ final class DownloadList extends AbstractList<DownloadList.Entry> {
     /**
      * One download.
      *
-     * @param line the line number, starting at 1; 0 for a file of a {@link HubSnapshot}
+     * @param line the line number, starting at 1; 0 for a file of a Hugging Face repository ({@link HubSnapshot})
      * @param name the path below the output directory; empty if no file is written
      */
     record Entry(int line, HttpUrl url, FetchOptions options, String name) {

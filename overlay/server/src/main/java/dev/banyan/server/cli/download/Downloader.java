@@ -30,7 +30,7 @@ final class Downloader implements AutoCloseable {
     private final Duration timeout;
     /** A shutdown hook that tells the user that the node continues the download. */
     private final Thread exitNotice;
-    /** The targets for which the node is downloading. */
+
     private final Set<ContentTarget> throughNode = ConcurrentHashMap.newKeySet();
 
     private final Set<String> reportedReasons = new HashSet<>();
@@ -61,7 +61,7 @@ final class Downloader implements AutoCloseable {
     }
 
     /**
-     * Downloads, verifies and commits the content. Returns where it came from.
+     * Downloads, verifies and commits the content. Returns where it came from; see {@link ContentSource.Opened#from}.
      *
      * @param display opens the progress display for the content's size
      */

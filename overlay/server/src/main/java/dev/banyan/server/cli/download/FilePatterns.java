@@ -16,7 +16,7 @@ final class FilePatterns {
     private FilePatterns() {}
 
     /**
-     * Returns the test for a path. Without patterns to include, it accepts every path that is not excluded.
+     * Returns a filter of paths. Without patterns to include, it accepts every path that is not excluded.
      *
      * @throws IllegalArgumentException if a range of characters is reversed
      */

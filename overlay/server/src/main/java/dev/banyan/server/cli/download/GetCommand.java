@@ -266,7 +266,7 @@ public final class GetCommand implements Runnable {
         }
     }
 
-    /** Socket reads cannot be interrupted, so the work runs on a thread that can be abandoned. */
+    /** Runs the work within {@code --timeout}, on a thread that can be abandoned, because socket reads cannot be interrupted. */
     private void withinTimeout(Runnable work) {
         FutureTask<Boolean> task = new FutureTask<>(work, true);
         Threads.daemon("banyan-get", task).start();

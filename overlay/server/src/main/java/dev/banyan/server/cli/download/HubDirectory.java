@@ -23,8 +23,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
 /**
- * A directory that never mixes files of different commits. New files are staged until all are verified; then the outdated files are
- * deleted, and only then do the new ones appear.
+ * The output directory of a Hugging Face repository, which never mixes files of different commits. New files are staged until all are
+ * verified; then the outdated files are deleted, and only then do the new ones appear.
  */
 final class HubDirectory {
     private static final String STATE_DIRECTORY = ".banyan-hub";

@@ -16,7 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** Reads the hub's address and token from where the hub's own client finds them. */
+/** Reads the URL and the token of the Hugging Face Hub from the same variables and files as the hub's own client. */
 record HubEnvironment(Map<String, String> variables) {
     private static final int TOKEN_BYTES_MAX = 16_384;
 

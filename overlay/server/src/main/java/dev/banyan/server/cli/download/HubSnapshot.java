@@ -5,7 +5,7 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * One commit of a hub's repository.
+ * One commit of a repository on the Hugging Face Hub.
  *
  * @param files all its files, by path
  * @param selected the downloads of the requested files, with credentials; never empty

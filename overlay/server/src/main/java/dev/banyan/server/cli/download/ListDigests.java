@@ -7,12 +7,12 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Recognizes the digests in a line of a download list. Each digest is either returned as {@code sha256:HEX} or rejected. */
+/** Recognizes the digests in a line of a download list. Each is returned as {@code sha256:HEX} or rejected, never ignored. */
 final class ListDigests {
     private static final String LABEL = "(?:sha-?\\d{0,3}(?:[-_/]\\d{3})?|md\\d|blake\\w{1,6}|b[23]|crc\\w{0,6}|adler32"
             + "|xxh\\w{0,6}|checksum|digest|hash|integrity)(?:sum)?";
 
-    /** Subresource Integrity has a hyphen after the algorithm. */
+    /** A digest that follows a label, as in {@code md5:...} or, in the form of Subresource Integrity, {@code sha384-...}. */
     private static final String LABELLED = LABEL + "(?:[:=]\\h?[\\w+/:=-]{8}|-[\\w+/]{22})";
 
     private static final String BARE = "\\p{XDigit}{32,}+(?![\\w./-])";
@@ -28,7 +28,7 @@ final class ListDigests {
     private static final Pattern APPENDED =
             Pattern.compile("(?i)[,;|]\"?(?:" + LABELLED + "|(?<!\\p{XDigit}{32}.)" + BARE + ")");
 
-    /** The convention of go-getter, which Terraform and Nomad use. */
+    /** The {@code checksum} query parameter of go-getter, which Terraform and Nomad use. */
     private static final Pattern PARAMETER = Pattern.compile("(?i)[?&]checksum=(" + LABEL + ":[^&]*)");
 
     private ListDigests() {}

@@ -14,7 +14,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 
-/** Runs the entries of a list concurrently, and combines their progress in one bar. */
+/** Runs a task for each entry of a download list, several at a time, and combines their progress in one bar. */
 final class ListRunner {
     private final Console console;
     private final List<DownloadList.Entry> entries;
@@ -85,7 +85,7 @@ final class ListRunner {
         }
     }
 
-    /** Entries that have not started are assumed to have the average size. */
+    /** Updates the bar. Entries whose size is not known yet are assumed to have the average size. */
     private synchronized void draw() {
         long unknownBytes = knownBytes / Math.max(1, knownCount) * (entries.size() - knownCount);
         bar.total(Math.max(doneBytes, knownBytes + unknownBytes));

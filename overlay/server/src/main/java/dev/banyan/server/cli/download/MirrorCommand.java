@@ -20,7 +20,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code banyan mirror}: the client side of a node's mirrors. */
+/** {@code banyan mirror}: configures container runtimes and package managers to use a node's mirrors. */
 @Command(
         name = "mirror",
         description = {

@@ -3,7 +3,7 @@ package dev.banyan.server.cli.download;
 import java.util.Arrays;
 import java.util.function.IntFunction;
 
-/** Maps names to list indexes, with linear probing. Stores only hashes, because a long list's names would not fit a small heap. */
+/** A hash table with linear probing, from names to indexes in a {@link DownloadList}. Stores hashes instead of names, to fit a small heap. */
 final class NameIndex {
     static final int NONE = -1;
 

@@ -25,7 +25,7 @@ final class NodeSource implements ContentSource {
     private record ErrorBody(String error) {}
 
     /**
-     * The files that the command and the node may both be able to read.
+     * Paths that the command and the node may both be able to read, so that the content need not pass through the socket.
      *
      * @param cache the node's cache directory
      * @param output the file that the command writes

@@ -46,7 +46,7 @@ final class OriginSource implements ContentSource {
     private Opened resume(long position) throws OriginException {
         OriginContent known = content;
         if (known == null) {
-            // A node supplied the first part.
+            // A node or an earlier command supplied the first part.
             known = origin.check(request).discardBody();
             content = known;
         }

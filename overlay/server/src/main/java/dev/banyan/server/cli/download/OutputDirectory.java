@@ -22,7 +22,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The directory that receives the files of a list. Thread-safe. */
+/** The directory that receives the files of a download list. Thread-safe. */
 final class OutputDirectory {
     /** Bounds the memory of {@link #listed}. Further names are looked up one by one. */
     private static final int NAMES_MAX = 2 * DownloadList.ENTRIES_MAX;
@@ -42,7 +42,7 @@ final class OutputDirectory {
         this(root, FileNames::requireOwn);
     }
 
-    /** @param requireOwn {@link FileNames#requireOwn} or a substitute for tests; each call reads the directory */
+    /** @param requireOwn rejects a name that differs from an existing one only in case or normalization; reads the directory */
     OutputDirectory(Path root, UnaryOperator<Path> requireOwn) {
         this.root = root;
         this.requireOwn = requireOwn;
@@ -82,7 +82,7 @@ final class OutputDirectory {
             nameCount += names.size();
             return names;
         } catch (IOException | UncheckedIOException e) {
-            return Set.of(); // requireOwn reports the failure.
+            return Set.of(); // The uncached check in prepare() reports the failure.
         }
     }
 

@@ -37,7 +37,7 @@ final class PartialFile {
         return path;
     }
 
-    /** Keeps a temporary file. It is synced first, because without a digest nothing would detect damage from a power loss. */
+    /** Turns a temporary file into the partial file. Syncs it first, because without a digest damage from a power loss would go unnoticed. */
     void keep(Path temporary, String version) throws IOException {
         try (FileChannel file = FileChannel.open(temporary, StandardOpenOption.APPEND)) {
             Channels.newOutputStream(file).write((trailerStart + version).getBytes(StandardCharsets.US_ASCII));

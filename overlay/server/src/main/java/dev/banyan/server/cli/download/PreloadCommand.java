@@ -257,7 +257,7 @@ public final class PreloadCommand implements Runnable {
         });
     }
 
-    /** The URL without secrets. URLs whose queries select different content still have different results. */
+    /** URLs whose queries select different content remain distinct when their secrets are removed. */
     private String address(HttpUrl url) {
         return sharing.get().address(url);
     }
