@@ -73,7 +73,7 @@ final class ClassArchiveWarmup {
         }
     }
 
-    /** A provider's failure only leaves its classes out of the archive. */
+    /** Calls each {@link CommandProvider#warmUp}. A provider's failure only leaves its classes out of the archive. */
     private static void warmUpProviders(Path home) {
         for (CommandProvider provider : ServiceLoader.load(CommandProvider.class)) {
             try {

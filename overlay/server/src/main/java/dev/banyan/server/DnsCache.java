@@ -13,7 +13,7 @@ final class DnsCache {
 
     private DnsCache() {}
 
-    /** Keeps values that the operator has set. Takes effect only before the first lookup. */
+    /** Shortens the positive and negative TTLs, unless the operator has set them. Takes effect only before the first lookup. */
     static void shorten() {
         shorten("ttl", null);
         shorten("negative.ttl", JDK_NEGATIVE_TTL_SECONDS);

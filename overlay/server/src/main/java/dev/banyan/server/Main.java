@@ -201,7 +201,7 @@ public final class Main implements Runnable {
         return all;
     }
 
-    /** Inspecting every command with picocli would take most of a short command's run time, so only the named one is registered. */
+    /** Returns a group with only the command in {@code args}; empty if all are needed. Registering all would dominate a short run. */
     private static Optional<CommandGroup> namedCommand(String... args) {
         if (args.length == 0 || args[0].equals("completion") || args[0].equals("help")) {
             return Optional.empty();

@@ -78,7 +78,7 @@ public final class PackageFiles {
         Files.write(file, bytes);
     }
 
-    /** Returns a digest of all classes and resources. */
+    /** Returns a digest of all classes and resources, which the launcher uses to name the class archive. */
     private static String buildId(String classPath) throws IOException {
         MessageDigest digest = Sha256.create();
         try (OutputStream out = new DigestOutputStream(OutputStream.nullOutputStream(), digest)) {

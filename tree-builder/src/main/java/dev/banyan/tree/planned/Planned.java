@@ -14,7 +14,7 @@ import java.util.OptionalDouble;
 import java.util.TreeSet;
 import java.util.random.RandomGenerator;
 
-/** The state machine of one member of a planned tree. It dispatches inputs to the other classes of this package. */
+/** One member's state machine of the tree builder with a central planner. It dispatches inputs to the other classes of this package. */
 public final class Planned implements TreeProtocol {
     private final PlanState state;
     private final Peers peers;

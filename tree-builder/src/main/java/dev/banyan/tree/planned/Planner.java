@@ -7,15 +7,14 @@ import java.util.Collection;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The planner role. It replans when the membership changes, but at most once per {@link #PLAN_INTERVAL}. It also
- * replans every {@link #RENEW_INTERVAL}, because the members' coordinates keep converging.
+ * Computes the plan of the tree while this member is the planner. It replans when the membership changes, but at most once per
+ * {@link #PLAN_INTERVAL}, and also every {@link #RENEW_INTERVAL}, because the members' coordinates keep converging.
  *
  * <p>After each plan, the planner notifies each member that is new, whose parent or first alternative has changed, or
  * one of whose alternatives has left. Heartbeats from members ({@link PlanMessage.Here}) are recorded even while this
  * member is not the planner, in case it is about to become the planner.
  */
 final class Planner {
-    /** The minimum interval between two plans. */
     private static final Duration PLAN_INTERVAL = Duration.ofSeconds(2);
 
     /** The interval between plans while the membership is unchanged. */
@@ -41,7 +40,7 @@ final class Planner {
         return Math.min(sweepAtNanos, planAtNanos);
     }
 
-    /** Assumes or gives up the planner role. A new planner waits one {@link #PLAN_INTERVAL} for heartbeats. */
+    /** Forgets departed members, and assumes or gives up the planner role. A new planner waits one {@link #PLAN_INTERVAL} for heartbeats. */
     void contactsChanged(Collection<NodeId> gone) {
         if (roster.forget(gone)) {
             planSoon();

@@ -8,7 +8,7 @@ import java.util.Optional;
  * @param slots the fan-out; a member with fan-out 0 is always a leaf. Always 0 if the member cannot be dialled
  * @param dataAddress the {@code host:port} at which the member accepts links
  * @param site absent if the member, or a member that relayed this record, runs a version without sites
- * @param connectivity absent if the member, or a member that relayed this record, runs 0.2.0 or earlier
+ * @param connectivity absent if the member, or a member that relayed this record, runs Banyan 0.2.0 or earlier
  */
 public record Member(
         NodeId id, Rank rank, int slots, String dataAddress, Optional<Site> site, Optional<Connectivity> connectivity) {
@@ -20,7 +20,7 @@ public record Member(
         this(id, rank, slots, dataAddress, NO_SITE, DIRECT);
     }
 
-    /** A member without connectivity information, as sent by 0.2.0 and earlier. */
+    /** Creates a member without connectivity information, as Banyan 0.2.0 and earlier send it. */
     public Member(NodeId id, Rank rank, int slots, String dataAddress, Optional<Site> site) {
         this(id, rank, slots, dataAddress, site, Optional.empty());
     }

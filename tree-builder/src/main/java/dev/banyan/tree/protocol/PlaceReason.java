@@ -58,7 +58,7 @@ public record PlaceReason(Basis basis, Optional<NodeId> other, long costNanos, L
         HEIR,
         /** This node is the root, because it outranks the previous root. */
         RANK,
-        /** This node is the root, because no older member responded to its search within the time {@code claim-after}. */
+        /** This node is the root, because no older member responded to its search within the timeout {@code claim-after}. */
         OLDEST,
         /** This node accepts no connections, and chose at random among nearby members with a free slot for such nodes. */
         SPREAD

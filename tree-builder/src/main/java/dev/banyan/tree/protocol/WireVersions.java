@@ -10,7 +10,7 @@ import java.util.Optional;
  * @param newest not below {@code oldest}
  */
 public record WireVersions(int oldest, int newest) {
-    /** The versions that this build supports. Version 5 is that of 0.3.0. */
+    /** The versions that this build supports. Banyan 0.3.0 uses version 5. */
     public static final WireVersions OWN = new WireVersions(5, 6);
 
     /** The advice to the operator of a node that is too old for this build. */

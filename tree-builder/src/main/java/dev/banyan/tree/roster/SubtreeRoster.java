@@ -47,7 +47,7 @@ public abstract class SubtreeRoster<C extends RosterRecord<C>> {
         DETACHED
     }
 
-    /** {@code via} is the child whose branch contains the member. */
+    /** One member of the roster. {@code via} is this node's child whose branch contains the member. */
     private record Entry<C>(C memberRecord, NodeId parent, NodeId via) {}
 
     /** The start of the grace period, which the members of a missing subtree may share. */
@@ -308,7 +308,7 @@ public abstract class SubtreeRoster<C extends RosterRecord<C>> {
         }
     }
 
-    /** Applies a record of an attachment that a branch has reported. Returns whether the record was accepted. */
+    /** Applies a record that begins an attachment, and returns whether it was accepted. {@code passOn} also queues it for the parent. */
     private boolean attach(NodeId via, C memberRecord, boolean passOn) {
         NodeId node = memberRecord.node();
         NodeId parent = memberRecord.parent().orElseThrow();
@@ -482,7 +482,7 @@ public abstract class SubtreeRoster<C extends RosterRecord<C>> {
             NodeId node = unreported.remove();
             Entry<C> entry = entries.get(node);
             if (entry != null && !missing.containsKey(node)) {
-                // If this member also has a record in the news queue, that record stays there and is sent again. The
+                // If this member also has a record in the report queue, that record stays there and is sent again. The
                 // queue may hold an earlier record of an ancestor's move, which makes the parent mark this member as
                 // missing. The repeated record then clears the mark.
                 taken.add(entry.memberRecord());

@@ -12,6 +12,7 @@ enum EventKind {
     LINK_RELEASE,
     /** Notifies one end of a link that a simulated network fault has closed the link ({@link Simulation#cutLink}). */
     LINK_CUT,
+    /** A link's send buffer has drained to its low-water mark. */
     LINK_DRAINED,
     /** A link may resume sending, after it had too many bytes in flight or the peer's downlink was congested. */
     LINK_RESUME,

@@ -5,7 +5,10 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/** The event loop of a simulation: delivers the next event to its process, and executes the effects. */
+/**
+ * The event loop of a simulation: delivers the next event to its process, and executes the effects. {@link EventQueue#push}
+ * describes the {@code number} and {@code subject} of an event.
+ */
 final class Kernel {
     /** The limit on wake-ups at one instant. Exceeding it indicates livelock: the process keeps requesting a time in the past. */
     private static final int WAKES_AT_ONCE_MAX = 1000;
@@ -39,7 +42,7 @@ final class Kernel {
         return frozenCount == 0 && network.isCalm() && uplinks.areUnlimited();
     }
 
-    /** Calls {@link SimProcess#disturbed} on all processes. Call this before injecting a fault: it acts only in a calm network. */
+    /** Calls {@link SimProcess#disturbed} on all processes if the network is still calm. Must therefore precede the fault. */
     void disturb() {
         if (!isCalm()) {
             return;
@@ -311,7 +314,7 @@ final class Kernel {
         return part;
     }
 
-    /** Executes the effects of one node. */
+    /** Executes the effects that the process of {@code node} has returned. */
     private final class EffectRunner implements SimEffect.Visitor {
         private @Nullable NodeState node;
 

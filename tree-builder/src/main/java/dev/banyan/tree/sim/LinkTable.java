@@ -67,7 +67,7 @@ final class LinkTable {
         }
     }
 
-    /** Returns a new list of all endpoints, sorted by ID. */
+    /** Returns a new list of all link ends, sorted by ID. */
     List<SimLinkEnd> byId() {
         List<SimLinkEnd> result = new ArrayList<>(size);
         for (SimLinkEnd end : ends) {

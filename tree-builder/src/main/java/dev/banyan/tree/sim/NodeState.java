@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The simulator's state for one run of a node's process. A restart creates a new instance. */
 final class NodeState {
-    /** An event that arrived while the process was frozen, and is delivered when it resumes. */
+    /** An event that arrived while the process was frozen, and is delivered on thawing. For the fields, see {@link EventQueue#push}. */
     record Deferred(
             EventKind kind,
             long number,

@@ -5,17 +5,17 @@ import java.util.List;
 
 /**
  * Traffic counters for each node over a whole run, including restarts; zero for a node that never started. A link
- * message counts as sent when it leaves the send buffer. Steady traffic is included in the link messages.
+ * message counts as sent when it leaves the send buffer. The link counters include {@link SteadyTraffic}.
  */
 public final class SimMetrics {
     private final SimCategories categories;
     final SteadyTraffic steady;
 
-    /** The traffic that {@link Simulation#carryFrom} counts. {@link #carriedTo} is that of {@link Simulation#carryTo}. */
+    /** Sent messages that bypass the simulated links; see {@link Simulation#carryFrom}. {@link #carriedTo} counts the received ones. */
     final SteadyTraffic carriedFrom;
 
     final SteadyTraffic carriedTo;
-    /** Offsets into a node's row of counters, which are adjacent because most events update several of them. */
+    /** Offsets into a node's row of {@link #counters}. A node's counters are adjacent, because most events update several of them. */
     private static final int DATAGRAMS_SENT = 0;
 
     private static final int DATAGRAM_BYTES_SENT = 1;

@@ -24,8 +24,8 @@ public interface SimProcess {
     long nextWakeNanos();
 
     /**
-     * Called just before the simulated network stops being {@linkplain Simulation#isCalm quiescent}, for example
-     * because a process is frozen or a partition or rate limit begins. In a quiescent network, every message on a
+     * Called just before the simulated network stops being {@linkplain Simulation#isCalm calm}, for example
+     * because a process is frozen or a partition or rate limit begins. In a calm network, every message on a
      * connection takes exactly the one-way delay, and every crash or cut connection is reported to the peers. A process
      * may therefore skip work such as liveness checks, but must resume it after this call. It cannot return effects
      * here, but the simulator calls {@link #nextWakeNanos} afterwards.

@@ -7,7 +7,7 @@ public interface SimView {
     /** The virtual time, in nanoseconds since the start. */
     long nowNanos();
 
-    /** One more than the largest index of any node that has ever joined. */
+    /** One more than the largest index of any node that has ever been started. */
     int nodeCount();
 
     /** Whether the node runs a process (frozen ones included). */

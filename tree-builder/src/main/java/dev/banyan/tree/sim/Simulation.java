@@ -136,7 +136,7 @@ public final class Simulation implements SimView {
     }
 
     /**
-     * Marks the current partitions as settled, so that the network can count as {@linkplain #isCalm quiescent} despite
+     * Marks the current partitions as settled, so that the network can count as {@linkplain #isCalm calm} despite
      * them. Processes can then skip their liveness checks, which makes a long partition cheaper to simulate.
      *
      * @return false, without effect, if an open link still crosses a partition
@@ -256,7 +256,7 @@ public final class Simulation implements SimView {
     }
 
     /**
-     * Whether the network is quiescent ("calm"), so that every link message takes exactly the one-way delay. This
+     * Whether the network is calm, which means that every link message takes exactly the one-way delay. This
      * requires that no node is frozen, every partition is {@linkplain #settlePartitions settled}, no uplink is limited,
      * and links have no jitter or loss. A process may then skip its liveness checks until {@link SimProcess#disturbed}
      * is called, because crashes and cut links are always reported to the peers.

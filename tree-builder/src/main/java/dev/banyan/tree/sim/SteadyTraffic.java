@@ -3,8 +3,8 @@ package dev.banyan.tree.sim;
 import java.util.Arrays;
 
 /**
- * Computes the totals of steady traffic from the elapsed time. Each node has at most one flow at a time. A node's total,
- * including earlier flows, is attributed to the category of its latest flow.
+ * Counts traffic that is not simulated message by message, as its rate times the elapsed time. Each node has at most one flow at
+ * a time. A node's total, including earlier flows, is attributed to the category of its latest flow.
  */
 final class SteadyTraffic {
     private static final double SECOND_NANOS = 1e9;

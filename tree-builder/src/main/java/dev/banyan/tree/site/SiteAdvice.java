@@ -13,9 +13,9 @@ import java.util.Optional;
 import java.util.PriorityQueue;
 
 /**
- * Finds moves after which only one tree link leads into each site and region. The parts are visited from the root. The
- * top member of a part is advised to attach to an earlier part whose site is nearer than its current parent's site. An earlier
- * part is never below a later one, so the moves cannot form a cycle, in whatever order they happen.
+ * Finds parent changes (moves) after which only one tree link leads into each site and region. The parts of the tree, its connected
+ * pieces within one site, are visited from the root. The top member of a part is advised to attach to an earlier part whose site is
+ * nearer than its current parent's site. An earlier part is never below a later one, so no order of the moves can form a cycle.
  */
 public final class SiteAdvice {
     /** The maximum number of moves in one result. It bounds the advice messages and the concurrent parent changes. */

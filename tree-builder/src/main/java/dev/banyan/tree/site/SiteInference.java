@@ -16,9 +16,10 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /**
- * Infers sites from round-trip times, in periodic rounds at the root. The top member of each part measures its times to
- * the landmarks, and the part joins the site of a near landmark. A top member that is far from all landmarks becomes a landmark, if
- * it accepts connections. The resulting sites are used only if they are clearly separate, and several rounds agree.
+ * Infers sites from round-trip times, in periodic rounds at the root. The long links divide the tree into parts, and one member
+ * of each site serves as its landmark. The top member of each part measures its times to the landmarks, and the part joins the site
+ * of a near landmark. A top member that is far from all landmarks becomes a landmark, if it accepts connections.
+ * The resulting sites are used only if they are clearly separate, and several rounds agree.
  *
  * <p>The round-trip times of tree links are accurate, so they decide whether the sites are separate. A probe of a
  * landmark includes processing delays and can take 10 ms longer, so it only distinguishes near from far.
@@ -44,7 +45,7 @@ public final class SiteInference {
 
     private static final int ROUNDS_TO_CHANGE = 6;
     /**
-     * A round adds at most as many landmarks as already exist, but this limit is clamped between this constant and the next.
+     * A round may add as many landmarks as already exist, but always this many, and never more than {@link #NEW_LANDMARKS_MAX}.
      * Landmarks are added gradually, because several that are added together may turn out to share a site.
      */
     private static final int NEW_LANDMARKS_MIN = 3;

@@ -31,7 +31,7 @@ public final class MatrixFile {
     private final List<Line> lines;
     private final Millis millis;
 
-    /** @param remarksMayBeEmpty whether a column of remarks may have empty cells */
+    /** @param remarksMayBeEmpty whether a trailing column of text that has empty cells also counts as remarks, and is ignored */
     private MatrixFile(String source, List<Line> lines, boolean remarksMayBeEmpty) {
         this.source = source;
         this.millis = Millis.of(source, lines);

@@ -6,7 +6,7 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-/** Parses the cells of a table as milliseconds. Each constant stands for a table's decimal separator. */
+/** Parses the cells of a table as milliseconds. There is one constant for each decimal separator that a table may use. */
 enum Millis {
     POINT('.', ','),
     COMMA(',', '.');

@@ -27,7 +27,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The files of the remote port in a state directory. The node reads a grant for each request, so a change by another
+ * The directory that holds the grants and keys of the remote port. The node reads a grant for each request, so a change by another
  * process takes effect at once. Thread-safe; all methods block on the local disk.
  */
 public record AccessDirectory(Path path) {

@@ -82,7 +82,7 @@ public record AccessToken(List<String> addresses, ServerPin pin, String grant, O
         return hashes;
     }
 
-    /** The token as users copy it. It needs no quoting in a shell or in YAML, and GitLab can mask it. */
+    /** Returns the token as users copy it, including the secret. It needs no quoting in a shell or in YAML, and GitLab can mask it. */
     public String text() {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try (DataOutputStream out = new DataOutputStream(bytes)) {

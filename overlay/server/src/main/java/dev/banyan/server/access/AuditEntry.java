@@ -6,7 +6,8 @@ import java.time.Instant;
  * One line of the audit log. Text that is unknown or does not apply is empty.
  *
  * @param timeMillis since the epoch
- * @param address of the client
+ * @param address the IP address of the client
+ * @param name the deployments, sent files or image repositories that the request names, separated by commas
  * @param result {@link #OK}, {@link #FAILED} or {@link #REFUSED}
  * @param detail the reason for a failure or refusal, or the terms of a new grant
  */
@@ -32,7 +33,7 @@ public record AuditEntry(
 
     private static final int DETAIL_CHARS_MAX = 1024;
 
-    /** Truncates the text fields, and removes control characters from them. */
+    /** Sanitizes the fields that can contain text from a client; see {@link PlainText}. */
     public AuditEntry {
         grant = PlainText.of(grant);
         subject = PlainText.of(subject);

@@ -124,7 +124,7 @@ public final class AuditLog {
         }
     }
 
-    /** A power failure or a full disk can leave a partial line. */
+    /** Whether the file ends with a partial line, which a power failure or a full disk can leave. */
     private static boolean endsWithinLine(FileChannel channel) throws IOException {
         ByteBuffer last = ByteBuffer.allocate(1);
         return channel.size() > 0 && channel.read(last, channel.size() - 1) == 1 && last.get(0) != '\n';

@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Turns credentials into a {@link Caller}. Thread-safe; each call reads one small file. */
+/** Authenticates the clients of the remote port by their tokens. Thread-safe; each call reads one small file. */
 public final class Authenticator {
     /** As long as the longest job on a hosted runner of GitHub. */
     static final Duration SESSION_LIFETIME = Duration.ofHours(6);
@@ -20,7 +20,7 @@ public final class Authenticator {
     private final SessionTokens sessions;
     private final IdTokens idTokens;
 
-    /** A bearer token for the holder of an ID token. */
+    /** A session that was opened with an OIDC ID token. The client presents {@code token} in its further requests. */
     public record Session(Caller caller, String token) {
         @Override
         public String toString() {
@@ -84,7 +84,7 @@ public final class Authenticator {
         });
     }
 
-    /** Returns the caller, or throws an {@link UnauthenticatedException} if it has expired or its grant has been removed. */
+    /** Returns the caller, or throws an {@link UnauthenticatedException} if the caller has expired or its grant has been removed. */
     public Caller confirm(Caller caller) {
         grant(caller.grant().name(), caller.grant().id());
         return unexpired(caller);

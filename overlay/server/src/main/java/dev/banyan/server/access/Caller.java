@@ -20,7 +20,7 @@ import java.util.regex.Pattern;
  * @param expiresMillis the end of the session or grant, since the epoch; 0 for never
  */
 public record Caller(Grant grant, String subject, String job, long expiresMillis) {
-    /** The file names that recipients reserve for the versions, shared paths and partial files of other sent names. */
+    /** Names that a client may not send, because recipients use them for the versions, shared paths and partial data of other files. */
     private static final Pattern RESERVED_NAME =
             Pattern.compile("(?is).*\\.(versions|shared)|\\..*\\.(part|state|tree)");
 
@@ -57,7 +57,7 @@ public record Caller(Grant grant, String subject, String job, long expiresMillis
         return grant.permissions().verbs().stream().anyMatch(granted -> granted.includes(verb));
     }
 
-    /** Whether the grant includes the verb for a deployment name, a sent name or an image repository. */
+    /** Whether the grant includes the verb for the name of a deployment, a sent file or an image repository. */
     public boolean can(Verb verb, String name) {
         return can(verb) && Wildcards.anyMatches(grant.permissions().names(), name);
     }
@@ -124,7 +124,7 @@ public record Caller(Grant grant, String subject, String job, long expiresMillis
         return limit().map(limit -> limit.matches(labels)).orElse(true);
     }
 
-    /** Whether a recorded selector, which is empty for all members, can match only members within the grant. */
+    /** Whether a selector, which is empty for all members, can match only members within the grant. */
     public boolean covers(String selector) {
         return Selectors.implies(selector, grant.permissions().selector());
     }

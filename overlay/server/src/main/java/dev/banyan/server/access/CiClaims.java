@@ -5,7 +5,7 @@ import java.net.URI;
 import java.util.Objects;
 import java.util.Optional;
 
-/** Derives the subject and the job from the verified claims of GitHub Actions, GitLab CI or another issuer. */
+/** Extracts a caller's identity and CI job from the claims of a verified ID token of GitHub Actions, GitLab CI or another issuer. */
 final class CiClaims {
     private CiClaims() {}
 

@@ -3,7 +3,7 @@ package dev.banyan.server.access;
 import java.util.HashMap;
 import java.util.Map;
 
-/** Tracks how much of a resource each grant uses, so that no grant can take all of it. Thread-safe. */
+/** Enforces a per-grant and a total quota on a resource, such as threads or bytes, so that no grant takes all of it. Thread-safe. */
 public final class GrantShares {
     private final long perGrantMax;
     private final long totalMax;
@@ -19,12 +19,12 @@ public final class GrantShares {
                 && used.values().stream().mapToLong(Long::longValue).sum() + amount <= totalMax;
     }
 
-    /** Counts a use, even beyond the limits. */
+    /** Adds to a grant's usage, even beyond the quotas. */
     public synchronized void add(String grant, long amount) {
         used.merge(grant, amount, Long::sum);
     }
 
-    /** Counts a use if there is room for it, and returns whether there was. */
+    /** Adds to a grant's usage if both quotas allow it, and returns whether they do. */
     public synchronized boolean tryAdd(String grant, long amount) {
         boolean hasRoom = hasRoom(grant, amount);
         if (hasRoom) {

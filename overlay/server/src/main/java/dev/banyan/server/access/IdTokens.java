@@ -183,7 +183,7 @@ record IdTokens(IssuerKeys keys, InstantSource clock) {
         return claims;
     }
 
-    /** An array, such as a list of groups, matches if any element does. */
+    /** Whether a claim's value matches one of the patterns. An array, such as a list of groups, matches if any element does. */
     private static boolean matches(List<String> patterns, @Nullable Object value) {
         if (value instanceof List<?> elements) {
             return elements.stream().anyMatch(element -> matches(patterns, element));

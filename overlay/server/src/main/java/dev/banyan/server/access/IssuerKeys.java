@@ -54,7 +54,7 @@ public final class IssuerKeys {
     private final InstantSource clock;
     private final Map<String, Issuer> issuers = new ConcurrentHashMap<>();
 
-    /** @param client applies the node's proxies and CAs */
+    /** @param client supplies the HTTP client, which uses the node's proxies and trusted CAs */
     public IssuerKeys(Supplier<Origin> client, Executor blocking, InstantSource clock) {
         this.client = client;
         this.blocking = blocking;
@@ -138,7 +138,7 @@ public final class IssuerKeys {
             throw new IssuerUnavailableException(cause);
         }
 
-        /** A clock that is set back must not make keys fresh for longer. */
+        /** Returns the absolute time difference, so that a clock that is set back does not keep keys fresh until it has caught up. */
         private Duration since(Instant time) {
             return Duration.between(time, clock.instant()).abs();
         }
@@ -174,7 +174,7 @@ public final class IssuerKeys {
         return new JWKSet(keys).toPublicJWKSet();
     }
 
-    /** Closes the response. Only an issuer that itself uses HTTP on a loopback address may redirect to such a URL. */
+    /** Parses and closes a response. It may come from a loopback HTTP URL only if the issuer's own URL is one ({@code isLoopbackHttp}). */
     private static JsonNode read(URI uri, OriginAnswer answer, boolean isLoopbackHttp) throws IOException {
         try (answer) {
             if (!answer.responses().stream()

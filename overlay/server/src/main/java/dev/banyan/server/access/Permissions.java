@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The actions that a grant allows. In patterns, {@code *} matches any text.
  *
- * @param names patterns of deployment names, sent names and image repositories; at least one
+ * @param names patterns for the names of deployments, sent files and image repositories; at least one
  * @param environments patterns of environments, in which {@link #DEFAULT_ENVIRONMENT} is the unnamed one; at least one
  * @param selector the members that a request may target, and targets by default; empty for all members
  * @param verbs at least one

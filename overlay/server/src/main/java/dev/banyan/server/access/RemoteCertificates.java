@@ -18,8 +18,8 @@ import java.util.stream.Stream;
 /**
  * The certificates of the remote port at one moment. Immutable.
  *
- * <p>A supplied certificate is served to all clients. Otherwise a client that asks for the node's name gets the node's
- * certificate. The node's certificate cannot list further host names, because each would be a node name in the cluster. All other
+ * <p>If the operator supplies a certificate, all clients get it. Otherwise a client that asks for the node's name (SNI) gets the
+ * node's certificate, which cannot list further host names, because each would be a node name in the cluster. All other
  * clients therefore get a certificate for the advertised addresses, from a CA that only this port uses.
  */
 public final class RemoteCertificates {
@@ -65,7 +65,7 @@ public final class RemoteCertificates {
                 node.name());
     }
 
-    /** A token holds only the hash of the CA's key, so the server must present the CA. */
+    /** Returns the node's key and its chain including the CA. The server must present the CA, because a token holds only its key's hash. */
     private static Signer withAuthority(NodeIdentity node) {
         List<X509Certificate> all = new ArrayList<>(node.signer().chain());
         all.addAll(node.trusted());

@@ -93,7 +93,7 @@ public final class RemoteTls {
         }
     }
 
-    /** An alias is the host name that the client has asked for, or empty. */
+    /** Selects the certificate by SNI. A key alias is the host name that the client has asked for, or empty. */
     private static final class KeysByHost extends X509ExtendedKeyManager {
         private final RemoteCertificates certificates;
 

@@ -16,15 +16,15 @@ import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
- * The servers to which a client may reveal its token.
+ * The certificate pin in an access token, which identifies the servers to which a client may reveal the token.
  *
  * <p>With a node name, the server's chain must lead to a pinned key and its certificate must name that node. Other
  * members of the cluster therefore cannot pose as the node, and renewals change nothing. The host name is irrelevant.
  *
- * <p>Without a node name, the server has a supplied certificate, which must be valid for the host that the client has
+ * <p>Without a node name, the operator has supplied the certificate, which must be valid for the host that the client has
  * dialled, and lead to a pinned key or to a CA that the client trusts anyway, because public CAs change their chains.
  *
- * @param keyIds as {@link Certificates#keyId}
+ * @param keyIds the hashes of the pinned public keys; see {@link Certificates#keyId}
  */
 public record ServerPin(List<String> keyIds, String node) {
     public ServerPin {

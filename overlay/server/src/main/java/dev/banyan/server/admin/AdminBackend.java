@@ -51,7 +51,7 @@ public interface AdminBackend {
     /** Returns the roles of the group's members, by name. */
     Map<String, NodeRole> roles();
 
-    /** Returns the sites of the group's members, by name; an empty string for none. */
+    /** Returns the sites of the group's members, by name; an empty string for a member without a site. */
     Map<String, String> sites();
 
     /** Returns the reachability of the group's members, by name. The results do not name the members' relays. */
@@ -60,6 +60,7 @@ public interface AdminBackend {
     /** Returns the limit on transfers into and out of the node's site, in bits per second; 0 for none. */
     long crossSiteLimit();
 
+    /** Sets the limit that {@link #crossSiteLimit()} returns. */
     void crossSiteLimit(long bitsPerSecond);
 
     /** Returns the live members whose labels the node has received. */
@@ -82,7 +83,7 @@ public interface AdminBackend {
     StateTable<byte[]> state(String table);
 
     /**
-     * Returns the queries of a topic.
+     * Returns the interface for asking and answering queries on a topic.
      *
      * @throws dev.banyan.overlay.OverlayException if the topic name is invalid
      */
@@ -108,7 +109,7 @@ public interface AdminBackend {
     /**
      * Enforces a revocation, sends it to the nodes that have not confirmed it, and reports the progress. Idempotent.
      *
-     * @param record the content of a record file; the stage fails with an {@link dev.banyan.overlay.OverlayException} if it is invalid
+     * @param record as {@code banyan revoke} writes it; the stage fails with an {@link dev.banyan.overlay.OverlayException} if it is invalid
      */
     CompletionStage<RevocationReport> revoke(String record);
 

@@ -27,7 +27,7 @@ public final class AdminToken {
         return new AdminToken(chosen);
     }
 
-    /** Compares in constant time. */
+    /** Whether the presented text is this token. Compares in constant time. */
     public boolean matches(String presented) {
         return MessageDigest.isEqual(
                 digits.getBytes(StandardCharsets.UTF_8), presented.getBytes(StandardCharsets.UTF_8));

@@ -14,8 +14,8 @@ public interface ImageBackend {
      * Unpacks an archive while it arrives, verifies its images and records their tags. Blocks, and closes the stream.
      *
      * @param unpackedBytesMax the limit of the archive's uncompressed size
-     * @param addresses of the remote port, which are removed from the images' names
-     * @param limit the selector of the client's grant; empty for all members. A push without a selector inherits one within this limit
+     * @param addresses the addresses of the remote port, which are removed from the start of the images' names
+     * @param limit the selector of the client's grant; empty for all members. A push without a selector inherits one within it
      * @param permit receives each repository before anything is recorded, and throws to refuse the push
      */
     PushReport push(
@@ -35,7 +35,7 @@ public interface ImageBackend {
     /**
      * Removes a tag, a digest or all tags of a repository, and returns what was removed.
      *
-     * @param limit only pushes within this selector are removed; empty for all
+     * @param limit the selector of the client's grant; empty for all members. Only pushes that target no other members are removed
      */
     CompletionStage<List<ImageLine>> remove(String image, boolean allTags, String limit);
 }

@@ -4,9 +4,9 @@ import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 
-/** Adds the traffic savings to a report. Savings are only informative, so they are omitted if their survey fails or is late. */
+/** Omits the traffic savings from a report if collecting them from the members fails or is slow. They are only informative. */
 public final class OptionalSavings {
-    /** This timeout plus that of the longest survey must fit within the default timeout of an admin request. */
+    /** This timeout plus that of the slowest query of all members must fit within the default timeout of an admin request. */
     private static final Duration TIMEOUT = Duration.ofMillis(1500);
 
     private OptionalSavings() {}

@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 
-/** The disk space of a node and its group. Thread-safe; no method blocks. */
+/** The admin API's operations on disk space: reporting usage, pruning, and pinning files against eviction. Thread-safe; no method blocks. */
 public interface StorageBackend {
     /** Measures this node's disk usage. */
     CompletionStage<StorageReport> own();

@@ -83,19 +83,19 @@ public interface TopicBackend {
     /** Waits until {@code copies} stores have synced the messages from {@code first} to number {@code last}, and returns the number of stores. */
     CompletionStage<Integer> awaitStored(Receipt first, long last, int copies, Duration timeout);
 
-    /** See {@link dev.banyan.overlay.topic.store.DurableTopics#claim}. */
+    /** Claims an idempotency key before its messages are published; see {@link dev.banyan.overlay.topic.store.DurableTopics#claim}. */
     CompletionStage<List<Receipt>> claim(String topic, String key, int count, Duration timeout, Future<?> ended);
 
-    /** Saves the position of a durable name, with all acknowledgements so far. */
+    /** Saves the read position of the durable subscriber with this name, including all its acknowledgements so far. */
     CompletionStage<Void> savePosition(String name);
 
-    /** Starts to measure the lags of this node's durable names for a later status, unless a recent measurement exists. */
+    /** Starts to measure how far this node's durable subscribers lag behind, for a later status, unless a recent measurement exists. */
     void measureLags();
 
     /** Copies this node's stored messages to a new file. */
     CompletionStage<DurableBackup> backUpStore(Path file);
 
-    /** Deletes a durable name of this node, and returns whether it existed. */
+    /** Deletes a durable subscriber of this node, and returns whether it existed. */
     CompletionStage<Boolean> deleteDurableName(String name);
 
     /** Returns the maximum size of a published message. */

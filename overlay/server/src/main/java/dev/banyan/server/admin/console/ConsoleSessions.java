@@ -14,7 +14,7 @@ import java.util.function.LongSupplier;
  */
 public final class ConsoleSessions {
     public static final Duration CODE_LIFETIME = Duration.ofMinutes(5);
-    /** Use does not extend a session. */
+    /** Counted from the login; requests do not extend a session. */
     public static final Duration SESSION_LIFETIME = Duration.ofHours(12);
 
     /** Beyond these limits, the oldest code or session is evicted. */
@@ -39,7 +39,7 @@ public final class ConsoleSessions {
 
     private record Grant(Scope scope, long expiresNanos) {}
 
-    /** The cookie and the {@link SessionKey} of a session. A request needs both. */
+    /** The values of a session's cookie and {@link SessionKey}. A request needs both. */
     public record Proof(String cookie, String key) {
         private String secret() {
             return cookie + " " + key;

@@ -41,10 +41,10 @@ final class ArchiveFiles {
     private static final int BUFFER_BYTES = 64 * 1024;
     private static final int WRITE_BYTES = 256 * 1024;
 
-    /** The tar library reads long names and extended headers into memory, and recurses for each. */
+    /** Limits the headers of one entry, because the tar library reads long names and extended headers into memory, recursively. */
     private static final int HEADER_BYTES_MAX = 64 * 1024;
 
-    /** The tar library also accumulates the attributes of global headers. */
+    /** Limits the PAX attributes of one entry, because the tar library accumulates those of all global headers. */
     private static final int ATTRIBUTES_MAX = 64;
 
     /** Bounds the heap of a parsed document. Even a manifest of the maximum size with only the shortest annotations has fewer tokens. */
@@ -56,7 +56,7 @@ final class ArchiveFiles {
                     .build())
             .build());
 
-    /** @param digest as {@code sha256:HEX} */
+    /** A blob on the local disk. The digest has the form {@code sha256:HEX}. */
     record Stored(String digest, long bytes, Path path) {
         JsonNode json() throws IOException {
             if (bytes > ManifestTypes.BYTES_MAX) {
@@ -111,7 +111,7 @@ final class ArchiveFiles {
                 "it unpacks to more than " + bytesMax + " bytes (" + UploadLimits.SETTING + ")");
     }
 
-    /** The program that has compressed a stream, which must support marks; empty if there is none. */
+    /** Detects the compression format, such as {@code gzip}; empty if there is none. The stream must support {@code mark}. */
     static String compression(InputStream in) throws IOException {
         in.mark(Integer.BYTES);
         String magic = HexFormat.of().formatHex(in.readNBytes(Integer.BYTES));
@@ -184,7 +184,7 @@ final class ArchiveFiles {
         return String.join("/", parts);
     }
 
-    /** Stores the rest of a stream, without a name. */
+    /** Stores the rest of a stream as a blob, which {@link #find} does not list. */
     Stored store(InputStream content) throws IOException {
         Path path = Scratch.createFile(directory, "blob", "");
         MessageDigest digest = Sha256.create();

@@ -41,7 +41,7 @@ final class DockerArchive {
         this.files = files;
     }
 
-    /** Empty if the archive has no {@code manifest.json}. */
+    /** Returns the images in the archive's {@code manifest.json}; empty if that file is missing. */
     List<ListedImage> images() throws IOException {
         Optional<ArchiveFiles.Stored> contents = files.find("manifest.json");
         List<ListedImage> images = new ArrayList<>();

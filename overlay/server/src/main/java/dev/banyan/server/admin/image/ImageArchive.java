@@ -16,7 +16,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * The tags to push from an archive, each with a verified layout.
+ * The images to push from an uploaded archive: one source for each tag, which refers to a verified OCI layout on disk.
  *
  * @param notes warnings for the user
  */
@@ -30,7 +30,7 @@ record ImageArchive(List<ImageCommands.Source> sources, List<String> notes) {
      * @param directory receives the layouts; must be on the same file system as {@code files}
      * @param only the name or label of the image to push; empty for all
      * @param tags the names to push under; empty to use the names in the archive
-     * @param addresses see {@link PushedName#onPort}; empty for a local push
+     * @param addresses the addresses of the remote port, for {@link PushedName#onPort}; empty for a local push
      */
     static ImageArchive of(ArchiveFiles files, Path directory, String only, List<String> tags, List<String> addresses)
             throws IOException {

@@ -8,7 +8,7 @@ import java.util.List;
  *
  * @param id equal for entries of the same image
  * @param names the names that include a repository
- * @param label the reference of an OCI layout, which is often only a tag; may be empty
+ * @param label the annotation {@code org.opencontainers.image.ref.name}, which is often only a tag; may be empty
  */
 record ListedImage(String id, List<String> names, String label, Reader reader) {
     /** Reads and verifies the image. */

@@ -12,7 +12,7 @@ import java.util.function.LongConsumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Verifies a manifest or index and everything that it refers to. Not thread-safe. */
+/** Reads an OCI or Docker manifest or index, and verifies all blobs and manifests that it refers to. Not thread-safe. */
 final class ManifestReader {
     private static final int DEPTH_MAX = 8;
 
@@ -40,7 +40,7 @@ final class ManifestReader {
         return new ManifestReader(digest -> files.find("blobs/" + digest.replace(':', '/')), true, bytes -> {});
     }
 
-    /** Requires all entries of an index, unlike {@link #ofArchive}. The parameters are those of {@link UploadedImage#verify}. */
+    /** Creates a reader for {@link UploadedImage#verify}. Unlike {@link #ofArchive}, it requires all entries of an index to exist. */
     static ManifestReader ofRegistry(Blobs blobs, LongConsumer reserve) {
         return new ManifestReader(blobs, false, reserve);
     }
@@ -72,7 +72,7 @@ final class ManifestReader {
         return image;
     }
 
-    /** Tolerates missing entries in an archive: Docker saves the whole index, but only the content that it has pulled. */
+    /** Adds an index's entries to the image. An archive may lack some: Docker saves the whole index, but only the content it has pulled. */
     private void addPlatforms(JsonNode index, VerifiedImage image, int depth, long outerBytes) throws IOException {
         boolean isRunnable = false;
         for (JsonNode entry : index.path("manifests")) {

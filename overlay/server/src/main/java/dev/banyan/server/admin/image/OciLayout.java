@@ -24,7 +24,7 @@ final class OciLayout {
         this.manifests = ManifestReader.ofArchive(files);
     }
 
-    /** Empty if the archive has no layout. */
+    /** Returns the images in {@code index.json}; empty if that file is missing. {@code notes} receives warnings about skipped entries. */
     List<ListedImage> images(Consumer<String> notes) throws IOException {
         ArchiveFiles.Stored index = files.find("index.json").orElse(null);
         if (index == null) {
@@ -86,7 +86,7 @@ final class OciLayout {
                 id, name.isEmpty() || name.contains("@") ? List.of() : List.of(name), label(entry), reader);
     }
 
-    /** Two entries for one platform are different images, unless they are attestations. */
+    /** Whether no platform occurs twice, ignoring attestations. Two entries for one platform would be different images. */
     private static boolean haveDistinctPlatforms(List<JsonNode> entries) {
         List<JsonNode> platforms = entries.stream()
                 .map(entry -> entry.path("platform"))

@@ -11,7 +11,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Decides from the members' states when a push has ended, and how. A pure state machine; not thread-safe. */
+/** Decides from the members' states when an image push has ended, and whether it succeeded. A pure state machine; not thread-safe. */
 public final class PushProgress {
     /** The time for which a member may be silent or lack the record of the push. */
     static final Duration STALL_TIMEOUT = Duration.ofSeconds(30);
@@ -20,7 +20,7 @@ public final class PushProgress {
     private final Map<String, Long> stalledSinceNanos = new HashMap<>();
     private final Set<String> responded = new HashSet<>();
 
-    /** Updates the members' states from the result of a survey. */
+    /** Records the states that the members have just reported. A known member that is not listed counts as not responding. */
     public void update(long nowNanos, List<PushReport.Member> reported) {
         Map<String, PushReport.Member> next = new TreeMap<>();
         members.keySet().forEach(name -> next.put(name, new PushReport.Member(name, "OFFLINE", "")));
@@ -28,7 +28,7 @@ public final class PushProgress {
         next.forEach((name, member) -> members.put(name, withTimeouts(nowNanos, member)));
     }
 
-    /** A member that is lost during its download has failed; one that has never responded is offline, and will catch up later. */
+    /** Applies {@link #STALL_TIMEOUT}: a stalled member has failed if it ever responded; otherwise it is offline, and catches up later. */
     private PushReport.Member withTimeouts(long nowNanos, PushReport.Member member) {
         String name = member.name();
         boolean isAbsent = is(member, "SILENT", "OFFLINE");
@@ -65,7 +65,7 @@ public final class PushProgress {
         return List.copyOf(members.values());
     }
 
-    /** Whether this member has the image and no other does. Ignores case, as the names in certificates do. */
+    /** Whether the named member has the image and no other does. Ignores case, as the names in certificates do. */
     public boolean isOnlyOn(String name) {
         return count("READY") == 1
                 && members.values().stream()
@@ -76,7 +76,7 @@ public final class PushProgress {
         return count("READY", "FAILED", "REFUSED", "OFFLINE") == members.size();
     }
 
-    /** The reason why the push has not succeeded so far. */
+    /** Returns why the push has not succeeded so far; empty if it has succeeded. */
     public Optional<String> failure(int maxFailures) {
         long failed = count("FAILED", "REFUSED");
         if (!hasEnded()) {

@@ -22,7 +22,7 @@ import java.util.stream.Stream;
  * @param absentPlatforms the platforms that an index lists and the archive lacks
  */
 record VerifiedImage(ArchiveFiles.Stored manifest, Set<ArchiveFiles.Stored> blobs, Set<String> absentPlatforms) {
-    /** With fixed times and modes, the same image is the same version on every node, and a further tag needs no transfer. */
+    /** With fixed file times and modes, an image's layout has the same version ID on every node, so a further tag needs no transfer. */
     private static final FileTime TIME = FileTime.from(Instant.parse("2000-01-01T00:00:00Z"));
 
     /** Writes an OCI layout with only this image and no name into a new directory. */

@@ -1,7 +1,7 @@
 package dev.banyan.server.admin.json;
 
 /**
- * A single-use login for the console.
+ * A single-use login code for the web console.
  *
  * @param path the console's path with the code as its fragment, which browsers do not send
  * @param validSeconds time until the code expires

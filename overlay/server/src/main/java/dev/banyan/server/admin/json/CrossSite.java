@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The file data of a transfer that flows between sites.
+ * The number of bytes of a transfer that cross between sites.
  *
  * @param bytes the total; null until the members have been asked
  * @param bySite the bytes that entered each site, by its name; an empty name stands for the members without a site
@@ -30,8 +30,8 @@ public record CrossSite(@Nullable Long bytes, SortedMap<String, Long> bySite, in
     }
 
     /**
-     * Estimates the traffic from a dry run. A site receives the most that any of its recipients lacks. If all its participants only dial out, they cannot
-     * relay to each other, and each receives its own copy.
+     * Estimates the traffic from a dry run. A site receives as many bytes as its recipient that lacks the most. If all the
+     * site's participants only dial out, they cannot relay to each other, and each receives its own copy.
      *
      * @param sites by member name
      * @param dialOut the names of the members that only dial out

@@ -5,7 +5,7 @@ import java.util.List;
 /**
  * The environments in which a name is deployed.
  *
- * @param deployed as in {@link DeploymentHistory}, in any environment
+ * @param deployed whether {@link DeploymentHistory#deployed} is true in any environment
  * @param environments sorted, with {@code default} first; removed environments are listed only if no other remains
  */
 public record DeploymentEnvironments(String name, boolean deployed, List<String> environments) {}

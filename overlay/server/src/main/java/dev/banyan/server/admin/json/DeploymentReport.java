@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param counts the number of members in each state, in the order of the states
  * @param environment empty for the default environment
- * @param savings what the members saved when they received the version; only in the status of one deployment that has succeeded
+ * @param savings the traffic that was saved in distributing the version; only in the status of one deployment that has succeeded
  * @param hooks the hooks of the desired version, by their keys in the project file. This and {@code images} are set only in the status of one deployment
  */
 public record DeploymentReport(
