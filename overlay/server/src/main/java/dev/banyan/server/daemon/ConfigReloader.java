@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Applies the configuration changes that need no restart to a running node. Thread-safe. */
+/** Reloads a running node's configuration: applies the changes that need no restart, and reports the others. Thread-safe. */
 final class ConfigReloader {
     private static final Logger LOG = LoggerFactory.getLogger(ConfigReloader.class);
     private static final String UP = "link.up-limit";

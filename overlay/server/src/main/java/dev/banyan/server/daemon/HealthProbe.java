@@ -27,7 +27,7 @@ final class HealthProbe {
         this.ended = node.ended().toCompletableFuture();
     }
 
-    /** Polls a core node's membership until the node stops, so that {@link Readiness} notices each admission. Call once. */
+    /** Polls a core node's membership until the node stops, so that {@link Readiness} notices whenever it joins or rejoins. Call once. */
     void watch() {
         if (ended.isDone() || node.settings().edge().isEdge()) {
             return;

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 final class JournalEntries {
     private JournalEntries() {}
 
-    /** Merges the takeovers of rollouts into the events by time. The events keep their order, even if the clock has been set back. */
+    /** Converts both lists, and merges them by time. The events keep their order, even if the clock has been set back. */
     static List<JournalEntry> of(List<OverlayEvent> events, List<RolloutTakeover> takeovers) {
         List<JournalEntry> entries = new ArrayList<>();
         Deque<RolloutTakeover> later = new ArrayDeque<>(takeovers);
@@ -43,7 +43,7 @@ final class JournalEntries {
                 "generation " + takeover.generation() + " of " + takeover.deployment());
     }
 
-    /** Returns empty for events that the log omits, such as changes deeper in the subtree. */
+    /** Converts one event. Returns empty for events that the log omits, such as changes deeper in the subtree. */
     static Optional<JournalEntry> of(OverlayEvent event) {
         if (event instanceof OverlayEvent.ParentChanged e) {
             return Optional.of(new JournalEntry(

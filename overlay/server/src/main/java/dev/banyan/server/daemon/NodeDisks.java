@@ -48,7 +48,10 @@ record NodeDisks(OverlayNode node, GroupMember group) implements StorageBackend 
         return CompletableFuture.supplyAsync(() -> node.storage().budget().prune(kinds, dryRun), Callbacks.POOL);
     }
 
-    /** If files were skipped, the earlier pin's files stay pinned too, as they may include those. The merged pin has no version, so the next preload replaces it. */
+    /**
+     * If some files cannot be identified, the new pin is merged with the earlier pin of that name, which may cover them.
+     * The merged pin has no version, so the next preload replaces it.
+     */
     @Override
     public CompletionStage<PinReport.Added> pin(Pins.Pin pin, List<Preloads.Item> files, List<String> to) {
         return group.fetches()

@@ -8,7 +8,7 @@ final class PlacementText {
     private PlacementText() {}
 
     /**
-     * Returns a clause that can follow "because"; empty if the reason is unknown. An unknown code is returned as it is.
+     * Explains the change in a clause that can follow "because"; empty if it has no reason. An unknown basis is returned unchanged.
      */
     static String of(OverlayEvent.ParentChanged change) {
         if (change.reason().isEmpty()) {
@@ -43,7 +43,6 @@ final class PlacementText {
         };
     }
 
-    /** Describes why a candidate parent was rejected. */
     static String against(String verdict) {
         return switch (verdict) {
             case "FORMER" -> "previous parent";

@@ -9,8 +9,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides the result of the health check. A core node that has entered its cluster must also have <i>arrived</i>: all core nodes reach it, and
- * it is in their tree. Arrival is checked only once per admission, so that one node's failure does not make the others unready. Thread-safe.
+ * Decides the result of the health check. A node must be a cluster member and attached to the tree. A core node must also have
+ * <i>arrived</i>: all core nodes reach it, and it is in their tree. Once it has arrived, this is not checked again until it rejoins the
+ * cluster, so that one node's failure does not make the others unready. Thread-safe.
  */
 final class Readiness {
     /** Members of other groups do not respond, so a node concludes only after this time that it is alone in its group. */

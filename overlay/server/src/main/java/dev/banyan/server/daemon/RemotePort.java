@@ -32,7 +32,10 @@ import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Serves the remote port of a node, and again whenever its ActorSystem is replaced. This class is not loaded if the port is disabled. Thread-safe. */
+/**
+ * Serves the remote port, which offers the admin API to other machines over TLS. Binds it again whenever the node's ActorSystem is
+ * replaced. This class is not loaded if the port is disabled. Thread-safe.
+ */
 final class RemotePort {
     private static final Logger LOG = LoggerFactory.getLogger(RemotePort.class);
     private static final Duration BIND_RETRY = Duration.ofSeconds(1);
@@ -97,7 +100,7 @@ final class RemotePort {
         }
     }
 
-    /** Binds the port. A failure aborts the node's start-up; after a rebuild of the control plane, binding is retried instead. */
+    /** Binds the port. A failure aborts the node's start-up; after the ActorSystem has been replaced, binding is retried instead. */
     private synchronized void serve(ActorSystem<?> system) {
         if (system.getWhenTerminated().toCompletableFuture().isDone()) {
             return;

@@ -160,7 +160,7 @@ public final class StandaloneNode implements AutoCloseable {
         }
     }
 
-    /** Also called after a reload, so that a running node can become the issuer. */
+    /** Starts the certificate issuer if this node has one. Also called after a reload, so that a running node can become the issuer. */
     private synchronized void startIssuer(
             Supplier<Optional<IssuerService>> open, IssuerSettings settings, Duration timeout) {
         if (issuer.isEmpty()) {
@@ -194,7 +194,7 @@ public final class StandaloneNode implements AutoCloseable {
         });
     }
 
-    /** Binds the port. A failure aborts the node's start-up; after a rebuild of the control plane, binding is retried instead. */
+    /** Binds the admin port. A failure aborts the node's start-up; after the ActorSystem has been replaced, binding is retried instead. */
     private synchronized void serveAdmin(ActorSystem<?> system) {
         if (system.getWhenTerminated().toCompletableFuture().isDone()) {
             return;
@@ -205,7 +205,7 @@ public final class StandaloneNode implements AutoCloseable {
             AdminServer server = AdminServer.start(system, at, token, consoles, topics, backend)
                     .toCompletableFuture()
                     .get(ControlSystem.START_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
-            // Write the address file only once: the address never changes, and a full disk must not abort a rebuild.
+            // Write the address file only once: the address never changes, and a full disk must not prevent rebinding.
             if (first) {
                 files.address(server.address());
             }

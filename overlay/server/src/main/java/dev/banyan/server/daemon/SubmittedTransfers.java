@@ -52,7 +52,7 @@ final class SubmittedTransfers {
     /** Oldest first. Finished transfers are evicted beyond the limit. */
     private final Map<String, Submission> sent = new LinkedHashMap<>();
 
-    /** Send rate of the last transfer in bytes per second; 0 before the first. */
+    /** The send rate of the last sufficiently large transfer, for the estimates of dry runs; 0 if there was none. */
     private volatile double lastRate;
 
     /** @param completion cached, because each call of toCompletableFuture() would add a callback to the transfer's stage */
@@ -168,7 +168,7 @@ final class SubmittedTransfers {
         return known.isPresent() ? known : cancelFetch(TransferId.parse(id), reason);
     }
 
-    /** Downloads are not registered here, but they are listed among the transfers and can be cancelled. */
+    /** Cancels a download that this node has started; empty if there is none. Downloads have transfer IDs, but are not registered here. */
     private Optional<SendReport> cancelFetch(TransferId id, String reason) {
         Optional<TransferStatus> fetch = group.history()
                 .transfer(id)
@@ -295,7 +295,7 @@ final class SubmittedTransfers {
         return new SendReport.DryRun(estimateSeconds(largest, options.limitBitsPerSecond()), lacking, older);
     }
 
-    /** Estimates the duration. Recipients receive concurrently, so their number does not matter. */
+    /** Estimates the duration; null if no rate is known. Recipients receive concurrently, so their number does not matter. */
     private @Nullable Double estimateSeconds(long bytes, long limitBitsPerSecond) {
         double limit = limitBitsPerSecond == 0 ? Double.MAX_VALUE : (double) limitBitsPerSecond / BYTE_BITS;
         double rate = Math.min(limit, lastRate == 0 ? Double.MAX_VALUE : lastRate);

@@ -20,13 +20,13 @@ import org.jspecify.annotations.Nullable;
 final class TreeReports {
     private TreeReports() {}
 
-    /** Queries all members. */
+    /** Asks all members for their positions in the tree, and builds the report from the responses. */
     static CompletionStage<TreeReport> survey(GroupMember group) {
         group.unreachable().observeTable();
         return group.survey().thenApply(survey -> report(group, survey));
     }
 
-    /** Returns the reachability of the members by name, without their relays. Uses only local knowledge. */
+    /** Returns how each member can be reached, by name. Uses only local knowledge, so the members' relays are not filled in. */
     static Map<String, Reachability> reachability(GroupMember group) {
         Map<String, Reachability> byName = new TreeMap<>();
         group.memberIds().forEach(id -> byName.put(id.name(), reachability(id, group.connectivityOf(id))));
@@ -58,6 +58,7 @@ final class TreeReports {
         return new TreeReport(survey.group(), survey.root().orElse(null), nodes, survey.silent(), gone);
     }
 
+    /** Returns the member's reachability. If it needs a relay, that is its nearest ancestor that needs none. */
     private static @Nullable Reachability withRelay(
             TreeSurvey.Member member, Map<String, TreeSurvey.Member> members, Map<String, Reachability> reachability) {
         Reachability own = reachability.get(member.name());
@@ -128,7 +129,6 @@ final class TreeReports {
                 reachability);
     }
 
-    /** Returns the reachability of a member, without its relay. */
     private static Reachability reachability(NodeId member, Connectivity connectivity) {
         if (!member.isDialable()) {
             return new Reachability(Reachability.OUTBOUND, null, connectivity.metered(), null);

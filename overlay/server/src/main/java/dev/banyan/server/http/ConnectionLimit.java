@@ -61,7 +61,7 @@ final class ConnectionLimit {
         enforce();
     }
 
-    @SuppressWarnings("FutureReturnValueIgnored") // closed() follows the close, and the check cannot fail
+    @SuppressWarnings("FutureReturnValueIgnored") // every close is reported back, and the check cannot fail
     private void enforce() {
         boolean hasRoom = openCount < max;
         isFull = !hasRoom;

@@ -73,7 +73,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
         channel.pipeline().addLast(new FirstBytes(), new HttpServerCodec(sizes), this);
     }
 
-    /** Sees the bytes before the decoder, which reports nothing until a request's header is complete. */
+    /** Rejects TLS, and starts the request timeout. Precedes the decoder, which reports nothing until a request's header is complete. */
     private final class FirstBytes extends ChannelInboundHandlerAdapter {
         private boolean isFirst = true;
 
@@ -162,7 +162,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
         workers.execute(next);
     }
 
-    /** On a worker thread. */
+    /** Calls the handler, on a worker thread. */
     private void run(HttpExchange exchange) {
         boolean isComplete = false;
         try {
@@ -180,7 +180,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
         }
     }
 
-    /** On a worker thread. */
+    /** Passes the ended exchange from its worker thread back to the event loop. */
     private void end(HttpExchange exchange, boolean isComplete) {
         try {
             channel.eventLoop().execute(() -> {

@@ -36,7 +36,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
 
-/** The {@link Exchange} of an {@link HttpServer}. */
+/** One request to an {@link HttpServer} and its response, written to a Netty channel. See {@link Exchange} for threading. */
 public final class HttpExchange implements Exchange {
     /** The length of a body that is not known in advance. */
     public static final long UNKNOWN_LENGTH = -1;
@@ -269,7 +269,7 @@ public final class HttpExchange implements Exchange {
         return request.protocolVersion().equals(HttpVersion.HTTP_1_1);
     }
 
-    /** Parses the request target, and responds with an error if the request is invalid. */
+    /** Parses the request target. If the request is invalid, responds with an error and returns true. */
     boolean rejectIfMalformed() throws IOException {
         Throwable fault = request.decoderResult().cause();
         if (fault == null && parseTarget()) {
@@ -322,7 +322,7 @@ public final class HttpExchange implements Exchange {
     void end(boolean isComplete) {
         channel.closeFuture().removeListener(onClose);
         if (isComplete && remainingBytes == 0) {
-            // For a body of known length, the end marker adds no bytes, so finish() has left it to the event loop.
+            // For a body of known length, the end marker adds no bytes, so the worker has left it to the event loop.
             channel.writeAndFlush(LastHttpContent.EMPTY_LAST_CONTENT);
         }
         if (!isComplete && endsWithConnection && channel.isActive()) {

@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 
-/** Buffers the request bodies of one connection, within the budget of its server. On the event loop. */
+/** Buffers the request bodies of one connection, within a memory budget that the whole server shares. Runs on the event loop. */
 final class RequestBodies {
     /** The budget for buffered bodies, which all connections of a server share. */
     static final int TOTAL_BYTES_MAX = 16 << 20;
@@ -42,7 +42,7 @@ final class RequestBodies {
         return body;
     }
 
-    /** Has no effect after {@link #close}. */
+    /** Returns bytes to the budget. Has no effect after {@link #close}. */
     void release(int bytes) {
         int released = Math.min(bytes, heldBytes);
         heldBytes -= released;

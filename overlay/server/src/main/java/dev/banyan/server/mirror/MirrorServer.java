@@ -27,8 +27,8 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * The registry and HTTP mirrors of a node, on the loopback address. It does not depend on the ActorSystem, so pulls
- * continue while the node replaces the system.
+ * Serves a node's registry mirror and HTTP mirror on the loopback address. Does not depend on the ActorSystem, so pulls
+ * continue while the node replaces its ActorSystem.
  */
 public final class MirrorServer implements AutoCloseable {
     /** Bearer tokens that carry a certificate chain or many scopes have tens of kilobytes. */

@@ -20,21 +20,20 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** Follows a transfer whose source is the node, and prints its progress and result. Not thread-safe. */
+/** Polls a node for the state of a transfer that the node sends, and prints the progress and the result. Not thread-safe. */
 public final class TransferMonitor {
     private static final Duration POLL_INTERVAL_MAX = Duration.ofMillis(200);
 
-    /** The first poll interval, short so that quick transfers are reported promptly. It grows by the time waited / {@link #POLL_DIVISOR}. */
+    /** The poll interval is this plus the time waited / {@link #POLL_DIVISOR}, so that quick transfers are reported promptly. */
     private static final long POLL_NANOS_MIN = 20_000_000;
 
     private static final int POLL_DIVISOR = 16;
     /** Larger files are never sent inline with their announcement, regardless of banyan.bulk.inline-limit. */
     private static final int INLINE_BYTES_MAX = 32 << 10;
 
-    /** The maximum number of members in an error message. */
     private static final int FAILURES_MAX = 5;
 
-    /** Outcomes of members that may return. */
+    /** The outcomes of recipients that are down or have left, and may still come back. */
     private static final List<String> AWAY = List.of("GONE", "LEFT");
 
     private final Console console;

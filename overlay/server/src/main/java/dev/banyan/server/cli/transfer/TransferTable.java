@@ -15,9 +15,9 @@ final class TransferTable {
     private TransferTable() {}
 
     /**
-     * On a terminal, the reason for a failure gets its own lines; otherwise it is the last column.
+     * Returns the table's lines. Each {@link #note} is wrapped below its row, or is the last column if the width is unlimited.
      *
-     * @param width the maximum line length
+     * @param width the maximum line length; {@link Integer#MAX_VALUE} for no limit
      */
     static List<String> of(List<TransferReport> transfers, int width) {
         boolean isUnlimited = width == Integer.MAX_VALUE;
@@ -113,7 +113,7 @@ final class TransferTable {
         return String.join("; ", parts);
     }
 
-    /** The size of an unfinished stream is marked with a plus sign. */
+    /** Formats the size, with a plus sign if the content is still growing. Returns "rollback" for a rollback. */
     static String size(TransferReport transfer) {
         return transfer.rollback() ? "rollback" : Format.bytes(transfer.fileBytes()) + (transfer.growing() ? "+" : "");
     }

@@ -9,7 +9,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.TypeConversionException;
 
 /**
- * The value of {@code --wait}.
+ * The value of {@code --wait}: how many recipients of a transfer a command waits for.
  *
  * @param members the number of recipients that must succeed: 0 for none, {@value #ALL} for all
  */

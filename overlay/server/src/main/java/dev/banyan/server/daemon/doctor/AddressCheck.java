@@ -4,7 +4,7 @@ import dev.banyan.overlay.net.link.ListenSettings;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/** Finds a running node whose machine has moved to another address, as after a new DHCP lease. */
+/** Detects that a running node listens on an address that its machine no longer has, as after a new DHCP lease. */
 final class AddressCheck {
     private AddressCheck() {}
 

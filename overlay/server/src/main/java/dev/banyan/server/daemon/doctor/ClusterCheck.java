@@ -20,7 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Probes a node's seeds as a joining node would, and compares their clocks with the local one. */
+/** Probes a core node's seeds as a joining node would, and compares their clocks with the local one. */
 final class ClusterCheck {
     private static final String SEEDS = "seeds";
 
@@ -114,8 +114,8 @@ final class ClusterCheck {
     }
 
     /**
-     * Probes each seed on this node's link port, since most clusters use the same port everywhere. A firewall may block
-     * that port but not the control port.
+     * Probes each seed's link port, assuming that it has the same number as this node's. Reports seeds of another cluster, and
+     * firewalls that block the link port but not the control port.
      *
      * @return the seeds that belong to another cluster
      */
@@ -133,7 +133,7 @@ final class ClusterCheck {
                     continue;
                 }
                 InetSocketAddress link = DataAddress.parse(address);
-                // Only a link can test the path through a proxy.
+                // A plain TCP connection would bypass the proxy, so skip that test.
                 Optional<Outcome> failure =
                         settings.link().proxy().proxyFor(link).isPresent()
                                 ? Optional.empty()
@@ -161,7 +161,6 @@ final class ClusterCheck {
         return foreign;
     }
 
-    /** Describes the fault of a seed; empty if it responds. */
     private Optional<String> text(Seen seen) {
         String seed = seen.address() + " (banyan.seed-nodes)";
         String port = seen.address().substring(seen.address().lastIndexOf(':') + 1);

@@ -8,7 +8,7 @@ import java.util.regex.Pattern;
 
 /** Reports if bulk links cannot use {@code banyan.link.congestion-control}. They still work, so the finding is only a warning. */
 public final class CongestionCheck {
-    /** The {@link Finding#check} of the note. */
+    /** The {@link Finding#check} of this check's finding. */
     public static final String NAME = "congestion";
 
     private static final Pattern CAPABILITIES = Pattern.compile("(?m)^CapEff:\\s+([0-9a-f]{16})$");

@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Asks an edge node's seeds whether they would admit it, and checks that other nodes can connect to it. */
+/** Asks an edge node's seeds whether they would admit it, and checks that it does not advertise a loopback address to remote seeds. */
 final class EdgeCheck {
     private EdgeCheck() {}
 

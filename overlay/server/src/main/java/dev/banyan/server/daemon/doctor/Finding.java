@@ -1,7 +1,7 @@
 package dev.banyan.server.daemon.doctor;
 
 /**
- * A result of {@link Doctor}.
+ * A problem or a warning that {@link Doctor} reports.
  *
  * @param check the name of the check: configuration, host, port, directory, disk, files, congestion, platform, ownership, service, deployment, store, identity, certificate, signatures, security, issuer, clock, seeds, sites, reachability, relay, versions or node
  * @param problem true if it prevents the node from working; false for a warning

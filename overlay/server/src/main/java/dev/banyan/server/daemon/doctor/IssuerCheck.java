@@ -137,7 +137,7 @@ final class IssuerCheck {
         }
     }
 
-    /** The finding is only a warning while other nodes accept this node, because the cluster may merely have a new issuer. */
+    /** Reports an identity from another cluster. Only a warning while other nodes accept this node, as the issuer may merely be new. */
     private static Finding foreignIdentity(String evidence, Optional<NodeStatus> running) {
         boolean isAccepted = running.filter(
                         status -> (status.place().attached() && status.place().parent() != null)

@@ -32,7 +32,7 @@ public final class MemberVersions {
         return byVersion.size() > 1;
     }
 
-    /** Returns notes about mixed and unknown versions; none if all members are known to run the same one. */
+    /** Returns warnings about mixed and unknown versions; none if all members are known to run the same one. */
     public List<Finding> findings() {
         List<Finding> findings = new ArrayList<>();
         if (areMixed()) {

@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Reports whether a node is behind NAT, which of its traffic is relayed, and whether a member is left to relay it. */
+/** Reports whether a node is behind NAT, which of its traffic is relayed, and whether any member can act as a relay. */
 public final class ReachabilityCheck {
     /** The {@link Finding#check} of the purely informational findings. */
     public static final String NAME = "reachability";
@@ -17,7 +17,7 @@ public final class ReachabilityCheck {
     private ReachabilityCheck() {}
 
     /**
-     * Returns the notes about a node; none if it is directly reachable and reaches its peers.
+     * Returns the findings about a node; none if it is directly reachable and reaches its peers.
      *
      * @param members the members of the node's group, with their relays
      * @param unreachablePeers the members that the node could not dial

@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** Checks that the node starts at boot, and that its user can use its files. Root can run the check for that user. Blocking. */
+/** Checks that the node starts at boot, and that the node's user can access the node's files, even if root runs the check. Blocking. */
 public final class ServiceCheck {
     private static final int ENTRIES_MAX = 200_000;
     private static final int READ = 4;
@@ -101,7 +101,10 @@ public final class ServiceCheck {
                         + " cannot use it; run 'chown -R " + user.getName() + ": " + directory + "'")));
     }
 
-    /** Assumes that the user is in the file's group, except for read access through group root. A write bit for group root is taken as an ACL mask. */
+    /**
+     * Whether the file belongs to another user, and its mode denies {@code access}. Assumes that the user is in the file's group, unless
+     * that is root and only reading is tested: a write bit for group root is taken to be an ACL mask.
+     */
     private boolean isDenied(Path path, int access) {
         try {
             int mode = UnixAttributes.mode(path);
@@ -113,7 +116,6 @@ public final class ServiceCheck {
         }
     }
 
-    /** Finds the first entry that the user cannot write. */
     private final class Search extends SimpleFileVisitor<Path> {
         private Optional<Path> denied = Optional.empty();
         private int count;

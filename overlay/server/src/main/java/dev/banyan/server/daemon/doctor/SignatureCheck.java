@@ -61,7 +61,7 @@ public final class SignatureCheck {
         return findings;
     }
 
-    /** Reports a node that has certificates, but names no nodes to trust. */
+    /** Reports a node that has certificates, but accepts files and commands from every member, because it names no deployers. */
     static List<Finding> deployers(NodeSettings settings) {
         return settings.security().credentials().isEmpty()
                         || settings.authorized().isPresent()

@@ -17,7 +17,7 @@ public final class SiteCheck {
 
     private SiteCheck() {}
 
-    /** Returns the notes about the members of a group; none if they are in a single site. */
+    /** Returns the warnings about the members of a group; none if they are in a single site. */
     public static List<Finding> examine(List<MemberLine> members) {
         SortedMap<String, List<MemberLine>> sites = new TreeMap<>();
         members.stream()

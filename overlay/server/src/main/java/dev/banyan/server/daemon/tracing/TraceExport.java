@@ -12,7 +12,7 @@ import java.util.Map;
 public final class TraceExport implements AutoCloseable {
     private static final Map<String, String> DEFAULTS = Map.of("otel.service.name", "banyan");
 
-    /** Overrides the environment, because platforms set these variables for all processes, to values that need libraries which a node lacks. */
+    /** Platforms set these variables for all processes, to values that may need libraries which a node lacks. */
     private static final Map<String, String> FIXED = Map.of(
             "otel.exporter.otlp.traces.protocol", TracingSettings.PROTOCOL,
             "otel.propagators", "tracecontext",

@@ -42,7 +42,7 @@ public record TracingSettings(Optional<URI> endpoint, boolean enabled) {
         throw section.bad("endpoint", "must be a URL such as \"http://127.0.0.1:4318\", was '" + text + "'");
     }
 
-    /** Only warns if gRPC is selected, because variables that a platform sets for all processes must not keep a node from starting. */
+    /** Returns whether the environment selects gRPC. That is no error, because a platform may set these variables for all processes. */
     private static boolean asksForGrpc(Map<String, String> environment) {
         String specific = environment.getOrDefault("OTEL_EXPORTER_OTLP_TRACES_PROTOCOL", "");
         String protocol = specific.isBlank() ? environment.getOrDefault("OTEL_EXPORTER_OTLP_PROTOCOL", "") : specific;

@@ -39,7 +39,7 @@ final class CaChecks {
         }
     }
 
-    /** Requires a certificate that is valid under the CA. */
+    /** Throws unless {@code issued} verifies against the CA and satisfies the CA's name constraints. */
     static void requireIssued(X509Certificate ca, X509Certificate issued) throws IOException {
         requireCa(ca);
         if (ca.getNotAfter().toInstant().isBefore(issued.getNotBefore().toInstant())) {

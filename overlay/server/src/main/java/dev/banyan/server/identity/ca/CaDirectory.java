@@ -140,7 +140,7 @@ public record CaDirectory(Path path) {
         return record;
     }
 
-    /** The certificates that {@link #issue} has written to its default location. */
+    /** Reads the node certificates in the subdirectories, where {@code banyan ca issue} writes them by default. */
     public List<X509Certificate> issued() throws IOException {
         List<X509Certificate> issued = new ArrayList<>();
         try (DirectoryStream<Path> nodes =

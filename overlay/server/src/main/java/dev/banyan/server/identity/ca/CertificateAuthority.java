@@ -242,7 +242,7 @@ public record CertificateAuthority(Signer signer) {
         }
     }
 
-    /** Shortens the stem if the common name would be too long. */
+    /** Builds a subject whose common name is {@code stem + suffix}. Truncates the stem if the name would be too long. */
     private static X500NameBuilder name(String stem, String suffix) {
         return new X500NameBuilder(BCStyle.INSTANCE)
                 .addRDN(

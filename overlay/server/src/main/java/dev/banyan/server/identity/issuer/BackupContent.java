@@ -82,7 +82,7 @@ record BackupContent(
         throw new IOException(damaged);
     }
 
-    /** Omits the keys. */
+    /** Omits the files, which contain private keys. */
     @Override
     public String toString() {
         return "a backup of " + stateDirectory;

@@ -10,12 +10,12 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The issuer's registry entry for the machine that holds a node name.
+ * The issuer's registry entry for the machine that holds a node name. A name can pass to another machine, which has another key.
  *
- * @param keyId the ID of its key
+ * @param keyId the ID of the machine's latest key
  * @param validFromMillis the start of validity of its latest certificate, in epoch milliseconds
  * @param token the ID of the token with which it joined; empty if its certificate was imported
- * @param byName whether that token was made for this name
+ * @param byName whether this machine, or an earlier one with the name, joined with a token that was made for exactly this name
  * @param first the certificate from which the machine's later ones descend by renewal
  */
 public record EnrolledNode(
@@ -63,8 +63,8 @@ public record EnrolledNode(
     }
 
     /**
-     * Returns the entry after a renewal with an unregistered key. A certificate that starts after all registered ones
-     * cannot descend from them, so it becomes the {@link First}.
+     * Returns the entry for a machine that renews a certificate whose key is not in the registry. If that certificate starts after
+     * the latest registered one, it is not known to descend from that one, so it becomes the {@link First}.
      */
     EnrolledNode continuedBy(X509Certificate certificate) {
         if (First.of(certificate).validFromMillis() <= validFromMillis) {

@@ -30,7 +30,10 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Handles requests for certificates, one at a time. A grant is on disk before it is returned. Thread-safe; blocking. */
+/**
+ * Issues certificates to machines that join with a token, and renews them. Handles one request at a time, and records each
+ * certificate in the registry of {@link EnrolledNode}s on disk before returning it. Thread-safe; blocking.
+ */
 public final class Issuer {
     /** The node on which the issuer runs. Called while a request is handled. */
     public interface Host {
@@ -55,17 +58,17 @@ public final class Issuer {
          */
         Optional<PodIdentity> podOf(String token) throws IOException;
 
-        /** The digests of a node's durable records. */
+        /** The digests of a node's durable records, which stay valid if the node is revoked now. */
         List<String> recordsOf(String name) throws IOException;
 
-        /** Enforces and replicates a record before it returns. */
+        /** Adds a signed record to the replicated records. It takes effect on this node before the method returns. */
         void publish(DurableRecord record) throws IOException;
     }
 
     private static final Logger LOG = LoggerFactory.getLogger(Issuer.class);
     private static final int EDGE_SEEDS_MAX = 7;
 
-    /** Leaves room for the revocations of operators. */
+    /** With this many revocations in the cluster, no machine can be replaced. The rest of the quota is reserved for operators. */
     private static final int REPLACEMENTS_MAX = RecordTable.AUTHORITY_QUOTA / 2;
 
     private final IssuerDirectory directory;
@@ -393,7 +396,7 @@ public final class Issuer {
         return chain;
     }
 
-    /** Deletes the tokens with which revoked machines have joined, wherever the revocation was signed. Returns the tokens' IDs. */
+    /** Deletes the tokens with which revoked machines have joined, on whichever node they were revoked. Returns the tokens' IDs. */
     synchronized List<String> deleteTokensOfRevoked() throws IOException {
         List<String> deleted = new ArrayList<>();
         for (EnrolledNode node : nodes.values()) {

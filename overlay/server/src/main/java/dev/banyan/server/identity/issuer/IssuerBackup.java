@@ -59,7 +59,7 @@ public final class IssuerBackup {
                 System.currentTimeMillis(), state.toString(), RootAccess.read(config), isPrivate, files, credentials));
     }
 
-    /** An issuer that has adopted a CA keeps its certificates where the operator has put them. */
+    /** Returns the files of {@code banyan.security} that are outside the identity directory, as after adopting a CA, by setting. */
     private static Map<String, Path> credentialsOutside(Path config, Path state) {
         Section security = Section.at(NodeConfig.raw(config), "banyan.security");
         Map<String, Path> files = new TreeMap<>();
@@ -176,7 +176,7 @@ public final class IssuerBackup {
         IssuerFiles.verify(staging);
     }
 
-    /** Records that the directory already has are kept, because they may be newer. A repeated restore can add the tokens. */
+    /** Moves the staged files into place, but keeps existing ones, which may be newer. A repeated restore can add the tokens. */
     private void install(Path staging, Path state) throws IOException {
         boolean hasIssuer = IssuerDirectory.in(state).exists();
         for (String name : content.files().keySet()) {

@@ -78,7 +78,7 @@ public record IssuerDirectory(Path path) {
         return new IssuerDirectory(stateDirectory.toAbsolutePath().normalize().resolve("issuer"));
     }
 
-    /** Whether the directory is complete. */
+    /** Whether the directory holds a complete issuer, that is, whether {@code issuer.key} exists. */
     public boolean exists() {
         return Files.exists(keyFile());
     }
@@ -167,7 +167,7 @@ public record IssuerDirectory(Path path) {
                 .isPresent();
     }
 
-    /** A damaged token admits nobody, like a deleted one. */
+    /** Like {@link #token}, but empty if the file is damaged: such a token admits nobody, like a deleted one. */
     private Optional<TokenEntry> intactToken(String id) {
         try {
             return token(id);
@@ -193,7 +193,7 @@ public record IssuerDirectory(Path path) {
                 .toList();
     }
 
-    /** The token with this ID, which may be any text. */
+    /** Reads the token with this ID; empty if there is none. The ID may be untrusted input. */
     public Optional<TokenEntry> token(String id) throws IOException {
         return TOKEN_ID.matcher(id).matches() ? read(file("tokens", id), TokenEntry.class) : Optional.empty();
     }
@@ -213,7 +213,7 @@ public record IssuerDirectory(Path path) {
         return Files.exists(file("tokens", node.token()));
     }
 
-    /** Exempts the token with which a node has joined from the node's revocation. */
+    /** Marks the token with which a node has joined, so that revoking the node does not delete the token. */
     public void keepTokenOf(EnrolledNode node) throws IOException {
         write("kept", CertificateNames.normalized(node.name()), new Kept(node.token()));
     }
@@ -267,7 +267,7 @@ public record IssuerDirectory(Path path) {
         write("nodes", CertificateNames.normalized(node.name()), node);
     }
 
-    /** Issues a certificate to the issuer's own node, which needs no token and has no grace period. */
+    /** Issues a certificate to the issuer's own node, which needs no token, however long ago its certificate expired. */
     public List<X509Certificate> issueOwn(
             String name, PublicKey key, Declaration declaration, Duration lifetime, Instant now) throws IOException {
         List<X509Certificate> chain = ca().read()

@@ -14,7 +14,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** The files of a state directory that make up an issuer, as text by relative path. All methods block. */
+/** Reads and verifies the files of a state directory that belong in an {@link IssuerBackup}. All methods block. */
 final class IssuerFiles {
     /** With these files, a restored issuer finds its cluster, and asks the other core nodes for later revocations. */
     private static final List<String> MEMBERSHIP = List.of("incarnation", "members", "contacts", "cores", "edges");
@@ -25,7 +25,7 @@ final class IssuerFiles {
 
     private IssuerFiles() {}
 
-    /** Reads until two passes agree. The snapshot is then crash-consistent, so the issuer can recover from it. */
+    /** Returns the files' texts by relative path. Reads until two passes agree, so that the snapshot is crash-consistent. */
     static SortedMap<String, String> snapshot(Path state) throws IOException {
         SortedMap<String, String> last = read(state, DIRECTORIES);
         for (int i = 0; i < READS_MAX; i++) {

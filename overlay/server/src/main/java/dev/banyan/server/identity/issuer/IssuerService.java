@@ -98,7 +98,7 @@ public final class IssuerService implements EnrolmentPort, AutoCloseable {
     }
 
     /**
-     * Reads the issuer's key, if the node's state directory has an issuer. Requests are deferred until {@link #start}. Blocks.
+     * Reads the issuer's key, if the node's state directory has an issuer. Clients are told to retry until {@link #start}. Blocks.
      *
      * @throws OverlayException if the key cannot be used
      */
@@ -224,7 +224,10 @@ public final class IssuerService implements EnrolmentPort, AutoCloseable {
         }
     }
 
-    /** After a change of the CA or of the records, signs the records that new nodes need. A failure is logged once, and the next call retries. Blocks. */
+    /**
+     * Does the periodic work. If the CA or the durable records have changed, deletes the tokens of revoked nodes, extends revocations and
+     * signs missing {@link Endorsements}. Also runs {@link #cutOffExpired} daily. A failure is logged once; the next call retries. Blocks.
+     */
     public synchronized void maintain() {
         NodeHost host = nodeHost;
         if (host == null || host.node().isStopped()) {
@@ -260,7 +263,7 @@ public final class IssuerService implements EnrolmentPort, AutoCloseable {
         }
     }
 
-    /** Keeps the certificates that have expired from signing further records. Does nothing until a peer has sent its records. */
+    /** Makes new nodes reject any further record that an expired certificate signs. Does nothing until a peer has sent its records. */
     private void cutOffExpired(NodeHost host, Signer authority) throws IOException {
         if (host.node().trust().records().received().isDone()) {
             Instant now = Instant.now();

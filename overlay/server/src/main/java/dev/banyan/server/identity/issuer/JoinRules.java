@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** Decides whether the holder of an authentic token obtains a name. A pure function. */
+/** Decides whether a machine whose join token has been authenticated may join under the node name that it requests. Pure functions. */
 final class JoinRules {
     private JoinRules() {}
 

@@ -5,7 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * A token bucket (GCRA) for each key, such as for the failed requests from one address. Not thread-safe.
+ * Limits the rate of events for each key, such as the failed requests from one address, with a token bucket (GCRA). Not thread-safe.
  */
 final class RateLimit {
     private static final int KEYS_MAX = 10_000;

@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** The part of a restore outside the state directory: the configuration file, and the certificates that it names. All methods block. */
+/** Restores the files of an {@link IssuerBackup} outside the state directory: the configuration and certificates. All methods block. */
 record RestoredConfig(Path file, Path state, BackupContent backup) {
     /** Whether the file is missing, or is a writable one that describes no node, such as the package's default. */
     boolean isReplaceable() throws IOException {

@@ -78,7 +78,7 @@ public record TokenEntry(String id, String secretHash, long createdMillis, long 
         return Wildcards.matches(entry, CertificateNames.normalized(name));
     }
 
-    /** Whether the token was made for exactly this name. */
+    /** Whether the token was made for exactly this name, rather than for a pattern or for all names. */
     boolean isFor(String name) {
         return terms.names().contains(CertificateNames.normalized(name));
     }

@@ -20,7 +20,7 @@ import javax.net.ssl.SSLSocketFactory;
 import javax.net.ssl.TrustManager;
 import org.jspecify.annotations.Nullable;
 
-/** Calls the API server from inside a pod of the chart. Not thread-safe. */
+/** Calls the Kubernetes API server from inside a pod of Banyan's Helm chart. Not thread-safe. */
 public final class ApiServerClient implements KubernetesApi {
     /** The volume of the init container, with {@code token} and {@code ca.crt}. */
     private static final Path CREDENTIALS = Path.of("/var/run/banyan-api");
@@ -42,7 +42,6 @@ public final class ApiServerClient implements KubernetesApi {
         this.token = token;
     }
 
-    /** A client that authenticates as this pod. */
     public static ApiServerClient own() {
         return new ApiServerClient(CREDENTIALS, Optional.empty());
     }

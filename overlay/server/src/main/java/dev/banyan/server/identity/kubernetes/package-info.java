@@ -1,7 +1,7 @@
 /**
  * The client of the Kubernetes API, for the pods of the Helm chart.
  *
- * <p>In: a service account token. Out: Kubernetes objects, and the identity of the token's pod. Must not be here: join tokens, or the steps of a pod.
+ * <p>Given a service account token, it accesses Kubernetes objects and identifies the token's pod. It does not handle join tokens.
  */
 @NullMarked
 package dev.banyan.server.identity.kubernetes;

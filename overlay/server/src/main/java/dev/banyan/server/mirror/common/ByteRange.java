@@ -5,7 +5,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A part of a blob.
+ * A range of bytes in a file, as an HTTP {@code Range} header requests it.
  *
  * @param from offset of the first byte
  * @param to offset after the last byte; at most {@code from} if the range cannot be satisfied
@@ -44,12 +44,10 @@ public record ByteRange(long from, long to) {
         return from < to;
     }
 
-    /** The value of a {@code Range} header. */
     public String request() {
         return "bytes=" + from + "-" + (to - 1);
     }
 
-    /** The value of a {@code Content-Range} header. */
     public String response(long blobBytes) {
         return "bytes " + (isSatisfiable() ? from + "-" + (to - 1) : "*") + "/" + blobBytes;
     }

@@ -15,7 +15,7 @@ public final class Loopback {
         return matches(exchange.header("Host").orElse(""));
     }
 
-    /** Whether a host and port denote this port of the node. */
+    /** Whether {@code authority} is localhost or 127.0.0.1, followed by this port. */
     public static boolean isAt(int port, String authority) {
         return authority.equals("localhost:" + port) || authority.equals("127.0.0.1:" + port);
     }

@@ -11,7 +11,7 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Selects the header fields that pass a mirror. Cookies and the Xet fields of the Hugging Face Hub are dropped. */
+/** Selects the header fields that a mirror forwards. Drops cookies, and the fields that send Hugging Face clients to Xet storage. */
 public final class MirroredHeaders {
     /** The response header that reports where the node got the content. */
     public static final String SOURCE = "Banyan-From";
@@ -95,8 +95,8 @@ public final class MirroredHeaders {
         for (String name : String.join(",", exchange.headers("Connection")).split(",", -1)) {
             selectors.remove(name.strip());
         }
-        // This is the node's default. Keeping it as a selector could give the file a cache key that differs from that
-        // of a preload.
+        // The node sends this value by default. As a selector, it could give the file a cache key that differs from
+        // that of a preload.
         selectors.remove("Accept", "*/*");
         return selectors;
     }
@@ -129,19 +129,17 @@ public final class MirroredHeaders {
         return headers;
     }
 
-    /** Returns whether the request has the given cache directive. */
     public static boolean demands(HttpExchange exchange, String directive) {
         return Stream.of("Cache-Control", "Pragma")
                 .flatMap(name -> exchange.headers(name).stream())
                 .anyMatch(line -> line.toLowerCase(Locale.ROOT).contains(directive));
     }
 
-    /** Returns whether the client accepts a gzip-encoded response. */
     public static boolean acceptsGzip(HttpExchange exchange) {
         return exchange.headers("Accept-Encoding").stream().anyMatch(GZIP.asPredicate());
     }
 
-    /** Returns the status, and the response fields except the length and the range. */
+    /** Returns the status and the response fields to forward, which do not include the length and the range. */
     public static ResponseHead ofResponse(OriginAnswer answer) {
         Map<String, List<String>> fields = new TreeMap<>();
         OF_CONTENT.forEach(name -> fields.put(name, answer.headers(name)));

@@ -14,8 +14,8 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * The origin's last response to a request without credentials. Its cache entry is one line of JSON, followed by the body unless that has an
- * entry of its own.
+ * The origin's last response to a request without credentials, kept so that it can be served during an outage. Its cache entry is one
+ * line of JSON, followed by the body unless the body has an entry of its own.
  *
  * @param url the URL that responded, without its query
  * @param contentKey the cache key of the body; empty if the body follows

@@ -51,7 +51,7 @@ public final class StoredResponses {
                 + Sha256.hex(request.url() + query + "\n" + request.headers().getOrDefault("Accept", ""));
     }
 
-    /** Returns this node's own entry. */
+    /** Returns the response that this node's cache holds for the request, without asking other members. */
     public Optional<StoredResponse> local(OriginRequest request) {
         return read(request, keyOf(request));
     }

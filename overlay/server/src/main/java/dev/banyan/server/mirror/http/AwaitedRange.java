@@ -13,9 +13,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * A range that the shared download has not reached. Reaching it can take longer than a client waits for a silent
- * connection, so the range's first bytes are taken from the origin and returned one at a time meanwhile. Used by the
- * handler's thread only.
+ * Streams a byte range of a file that the group is still downloading. Until that shared download reaches the range, the range's
+ * first bytes (the <i>lead</i>) are taken from the origin and returned one at a time, so that the client does not time out. Used by
+ * the handler's thread only.
  */
 final class AwaitedRange extends BlockInputStream {
     /** Well below the read timeouts of clients. */

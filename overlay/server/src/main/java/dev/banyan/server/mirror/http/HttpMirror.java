@@ -10,7 +10,7 @@ import java.util.Objects;
 import java.util.function.Supplier;
 
 /**
- * The state that all ports of the HTTP mirror share. Thread-safe.
+ * The HTTP mirror, which serves downloads of package managers through the group. Creates the handler for each port. Thread-safe.
  *
  * @param group downloads content through the group
  */

@@ -21,7 +21,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Checks the requests on one port of the HTTP mirror, and reports failures as plain text.
+ * Validates the requests on one port of the HTTP mirror, and passes each to a {@link MirroredRequest}. Reports failures as plain text.
  *
  * @param group downloads content through the group
  */

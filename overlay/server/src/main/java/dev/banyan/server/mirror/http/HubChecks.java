@@ -18,7 +18,7 @@ import java.util.function.LongSupplier;
 final class HubChecks {
     private static final int ENTRIES_MAX = 4096;
 
-    /** How long a GET may reuse the preceding HEAD. Without the mirror, that GET would use the signed URL and also bypass the hub. */
+    /** How long a GET may reuse the preceding HEAD. Without the mirror, that GET would go to the signed CDN URL, not to the hub. */
     private static final Duration SIGNED_URL_REUSE = Duration.ofSeconds(10);
 
     /** The kind of request. The hub's client begins every download with HEAD, so revoking its access still stops its next download. */

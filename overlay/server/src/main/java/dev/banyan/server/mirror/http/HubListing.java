@@ -8,7 +8,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.regex.Pattern;
 
-/** A file listing of the Hugging Face Hub. Xet hashes are removed, or clients would bypass the mirror and use Xet storage. */
+/** Removes the Xet hashes from file listings of the Hugging Face Hub. With them, clients would bypass the mirror and use Xet storage. */
 final class HubListing {
     private static final Pattern PATH = Pattern.compile("/api/(models|datasets|spaces|kernels)/.+/tree/");
     private static final Pattern PATHS_INFO = Pattern.compile(

@@ -14,7 +14,7 @@ import java.util.SortedMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Translates the links in the responses of one port. Only configured origins get a URL on the mirror. Thread-safe. */
+/** Rewrites the links in the responses of one HTTP mirror port, so that links to configured origins lead to the mirror. Thread-safe. */
 final class MirrorLinks {
     private static final Logger LOG = LoggerFactory.getLogger(MirrorLinks.class);
     private static final int REPORTED_SERVERS_MAX = 32;

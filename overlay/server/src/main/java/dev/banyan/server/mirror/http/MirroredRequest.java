@@ -36,8 +36,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One request to the HTTP mirror. A probe for the first byte, with the client's credentials and preconditions, supplies the response header.
- * The group supplies the body if it has that same version; otherwise the request is relayed. Used by the handler's thread only.
+ * Serves one request to the HTTP mirror. First <i>probes</i> the origin: requests the first byte with the client's credentials and
+ * preconditions, to obtain the response header. The group supplies the body if it has that same version; otherwise the request is relayed
+ * to the origin. For a file on a Hugging Face hub, a HEAD request replaces the probe. Used by the handler's thread only.
  */
 final class MirroredRequest {
     private static final Logger LOG = LoggerFactory.getLogger(MirroredRequest.class);
@@ -144,7 +145,7 @@ final class MirroredRequest {
                         .isPresent();
     }
 
-    /** Ranges and HEAD refer to the uncompressed file, which is what the group supplies. */
+    /** Returns the client's range fields, or else asks for gzip. Ranges and HEAD refer to the uncompressed file, as the group does. */
     private Map<String, String> rangeOrEncoding() {
         if (response.index().isEmpty() && exchange.header("Range").isPresent()) {
             return MirroredHeaders.ofRequest(exchange, MirroredHeaders.RANGE);
@@ -154,7 +155,7 @@ final class MirroredRequest {
                 : Map.of();
     }
 
-    /** Passes the origin's response to the next step, unless the origin is slow and a stored response is served instead. */
+    /** Sends a request and passes the response to {@code next}, unless the origin is slow and a stored response is served instead. */
     private void send(String method, Map<String, String> fields, Step next) throws IOException {
         Map<String, String> extra = response.conditions();
         extra.putAll(fields);
@@ -199,7 +200,7 @@ final class MirroredRequest {
         return origin.follow(request, answer, "GET", extra);
     }
 
-    /** A hub's files are shared whatever their size, because they belong together and each request counts towards the hub's rate limit. */
+    /** Serves a hub's file from the group, however small: a repository's files belong together, and the hub limits the request rate. */
     private void onHubCheck(OriginAnswer answer) throws IOException {
         isHubFile = (answer.status() == Status.OK || answer.status() == Status.PARTIAL_CONTENT)
                 && HubFiles.isDescribed(request, answer.responses());
@@ -215,8 +216,8 @@ final class MirroredRequest {
     }
 
     /**
-     * Anyone can create a repository that states the digest of private content. A stated digest therefore opens the cache only to permitted
-     * users, or if a preload of the same commit has pinned the content.
+     * Describes the content that the response offers. A digest that a hub states becomes the cache key only for permitted users, or if a
+     * preload of the same commit has pinned the content, because anyone can create a repository that states the digest of private content.
      */
     private OriginContent offered(OriginAnswer answer) throws IOException {
         OriginContent plain = origin.offered(request, answer);
@@ -324,7 +325,7 @@ final class MirroredRequest {
                 .isPresent();
     }
 
-    /** Excludes a file that exceeds the cache and is identified by a digest: its segments are read from the start, whatever the range. */
+    /** Whether to wait for the shared download. Not if the file exceeds the cache and has a digest, as it is then read from its start. */
     private boolean isWorthAwaiting(OriginContent offered, ByteRange range, RangeDemand.OfFile demand)
             throws InterruptedException {
         return range.bytes() >= AWAITED_BYTES_MIN

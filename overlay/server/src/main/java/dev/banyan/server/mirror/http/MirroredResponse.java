@@ -22,12 +22,11 @@ import java.util.function.UnaryOperator;
 import java.util.zip.GZIPInputStream;
 
 /**
- * Writes a response of the HTTP mirror, whatever its source. Used by the handler's thread only.
+ * Writes a response of the HTTP mirror, whether it comes from the origin or from the group. Used by the handler's thread only.
  *
- * @param index the kind of index that the client expects; its links are rewritten
+ * @param index the kind of package index that the client expects, whose links are rewritten; empty for an ordinary file
  */
 record MirroredResponse(HttpExchange exchange, MirrorLinks links, Optional<PackageIndex> index) {
-    /** These fields are invalid for a rewritten page. */
     private static final List<String> OF_ORIGINAL_BYTES =
             List.of("Content-Encoding", "Accept-Ranges", "X-Checksum-Sha1", "X-Checksum-Sha256", "X-Checksum-Md5");
 

@@ -14,7 +14,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Waits for the origin of one port. Clients give up long before a silent origin times out, so a stored response can end the wait. Thread-safe. */
+/**
+ * Sends requests to the origin of one HTTP mirror port, and serves a stored response instead if the origin is too slow, because clients
+ * give up long before a silent origin times out. Thread-safe.
+ */
 final class OriginWait {
     /** The wait after which a stored response may be served. Below the timeouts of huggingface_hub (10 s) and pip (15 s). */
     private static final Duration TIMEOUT = Duration.ofSeconds(5);

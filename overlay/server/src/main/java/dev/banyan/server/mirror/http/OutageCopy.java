@@ -24,7 +24,7 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Keeps the {@link StoredResponse} of one request without credentials current, and serves it during an outage. Blocking. */
+/** For one request without credentials, updates the {@link StoredResponse}, and serves it while the origin is unavailable. Blocking. */
 record OutageCopy(OriginRequest request, MirroredResponse response, HttpMirrorHandler mirror) {
     private static final Logger LOG = LoggerFactory.getLogger(OutageCopy.class);
 
@@ -62,7 +62,7 @@ record OutageCopy(OriginRequest request, MirroredResponse response, HttpMirrorHa
         return local().filter(known -> !known.contentKey().isEmpty()).isPresent();
     }
 
-    /** Withdraws the stored response unless the origin's new response confirms it. Thread-safe. */
+    /** Invalidates the stored response unless the origin's new response confirms it, or is an error that proves nothing. Thread-safe. */
     void observe(OriginAnswer answer) {
         int status = answer.status();
         if (ResponseHead.isTransient(status) || REQUEST_ERRORS.contains(status)) {

@@ -59,7 +59,7 @@ enum PackageIndex {
         return isNpm && !NPM_FILE.matcher(url.path()).find() ? Optional.of(NPM) : Optional.empty();
     }
 
-    /** Returns whether the client itself requests this link from its configured registry. Its lock file then keeps the public URL. */
+    /** Whether the client itself redirects this link to its configured registry. Its lock file then keeps the public URL. */
     static boolean isTranslatedBy(String userAgent, String link) {
         return link.startsWith(MirroredOrigin.NPM_REGISTRY + "/")
                 && NPM_7_OR_LATER.matcher(userAgent).lookingAt();

@@ -99,7 +99,7 @@ public record Platform(String os, String osVersion, String architecture, String 
                 : OptionalInt.empty();
     }
 
-    /** 0 for the baseline, and -1 for a variant that has no known order. */
+    /** Returns a number that is higher for later variants: 0 for the baseline, and -1 for a variant that has no known order. */
     private int level() {
         Matcher level = LEVEL.matcher(variant);
         if (!level.matches()) {

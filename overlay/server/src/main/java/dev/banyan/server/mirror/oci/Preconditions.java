@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 public final class Preconditions {
     private Preconditions() {}
 
-    /** Whether a request may change a resource that has this digest, or that does not exist. */
+    /** Whether the request's preconditions allow it to change a resource. {@code digest} is empty if the resource does not exist. */
     public static boolean allowChange(Exchange exchange, Optional<String> digest) {
         return satisfiesIfMatch(exchange, digest) && !matchesIfNoneMatch(exchange, digest);
     }
@@ -40,7 +40,7 @@ public final class Preconditions {
         return exchange.header("If-None-Match").stream().anyMatch(tags -> includes(tags.replace("W/", ""), digest));
     }
 
-    /** Some clients omit the quotes. */
+    /** Whether a list of entity tags matches the digest. Ignores quotes, which some clients omit. */
     private static boolean includes(String tags, Optional<String> digest) {
         return digest.isPresent()
                 && Stream.of(tags.split(",", -1))

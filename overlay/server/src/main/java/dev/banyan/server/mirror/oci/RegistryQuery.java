@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The query of a registry request, to which containerd adds the name of the registry. */
+/** Reads the query of a registry request, in which containerd names the upstream registry with the parameter {@code ns}. */
 public final class RegistryQuery {
     private static final String NAMESPACE = "ns=";
 

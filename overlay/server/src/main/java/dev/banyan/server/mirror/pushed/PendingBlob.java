@@ -73,7 +73,7 @@ final class PendingBlob extends BlockInputStream {
         }
     }
 
-    /** The size in a descriptor may be wrong, so the content can end before the position. */
+    /** Opens the content at the current position, or at its end if it is shorter than its descriptor states. */
     private InputStream fromPosition(FetchedContent content) {
         return content.stream(Math.min(position, content.bytes()));
     }

@@ -142,7 +142,7 @@ public final class PendingImages {
         return Optional.empty();
     }
 
-    /** Fetches and verifies a manifest. */
+    /** Fetches and verifies a manifest, and caches its descriptors. */
     byte[] manifest(String image, String digest) throws IOException {
         Optional<InputStream> arrived = member.arriving(digest, 0, false);
         byte[] body;
