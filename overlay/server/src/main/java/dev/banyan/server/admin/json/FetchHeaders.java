@@ -1,6 +1,6 @@
 package dev.banyan.server.admin.json;
 
-/** The headers of {@code POST /v1/fetch}. */
+/** The header names of {@code POST /v1/fetch}. Those not marked "Request" are response headers. */
 public final class FetchHeaders {
     /** Request: a random ID. A repeated request with the same ID and body joins the first one if that is still waiting for data. */
     public static final String REQUEST = "Banyan-Request";
@@ -29,7 +29,7 @@ public final class FetchHeaders {
     /** Why the download bypasses the cache and the group; absent if it does not. */
     public static final String BYPASS = "Banyan-Bypass";
 
-    /** On failure: the origin's status, {@link #TIMEOUT}, {@link #CHANGED} or {@link #NO_RESPONSE}. */
+    /** On failure: the origin's HTTP status code, or one of the values {@link #TIMEOUT}, {@link #CHANGED} and {@link #NO_RESPONSE}. */
     public static final String ORIGIN = "Banyan-Origin";
     /** On failure: the host behind a redirect that demands credentials. */
     public static final String LOGIN_HOST = "Banyan-Login-Host";

@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param state a {@link dev.banyan.overlay.DeploymentState}
  * @param created ISO 8601 in UTC
- * @param subject the remote client that gave the command. This and {@code job} are set only in a history and in the status of one deployment
+ * @param subject the remote client that gave the command; set only in a history and in the status of one deployment
+ * @param job the URL or ID of that client's CI job; null whenever {@code subject} is null
  */
 public record GenerationLine(
         long number,
@@ -32,7 +33,7 @@ public record GenerationLine(
 
         @JsonInclude(JsonInclude.Include.NON_EMPTY) @Nullable
         String job) {
-    /** The lines of a history, with the clients from {@link dev.banyan.overlay.Deployments#requesters}. */
+    /** Converts a deployment's history. {@code requesters} is the result of {@link dev.banyan.overlay.Deployments#requesters}. */
     public static List<GenerationLine> history(
             List<DeploymentGeneration> generations, Map<String, Requester> requesters) {
         return generations.stream()

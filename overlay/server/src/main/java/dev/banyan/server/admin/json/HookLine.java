@@ -5,11 +5,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state of a member's hook ({@code banyan.receive.hook}).
+ * The state of a member's hook, the command that runs after a file has been received ({@code banyan.receive.hook}).
  *
  * @param state RUNNING, WORKED or FAILED
  * @param exitCode null while the hook runs, and if it was killed or could not start
- * @param output its last lines; without an exit code, the last line gives the cause
+ * @param output the last lines that the hook printed; without an exit code, the last line gives the cause
  */
 public record HookLine(String state, @Nullable Integer exitCode, List<String> output) {
     public HookLine {

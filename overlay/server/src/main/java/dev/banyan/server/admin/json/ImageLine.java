@@ -1,7 +1,7 @@
 package dev.banyan.server.admin.json;
 
 /**
- * One tag of one push.
+ * A pushed container image in a response. A push of several tags has one such record for each tag.
  *
  * @param tag empty for a manifest that was pushed by digest
  * @param replaced whether the tag has been pushed again, so that this image is available only by digest

@@ -4,13 +4,14 @@ import java.util.List;
 import java.util.OptionalInt;
 
 /**
- * The options of a push.
+ * The options of a request to push container images from an archive to the members.
  *
  * @param tags the names to push under; empty to use the names in the archive
  * @param image the image to push from an archive with several; empty for all
- * @param selector empty to inherit the value of the last push
+ * @param selector selects the target members; empty to inherit the selector of the last push
  * @param allMembers whether an empty selector means all members instead
  * @param keep the number of images to keep, or {@link #KEEP_ALL}; empty to inherit the value of the last push
+ * @param maxFailures the number of target members that may refuse the push
  */
 public record ImageRequest(
         List<String> tags,
@@ -23,7 +24,7 @@ public record ImageRequest(
     /** The value of {@code keep} with which no push expires. */
     public static final int KEEP_ALL = -1;
 
-    /** Returns this request for exactly these members; the empty selector means all. */
+    /** Returns a copy with the given selector. Here an empty selector means all members, and nothing is inherited. */
     public ImageRequest targeting(String members) {
         return new ImageRequest(tags, image, members, members.isEmpty(), keep, pin, maxFailures);
     }

@@ -32,7 +32,7 @@ public record JournalEntry(
     /**
      * Why a node chose its parent.
      *
-     * @param basis see {@link dev.banyan.overlay.PlaceReason}
+     * @param basis the rule that decided; see {@link dev.banyan.overlay.PlaceReason}
      * @param other the member that the basis refers to, if any
      * @param costMillis delay from the root plus a fraction of the delay of the node's own link
      * @param turnedDown the rejected candidates, cheapest first
@@ -46,7 +46,7 @@ public record JournalEntry(
     /**
      * A rejected candidate parent.
      *
-     * @param verdict see {@link dev.banyan.overlay.PlaceReason.Option}
+     * @param verdict why the candidate was rejected; see {@link dev.banyan.overlay.PlaceReason.Option}
      * @param detail the verdict as text
      * @param rttMillis round-trip time to the candidate; 0 if unknown
      * @param delayToRootMillis one-way delay from the root through the candidate

@@ -74,12 +74,12 @@ public record MemberLine(
         return reachability != null && reachability.needsRelay();
     }
 
-    /** Whether its site was inferred from its public address. */
+    /** Whether the member's site was inferred from the public address of its NAT router. */
     public boolean hasNatSite() {
         return needsRelay() && site != null && site.startsWith(Reachability.NAT + "-");
     }
 
-    /** Fills in the members' relays from a report of their tree. */
+    /** Returns copies of the members in which {@link Reachability#relay} is taken from the tree report. */
     public static List<MemberLine> withRelaysFrom(TreeReport tree, List<MemberLine> members) {
         Map<String, String> relays = new HashMap<>();
         for (TreeReport.Node node : tree.nodes()) {

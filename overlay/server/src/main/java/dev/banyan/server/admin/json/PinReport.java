@@ -5,15 +5,15 @@ import java.util.List;
 import java.util.SortedMap;
 
 /**
- * The responses of {@code /v1/pins}. In each, {@code unsupported} names the members that run an earlier release, and
- * {@code unreported} those that have not responded.
+ * The responses of {@code /v1/pins}. A pin protects cached downloads from eviction. In each response, {@code unsupported} names
+ * the members whose Banyan release is too old for pins, and {@code unreported} those that have not responded.
  */
 public interface PinReport {
     /**
      * The result of pinning a set of files.
      *
      * @param members the percentage of each member's cache that is pinned
-     * @param skipped the number of files that are not pinned, because their origin has not identified them
+     * @param skipped the number of files that are not pinned, because their origin refuses them or they cannot be shared
      */
     record Added(SortedMap<String, Integer> members, int skipped, List<String> unsupported, List<String> unreported) {}
 

@@ -6,10 +6,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The acknowledgement of all messages of one POST request. They have consecutive numbers.
+ * The acknowledgement of all messages that one POST request has published to a topic. The messages have consecutive numbers.
  *
  * @param published the number of messages
- * @param number the sequence number of the last one
+ * @param number the sequence number of the last message
  * @param ack SENT, ALL or STORED
  * @param members with ALL, the least number of subscribing members that received one of the messages
  * @param departed members that were dropped meanwhile, and may lack messages

@@ -7,7 +7,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A message to a publishing client. Exactly one of the first three fields is set.
+ * A progress report in the response stream to a client that publishes messages. Exactly one field is set.
  *
  * @param receipts the next acknowledgements, in order
  * @param published the total number of messages; ends the stream
@@ -21,7 +21,7 @@ public record PublishReport(
     /**
      * The acknowledgement of one message.
      *
-     * @param number starts at 1
+     * @param number the message's sequence number, starting at 1
      * @param ack ALL or STORED
      * @param members subscribing members that received it
      * @param departed members that were dropped meanwhile

@@ -5,10 +5,10 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A {@link PurgeResult} in the admin API.
+ * The progress of deleting the stored messages of a durable topic; the JSON form of {@link PurgeResult}.
  *
  * @param requestedAt in ISO 8601
- * @param complete whether no store is pending
+ * @param complete whether {@code pending} is empty
  */
 public record PurgeReport(
         String topic,

@@ -6,11 +6,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state of a push.
+ * The state of a push of container images to the members.
  *
  * @param expired the images that the push has caused to expire
- * @param members its targets; empty in the response to an upload
- * @param savings what the ready members saved when they received the images; null while any member is downloading
+ * @param members the target members; empty in the response to an upload
+ * @param savings the bytes that the READY members did not have to download; null while any member is downloading
  */
 public record PushReport(
         List<ImageLine> images,
@@ -19,9 +19,9 @@ public record PushReport(
         List<Member> members,
         @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Savings savings) {
     /**
-     * A target.
+     * The state of the push on one target member.
      *
-     * @param state READY, FETCHING, BEHIND, FAILED, REFUSED, SILENT or OFFLINE
+     * @param state READY, FETCHING, BEHIND (lacks the record of the push), FAILED, REFUSED, SILENT or OFFLINE
      */
     public record Member(String name, String state, String detail) {}
 }

@@ -8,8 +8,8 @@ import org.jspecify.annotations.Nullable;
  * @param kind {@value #NAT} for its local network only, {@value #OUTBOUND} for none, and otherwise {@value #DIRECT}
  * @param publicAddress the IP address of its NAT router; null unless the kind is {@value #NAT}
  * @param metered its value of {@code banyan.link.metered}
- * @param relay its nearest direct ancestor in the tree, through which it receives from other networks; null if it is
- *     direct itself or has no such ancestor, and in a report that has not queried the tree
+ * @param relay its nearest tree ancestor of kind {@value #DIRECT}, through which it receives from other networks; null if
+ *     the member is of that kind itself or has no such ancestor, and in a report that has not queried the tree
  */
 public record Reachability(
         String kind,
@@ -25,7 +25,6 @@ public record Reachability(
         return !kind.equals(DIRECT);
     }
 
-    /** Returns a copy with {@code member} as the relay. */
     public Reachability through(@Nullable String member) {
         return new Reachability(kind, publicAddress, metered, member);
     }

@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
  * @param hooks null if no recipient runs a hook
  * @param rehearsal the result of a dry run, once {@code done}; otherwise null
  * @param rollbackVersion the target version of a rollback; otherwise null
- * @param crossSite null unless the group has several sites; the estimate of a dry run, once {@code done}
- * @param savings summed over the recipients that have the file
+ * @param crossSite the traffic between sites (in a dry run, an estimate once {@code done}); null unless the group has several sites
+ * @param savings the bytes that did not have to be received, summed over the recipients that have the file
  */
 public record SendReport(
         String id,
@@ -52,7 +52,6 @@ public record SendReport(
         notes = List.copyOf(notes);
     }
 
-    /** Returns this report with the measured traffic between sites. */
     public SendReport with(CrossSite measured) {
         return new SendReport(
                 id,
@@ -104,7 +103,7 @@ public record SendReport(
     }
 
     /**
-     * Recipients by the state of their hook.
+     * The numbers of recipients whose hook is running, has succeeded and has failed.
      *
      * @param failures once {@code done}: the hooks that did not succeed, sorted by member
      */

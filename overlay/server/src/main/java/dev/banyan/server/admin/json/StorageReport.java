@@ -7,7 +7,7 @@ import java.util.SortedMap;
 /**
  * The response of {@code GET /v1/storage}.
  *
- * @param members by name
+ * @param members the disk usage of each member, by name
  * @param unreported the members that have not responded
  */
 public record StorageReport(SortedMap<String, StorageUsage> members, List<String> unreported) {}

@@ -9,7 +9,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A line of a subscription. Which fields are set depends on the type.
+ * One JSON line in the response stream of a topic subscription. Which fields are set depends on the type.
  *
  * @param type ready (every later message will be delivered), message, gap (messages are missing), ended (a publisher
  *     closed or was lost), replayed (all stored messages have been delivered) or error (the last line)

@@ -18,7 +18,7 @@ public record TransferLinks(List<TransferTraffic.Link> links, CrossSite crossSit
         unreported = List.copyOf(unreported);
     }
 
-    /** Returns the report, given the members' sites by name. */
+    /** Builds the report. {@code sites} maps the name of each member to its site. */
     public static TransferLinks of(TransferTraffic traffic, Map<String, String> sites) {
         SortedMap<String, Long> bySite = new TreeMap<>();
         traffic.links().stream()

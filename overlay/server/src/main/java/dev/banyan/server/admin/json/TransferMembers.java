@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param transfer its state on this node
  * @param members on the source, all recipients sorted by name; on any other node, only that node
- * @param crossSite null unless the group has several sites
+ * @param crossSite the traffic between sites; null unless the group has several sites
  * @param bottleneck set only by {@code transfer status}, while a member is receiving
  */
 public record TransferMembers(

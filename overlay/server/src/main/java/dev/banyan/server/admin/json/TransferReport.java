@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * @param growing whether it is a stream whose length this node does not know yet
  * @param rollback whether it is a rollback, which carries no content
  * @param hook this node's own hook; null if none runs. {@code state} and {@code outcome} describe the delivery only
- * @param savings on the source, those of all recipients that have the file; otherwise this node's
+ * @param savings the bytes that this node did not have to receive; on the source, the sum over all recipients that have the file
  */
 public record TransferReport(
         String id,

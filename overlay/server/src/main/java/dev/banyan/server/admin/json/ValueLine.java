@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param value the value, if it is UTF-8
  * @param base64 the value, if it is not
  * @param version increases with each write by the member
- * @param written by the member's clock, ISO 8601 in UTC
+ * @param written the time of the write, by the member's clock, ISO 8601 in UTC
  * @param alive whether the member is currently in the group
  * @param error why the stream failed; the last line
  */
@@ -47,7 +47,6 @@ public record ValueLine(
         return new ValueLine(null, null, null, null, null, null, message);
     }
 
-    /** Whether the member has a value. */
     public boolean wasWritten() {
         return version != null;
     }

@@ -41,7 +41,7 @@ record BlobRequests(StagingArea staging) {
         return Code.BLOB_UNKNOWN.because(call.name() + " has no blob " + call.reference());
     }
 
-    /** Mounts a blob, receives one in a single request, or starts an upload. A mount ignores {@code from}, and searches all of the caller's repositories. */
+    /** Starts an upload, receives a whole blob, or mounts (reuses) one from any of the caller's repositories, ignoring {@code from}. */
     void start(RegistryCall call) throws IOException {
         String algorithm =
                 RegistryQuery.value(call.exchange(), "digest-algorithm").orElse("sha256");

@@ -63,7 +63,7 @@ final class BlobUpload {
     /**
      * Appends a body. If the client stalls or disconnects, the bytes that have arrived stay, and the client can resume.
      *
-     * @param offset at which the client means to write
+     * @param offset the position at which the client intends to write; if present, it must equal {@link #bytes()}
      * @throws IOException if the file cannot be written, which leaves the upload unusable
      */
     void append(OptionalLong offset, RequestBody body, UploadLimits limits, DiskBudget budget) throws IOException {

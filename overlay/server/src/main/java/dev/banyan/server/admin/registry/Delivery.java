@@ -19,7 +19,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** Waits until pushes and removals are in effect on the members. Blocking; thread-safe. */
+/** Waits until pushes and removals of images are in effect on the members. Blocking; thread-safe. */
 record Delivery(ImageCommands commands) {
     /** How long a request waits for one step. A timeout does not stop the members. */
     static final Duration TIMEOUT = Duration.ofMinutes(15);
@@ -60,7 +60,7 @@ record Delivery(ImageCommands commands) {
         }
     }
 
-    /** A concurrent push of the same image replaces the record, so the record is looked up for every survey. */
+    /** Looks the pushed images up in the catalog again, because a concurrent push of the same image replaces their records. */
     private List<PushedImage> current(List<PushedImage> added) {
         PushedImage own = added.get(0);
         return commands.catalog().of(own.repository()).stream()

@@ -38,7 +38,7 @@ record ImageRequests(ImageCommands commands) {
                 || commands.copyOf(image).blob(digest).isPresent();
     }
 
-    /** Whether HEAD must hide an image that some of the grant's members lack. A client would otherwise skip its push and report success. */
+    /** Whether HEAD must hide an image that targets only some of the caller's members. The client would otherwise skip its push. */
     private boolean needsPush(RegistryCall call, PushedImage image) {
         return call.exchange().isHead()
                 && call.content().caller().can(Verb.PUSH)

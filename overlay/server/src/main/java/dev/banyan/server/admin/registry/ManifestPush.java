@@ -28,10 +28,10 @@ import java.util.OptionalInt;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
 
-/** Turns an uploaded manifest into a pushed image, and responds when the grant's members can pull it. Blocking; thread-safe. */
+/** Turns an uploaded manifest into a pushed image, and responds when the target members can serve it. Blocking; thread-safe. */
 record ManifestPush(
         ImageCommands commands, StagingArea staging, Delivery delivery, DiskBudget budget, GrantShares memory) {
-    /** The bytes of JSON that the pushes of one grant may hold in parsed form, which takes many times as much heap. */
+    /** The bytes of JSON that the pushes under one access grant may hold in parsed form, which takes many times as much heap. */
     static final long GRANT_JSON_BYTES_MAX = ManifestTypes.BYTES_MAX + (1 << 20);
 
     /** The limit for all grants together. */

@@ -73,7 +73,6 @@ final class PekkoBody implements RequestBody {
         }
     }
 
-    /** Reads the rest of a small body. */
     void discard() throws IOException {
         try {
             long bytes = length().orElse(0) > DISCARDED_BYTES_MAX ? Long.MAX_VALUE : 0;

@@ -35,7 +35,7 @@ import org.apache.pekko.stream.javadsl.SourceQueueWithComplete;
 import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 
-/** Lets a blocking handler respond to a Pekko request. */
+/** Adapts a Pekko HTTP request to {@link Exchange}, so that a blocking handler can respond to it. */
 final class PekkoExchange implements Exchange {
     private static final String CONTENT_TYPE = "Content-Type";
     private static final int QUEUED_PARTS_MAX = 4;

@@ -24,7 +24,7 @@ import org.apache.pekko.http.javadsl.server.Route;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Serves the OCI distribution API on the remote port. It lives as long as the node. Thread-safe. */
+/** The container registry on the remote port (OCI distribution API), to which clients push images. It lives as long as the node. Thread-safe. */
 public final class PushRegistry implements AutoCloseable {
     /** A request ends if its client sends nothing for this long. */
     static final Duration STALL_TIMEOUT = Duration.ofMinutes(1);
@@ -61,7 +61,7 @@ public final class PushRegistry implements AutoCloseable {
     private final ManifestPush push;
     private final RequestThreads threads = new RequestThreads();
 
-    /** Deletes the uploads that an earlier run has left in their directory. */
+    /** Creates the registry, and deletes whatever an earlier run has left in the directory {@code uploads}. */
     public PushRegistry(ImageCommands commands, Path uploads, DiskBudget budget, UploadLimits limits) {
         this.commands = commands;
         this.staging = new StagingArea(uploads, limits, budget, System::nanoTime);
@@ -149,7 +149,7 @@ public final class PushRegistry implements AutoCloseable {
         } catch (RegistryException e) {
             ErrorResponse.send(exchange, e.status(), e.code().name(), String.valueOf(e.getMessage()));
         } catch (NoSpaceException e) {
-            // Its message names other content on the node.
+            // The exception's message names other content on the node, so the client must not see it.
             LOG.warn("refused a push to {}: {}", call.name(), e.getMessage());
             ErrorResponse.send(
                     exchange,

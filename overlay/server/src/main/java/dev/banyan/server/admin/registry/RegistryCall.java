@@ -9,7 +9,7 @@ import java.io.IOException;
 import java.util.Optional;
 
 /**
- * One request for a repository that the caller may use.
+ * One registry request, for a repository that the caller may use.
  *
  * @param name the repository as the client has written it
  * @param reference the last segment of the path: a tag, a digest or the ID of an upload; may be empty
@@ -33,7 +33,7 @@ record RegistryCall(Exchange exchange, RequestBody body, VisibleContent content,
         return text;
     }
 
-    /** @param digest of the resource that the request would change; empty if it does not exist */
+    /** Enforces If-Match and If-None-Match. {@code digest} is that of the resource to be changed; empty if it does not exist. */
     void requirePreconditions(Optional<String> digest) {
         if (!Preconditions.allowChange(exchange, digest)) {
             throw new RegistryException(
@@ -53,7 +53,6 @@ record RegistryCall(Exchange exchange, RequestBody body, VisibleContent content,
         return Code.UNSUPPORTED.because(message);
     }
 
-    /** Responds that a blob or manifest exists now. */
     void created(String kind, String digest) throws IOException {
         exchange.responseHeaders()
                 .set("Location", new RegistryPath(name, kind, digest).toString())

@@ -2,7 +2,7 @@ package dev.banyan.server.admin.registry;
 
 import dev.banyan.server.mirror.common.Status;
 
-/** A refused request. The message is for the client. */
+/** Refuses a registry request with an HTTP status and an OCI error code. The message is sent to the client. */
 final class RegistryException extends RuntimeException {
     private static final long serialVersionUID = 1;
     private static final int MESSAGE_CHARS_MAX = 1000;
@@ -29,7 +29,7 @@ final class RegistryException extends RuntimeException {
             this.status = status;
         }
 
-        /** A refusal with this code and its usual status. */
+        /** Returns an exception with this code and its usual status. */
         RegistryException because(String message) {
             return new RegistryException(status, this, message);
         }
@@ -38,7 +38,7 @@ final class RegistryException extends RuntimeException {
     private final int status;
     private final Code code;
 
-    /** @param message may quote the request */
+    /** Truncates the message and replaces its control characters, because it may quote the request. */
     RegistryException(int status, Code code, String message) {
         super(message.substring(0, Math.min(message.length(), MESSAGE_CHARS_MAX))
                 .replaceAll("\\p{Cc}", " "));

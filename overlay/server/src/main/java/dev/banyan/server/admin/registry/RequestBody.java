@@ -10,7 +10,7 @@ interface RequestBody {
     OptionalLong length();
 
     /**
-     * Blocks until the next part arrives; empty at the end.
+     * Blocks until the next part arrives, and returns it; returns empty at the end of the body.
      *
      * @throws RegistryException if the client has stalled or disconnected
      */

@@ -9,7 +9,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 
-/** Runs each registry request on a thread of its own, within a limit for each grant, so that no grant can take all threads. Thread-safe. */
+/** Runs each registry request on a thread of its own, within a limit per access grant, so that no grant can take them all. Thread-safe. */
 final class RequestThreads implements AutoCloseable {
     /** Allows for Jib, which uploads all layers of an image at once. */
     static final int PER_GRANT_MAX = 128;
@@ -21,7 +21,7 @@ final class RequestThreads implements AutoCloseable {
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(threads);
     private final GrantShares running = new GrantShares(PER_GRANT_MAX, TOTAL_MAX);
 
-    /** Returns false, and does not run the request, at a limit or after {@link #close}. */
+    /** Starts the request on a thread. Returns false instead if a limit has been reached, or after {@link #close}. */
     synchronized boolean tryRun(String grant, Runnable request) {
         if (workers.isShutdown() || !running.tryAdd(grant, 1)) {
             return false;

@@ -24,7 +24,10 @@ import java.util.UUID;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
-/** The unfinished uploads, and the blobs that wait for their manifest. Each belongs to one grant, and none survives a restart. Blocking; thread-safe. */
+/**
+ * The registry's temporary storage for unfinished uploads, and for uploaded blobs that wait for their manifest. Each belongs to one
+ * access grant and repository, and none survives a restart. Blocking; thread-safe.
+ */
 final class StagingArea {
     /** A blob waits this long after the last request for it, and then for as long as a push to its repository continues. */
     static final Duration BLOB_TIMEOUT = Duration.ofHours(1);
@@ -167,7 +170,7 @@ final class StagingArea {
         return file;
     }
 
-    /** Idempotent, and without effect on an upload that is complete. */
+    /** Ends an upload and deletes its file. Idempotent, and without effect on an upload that is complete. */
     synchronized void cancel(BlobUpload upload) {
         upload.end();
         if (uploads.remove(upload.id()) != null) {
@@ -182,7 +185,7 @@ final class StagingArea {
         return Optional.ofNullable(blobs.get(key)).map(blob -> keep(key, blob.file(), false));
     }
 
-    /** As {@link #find}, in any of the accepted repositories of a grant. */
+    /** As {@link #find}, but searches all of the grant's repositories that match {@code repositories}. */
     synchronized Optional<Path> findShared(String grant, Predicate<String> repositories, String digest) {
         return blobs.keySet().stream()
                 .filter(key -> key.digest().equals(digest)
@@ -204,7 +207,6 @@ final class StagingArea {
         return removed.isPresent();
     }
 
-    /** Deletes the expired uploads and blobs. */
     synchronized void expire() {
         uploads.values().stream().filter(BlobUpload::isExpired).toList().forEach(this::cancel);
         long nowNanos = nanoClock.getAsLong();
@@ -224,7 +226,6 @@ final class StagingArea {
         });
     }
 
-    /** Deletes everything. */
     synchronized void clear() {
         List.copyOf(uploads.values()).forEach(this::cancel);
         blobs.clear();

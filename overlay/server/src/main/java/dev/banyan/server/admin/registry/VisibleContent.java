@@ -15,8 +15,8 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * The images and blobs that a request for one repository may know of. Every lookup of the registry goes through this class, so no response depends on content
- * outside the caller's grant. Blocking.
+ * The images and blobs that a caller may see in one repository. Every lookup of the registry goes through this class, so no response
+ * depends on content outside the caller's access grant. Blocking.
  */
 record VisibleContent(ImageCommands commands, StagingArea staging, Caller caller, String repository) {
     /** @param repair replaces or deletes the file; run it if the file is damaged */
@@ -42,7 +42,7 @@ record VisibleContent(ImageCommands commands, StagingArea staging, Caller caller
         return caller.covers(image.selector()) || reachesAllMembers(image);
     }
 
-    /** Whether an image targets every member of the grant. */
+    /** Whether an image targets every member that the grant's selector matches. */
     boolean reachesAllMembers(PushedImage image) {
         return Selectors.implies(selector(), image.selector());
     }
@@ -79,7 +79,7 @@ record VisibleContent(ImageCommands commands, StagingArea staging, Caller caller
                         .map(file -> new Blob(file, () -> staging.remove(owner(), digest))));
     }
 
-    /** Finds an undamaged blob, also in repositories that share their blobs. A staged blob was verified on upload. A stored one is hashed, and repaired if necessary. */
+    /** Finds an undamaged blob in any repository that {@link #sharesBlobsWith} accepts. Hashes stored blobs, and repairs damaged ones. */
     Optional<Path> intactBlob(String digest) {
         Optional<Path> staged = staging.find(owner(), digest)
                 .or(() -> staging.findShared(caller.grant().name(), this::sharesBlobsWith, digest));

@@ -11,7 +11,7 @@ import java.util.Optional;
 public final class AllowField {
     private AllowField() {}
 
-    /** Returns the names; empty if there are none, because older nodes do not know the field. */
+    /** Returns the field's value; empty if nothing is allowed, so that the field is omitted, because older nodes do not know it. */
     public static Optional<List<String>> of(SendOptions options) {
         return RequestValues.onlyIf(
                 !options.allowed().isEmpty(),

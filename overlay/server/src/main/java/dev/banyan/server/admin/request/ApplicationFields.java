@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** The hooks and images of a version. An absent field inherits the previous value, and an empty list clears it. */
+/** The request fields for a deployment's hooks and container images. An absent field keeps the previous value; an empty list clears it. */
 public record ApplicationFields(Optional<List<Hook>> hooks, Optional<List<String>> images) {
     /**
      * One hook.

@@ -2,7 +2,7 @@ package dev.banyan.server.admin.request;
 
 import dev.banyan.overlay.DeployOptions;
 
-/** The body of {@code POST /v1/deploy} on the remote port. */
+/** The body of {@code POST /v1/deploy} on the remote port, where {@code upload} is the ID of previously uploaded content. */
 @RequestBody(
         usage = "send {\"upload\": ID, \"name\": \"shop\"}; the manual's admin API reference lists the optional fields")
 public record DeployUploadRequest(

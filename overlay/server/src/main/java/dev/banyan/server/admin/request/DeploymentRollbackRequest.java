@@ -6,7 +6,7 @@ import dev.banyan.overlay.RollbackOptions;
 import dev.banyan.overlay.Selector;
 import java.util.Optional;
 
-/** The body of {@code POST /v1/deployments/NAME/rollback}. */
+/** The body of {@code POST /v1/deployments/NAME/rollback}. {@code now} is {@link RollbackOptions#immediate}. */
 @RequestBody(usage = "send {} for the previous version, or {\"version\": \"3f2a91c0\", \"now\": true}", optional = true)
 public record DeploymentRollbackRequest(
         Optional<Boolean> now, Optional<String> version, Optional<String> where, Optional<String> message) {

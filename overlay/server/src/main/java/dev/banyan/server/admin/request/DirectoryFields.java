@@ -6,7 +6,7 @@ import dev.banyan.overlay.DirectoryOptions;
 import java.util.List;
 import java.util.Optional;
 
-/** The fields for {@link DirectoryOptions}. Defaults are omitted, because older nodes may not know the fields. */
+/** The request fields for {@link DirectoryOptions}. Defaults are omitted, because older nodes may not know the fields. */
 public record DirectoryFields(
         Optional<List<String>> exclude,
         Optional<List<String>> include,
@@ -46,7 +46,6 @@ public record DirectoryFields(
         return options();
     }
 
-    /** Returns the default options with the given number of versions to keep. */
     static DirectoryOptions keeping(Optional<Integer> versions) {
         try {
             return versions.map(DirectoryOptions.defaults()::withKeepVersions).orElse(DirectoryOptions.defaults());

@@ -9,7 +9,7 @@ import java.net.URI;
 import java.util.List;
 import java.util.Optional;
 
-/** The request bodies about content from origins. */
+/** The bodies of the requests that download a URL: for the client (fetch), or into the caches of members (preload). */
 public final class DownloadBodies {
     private DownloadBodies() {}
 

@@ -9,7 +9,7 @@ import java.net.URI;
 import java.util.Map;
 import java.util.Optional;
 
-/** The fields that identify content at an origin. See {@link FetchOptions}. */
+/** The request fields that describe a download from an origin server. See {@link FetchOptions}. */
 public record DownloadFields(
         String url, Optional<String> digest, Optional<Map<String, String>> headers, Optional<String> limit) {
     static DownloadFields of(URI uri, FetchOptions options) {

@@ -6,7 +6,7 @@ import dev.banyan.overlay.NodeLimits;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 
-/** The request bodies about the node's limits and revocations. */
+/** The request bodies about the node's bandwidth limits, and about revoking members. */
 public final class NodeBodies {
     private NodeBodies() {}
 
@@ -21,7 +21,7 @@ public final class NodeBodies {
             return up.isEmpty() && down.isEmpty() && source.isEmpty() && crossSite.isEmpty();
         }
 
-        /** Returns the validated change of the node's limits. Omitted limits stay unchanged. */
+        /** Validates {@code up}, {@code down} and {@code source}, and returns a function that applies them. Omitted limits stay unchanged. */
         public UnaryOperator<NodeLimits> nodeChange() {
             if (isEmpty()) {
                 throw invalid(getClass(), "the body changes no limit");

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The fields that select members. Without them, a request addresses all members.
+ * The request fields that select members. Without them, a request addresses all members.
  *
  * @param to a list of names and labels; in a preload, alternatively a number of members
  * @param where a selector that the members must also match

@@ -24,7 +24,7 @@ public final class RequestValues {
         }
     }
 
-    /** Validates the names of recipients. */
+    /** Returns the names of recipients after validating them. */
     public static List<String> receivers(List<String> names) {
         if (names.stream().anyMatch(String::isBlank)) {
             throw new BadRequestException("'to' contains an empty name: " + names);

@@ -8,7 +8,7 @@ import dev.banyan.overlay.Selector;
 import java.util.List;
 import java.util.Optional;
 
-/** The fields for {@link DeployOptions} that deployments and promotions share. */
+/** The request fields for {@link DeployOptions} that deployments and promotions share. */
 public record RolloutFields(
         Optional<String> where,
         Optional<Boolean> allMembers,

@@ -80,7 +80,7 @@ public final class StorageBodies {
                     .toList();
         }
 
-        /** Returns the validated selection; empty for all members. */
+        /** Returns the validated names and labels of the selected members; empty for all members. */
         public List<String> to() {
             return recipients.options(getClass()).receivers();
         }
@@ -89,7 +89,7 @@ public final class StorageBodies {
     /** The body of {@code POST /v1/pins/remove}. */
     @RequestBody(usage = "send {\"name\": \"model\"}; optional fields: \"to\" and \"where\"")
     public record UnpinRequest(String name, RecipientFields recipients) {
-        /** Returns the validated selection; empty for all members. */
+        /** Returns the validated names and labels of the selected members; empty for all members. */
         public List<String> to() {
             return recipients.options(getClass()).receivers();
         }

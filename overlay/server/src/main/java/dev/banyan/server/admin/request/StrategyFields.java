@@ -6,7 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * A group of optional fields, one for each {@link RolloutOption}.
+ * The request fields for the strategy of a rollout: one optional field for each {@link RolloutOption}.
  *
  * @param values the fields that are present, each of the type that {@link #typeOf} names
  */

@@ -4,10 +4,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The body of {@code POST /v1/uploads}.
+ * The body of {@code POST /v1/uploads}, which starts or resumes an upload to the remote port.
  *
  * @param purpose {@code deploy}, {@code send} or {@code push}
- * @param chunks the index of the chunks, in Base64
+ * @param chunks the checksums of each chunk of the content, in Base64
  */
 @RequestBody(
         usage =

@@ -42,7 +42,7 @@ import scala.jdk.javaapi.DurationConverters;
 import scala.jdk.javaapi.FutureConverters;
 
 /**
- * Speaks HTTP on the connections of an {@link AdminServer}. Thread-safe.
+ * Runs Pekko HTTP, with or without TLS, on each TCP connection that an {@link AdminServer} has accepted. Thread-safe.
  *
  * <p>Pekko HTTP has a public API for graceful termination only on ports that it has bound itself, so this class uses its terminators directly.
  */
@@ -91,7 +91,7 @@ final class AdminHttp {
         this.respond = request -> sealed.apply(request).thenApply(HttpResponse.class::cast);
     }
 
-    /** Holds the connection open while a response is pending, so that it is not closed as idle. Routes time out slow bodies. */
+    /** Answers one connection's requests, and suspends its idle timeout while a response is pending. Routes time out slow bodies. */
     private Flow<HttpRequest, HttpResponse, Pair<CompletionStage<Done>, ServerTerminator>> handler(
             InetSocketAddress peer) {
         return Flow.<HttpRequest>create()
@@ -108,7 +108,7 @@ final class AdminHttp {
                         Keep.both());
     }
 
-    /** Completes normally when the connection has ended, for whatever reason. */
+    /** Serves a connection. The stage completes normally when the connection has ended, for whatever reason. */
     CompletionStage<Done> serve(Tcp.IncomingConnection connection) {
         BidiFlow<HttpResponse, SslTlsOutbound, SslTlsInbound, HttpRequest, NotUsed> protocol = ((HttpExt)
                         Http.get(system))

@@ -146,7 +146,7 @@ final class AdminRoutes extends PortRoutes {
                 .map(HttpCredentials::token);
     }
 
-    /** Clients with restricted tokens must not occupy the connections that the administrator and health probes need. */
+    /** Admits a client with a read-only or topic token under a lower connection limit, which leaves room for the administrator and probes. */
     private void admitRestricted(InetSocketAddress peer) {
         gate.authenticatedWithin(peer, HttpSettings.restrictedConnectionsMax(settings));
     }

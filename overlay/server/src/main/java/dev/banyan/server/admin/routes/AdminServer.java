@@ -34,8 +34,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The server of the admin port or the remote port. It listens from the start, but loads Pekko HTTP and the routes only for its first connection, because most nodes of a
- * fleet rarely get a request. Runs on the threads of its ActorSystem.
+ * The server of the admin port or the remote port. It listens from the start, but loads Pekko HTTP and the routes only for its first
+ * connection, because most nodes of a fleet rarely get a request. Runs on the threads of its ActorSystem.
  */
 public final class AdminServer {
     private static final Logger LOG = LoggerFactory.getLogger(AdminServer.class);
@@ -54,7 +54,7 @@ public final class AdminServer {
         this.factory = factory;
     }
 
-    /** Empty if the server was stopped before its first connection. */
+    /** Returns the HTTP layer, creating it on first use; empty if the server was stopped before its first connection. */
     private synchronized Optional<AdminHttp> http() {
         if (http == null && stopped == null) {
             http = factory.get();
@@ -80,7 +80,7 @@ public final class AdminServer {
         }
     }
 
-    /** Completes when the connection has ended. It never fails, because that would close the port. */
+    /** Serves a connection until it ends. The stage never fails, because that would close the port. */
     CompletionStage<Done> serve(Tcp.IncomingConnection connection, ActorSystem<?> system) {
         try {
             Optional<AdminHttp> started = http();
@@ -230,7 +230,7 @@ public final class AdminServer {
                 "");
     }
 
-    /** @param section of the port's settings, below {@code banyan} */
+    /** @param section {@code admin} or {@code remote}: the configuration section below {@code banyan} that has the port's settings */
     private record Port(String section, String host, int number, int connectionsMax, String advice) {
         void requireFree() {
             try (ServerSocket probe = new ServerSocket()) {

@@ -33,7 +33,7 @@ abstract class ApiRequest {
 
     abstract PortRoutes port();
 
-    /** Whether the client passes a test of its grant. Clients of the admin port have no grant, and always pass. */
+    /** Whether the remote caller satisfies the predicate. Always true on the admin port, whose clients have no access grant. */
     abstract boolean passes(Predicate<Caller> test);
 
     AdminBackend backend() {

@@ -16,7 +16,8 @@ import org.apache.pekko.http.javadsl.model.HttpMethods;
 import org.apache.pekko.http.javadsl.server.Route;
 
 /**
- * One entry of the {@link RouteTable}. Only that class calls the methods that configure a route.
+ * One entry of the {@link RouteTable}: a method, a path, and handlers for the admin ("local") port and the remote port.
+ * Only the table calls the methods that configure a route.
  *
  * <p>A route is served only on the ports for which it declares a rule. By default it accepts no query parameters, and its
  * body is read into memory before the handler runs. Handlers run on Pekko's dispatcher and must not block.
@@ -50,18 +51,18 @@ final class ApiRoute {
     Optional<Local> local = Optional.empty();
     Optional<Remote> remote = Optional.empty();
 
-    /** The accepted query parameters; empty if all are accepted. */
+    /** The accepted query parameters. An empty {@code Optional} accepts all, and an empty list none. */
     Optional<List<String>> parameters = Optional.of(List.of());
 
-    /** The name in the audit log of the remote port; empty if only refusals are recorded. */
+    /** The action's name in the audit log of the remote port; empty if only refusals are recorded. */
     Optional<String> action = Optional.empty();
 
-    /** Replaces {@code banyan.admin.request-limit}. */
+    /** If present, overrides {@code banyan.admin.request-limit}. */
     Optional<Long> bodyBytesMax = Optional.empty();
 
     boolean isStreamed;
 
-    /** @param path in which <code>{x}</code> matches one segment, and <code>{x...}</code> one or more */
+    /** @param path a template in which <code>{x}</code> matches one segment, and <code>{x...}</code> one or more */
     ApiRoute(HttpMethod method, String path) {
         this.method = method;
         this.path = path;

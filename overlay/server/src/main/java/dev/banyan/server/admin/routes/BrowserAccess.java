@@ -13,8 +13,8 @@ import org.apache.pekko.http.javadsl.model.StatusCodes;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 
 /**
- * Lets web pages use the topic tokens that list their origins: with CORS and, because an {@code EventSource} cannot set
- * headers, with the token in the URL of a subscription. Responses never allow cookies. Thread-safe.
+ * Lets a web page use a topic token that lists the page's origin. Implements CORS, and accepts the token in the URL of a
+ * subscription, because an {@code EventSource} cannot set headers. Responses never allow cookies. Thread-safe.
  */
 final class BrowserAccess {
     private static final String TOKEN = "access_token";

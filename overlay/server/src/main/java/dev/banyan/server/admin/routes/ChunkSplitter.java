@@ -6,8 +6,9 @@ import java.util.regex.Pattern;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Divides the large chunks in the requests of one connection, because Pekko holds a whole chunk in memory and RFC 9112 does not limit its size. It changes
- * no other byte. After unexpected framing, it passes all further bytes through for Pekko to validate. Not thread-safe.
+ * Splits the large chunks of HTTP chunked encoding in one connection's requests into smaller chunks (pieces), because Pekko holds
+ * a whole chunk in memory and RFC 9112 does not limit its size. It changes no other byte. After unexpected framing, it passes all
+ * further bytes through for Pekko to validate. Not thread-safe.
  */
 final class ChunkSplitter {
     /** The largest chunk that Pekko receives. */
@@ -40,7 +41,7 @@ final class ChunkSplitter {
     /** The rest of a large chunk after the current piece. */
     private long laterBytes;
 
-    /** Returns the bytes for Pekko. Only an incomplete line with the size of a chunk is held back. */
+    /** Returns the bytes for Pekko. Only an incomplete chunk-size line is held back. */
     ByteString split(ByteString received) {
         ByteString input = partialLine.concat(received);
         ByteString output = ByteString.emptyByteString();

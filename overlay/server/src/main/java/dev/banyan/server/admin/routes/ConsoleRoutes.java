@@ -24,11 +24,11 @@ import org.apache.pekko.http.javadsl.model.headers.SameSite;
 import org.apache.pekko.http.javadsl.model.headers.SetCookie;
 import org.apache.pekko.http.javadsl.server.Route;
 
-/** Serves the console's files, and its login codes and sessions on the admin port. */
+/** Serves the files of the web console, and handles its login codes and sessions on the admin port. */
 final class ConsoleRoutes {
     static final ConsoleFiles FILES = new ConsoleFiles();
 
-    /** The response to a successful login. */
+    /** The response to a successful login. The browser must send {@code key} with each request, in addition to the cookie. */
     record SessionStarted(boolean readOnly, String key) {}
 
     private ConsoleRoutes() {}

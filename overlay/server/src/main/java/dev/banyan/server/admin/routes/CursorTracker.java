@@ -7,7 +7,7 @@ import java.util.Queue;
 import org.apache.pekko.stream.javadsl.Source;
 import org.jspecify.annotations.Nullable;
 
-/** Holds back the cursor of a subscription until the deliveries that it covers have passed the buffers of the stream and are written. Thread-safe. */
+/** Tracks a subscription's cursor (resume position) so that it covers only deliveries written to the client, not buffered ones. Thread-safe. */
 final class CursorTracker {
 
     /** For each emitted but unwritten delivery, the cursor just before that delivery. The stream's buffers bound the queue's size. */

@@ -43,7 +43,7 @@ final class DeploymentRoutes {
 
     private DeploymentRoutes() {}
 
-    /** Returns the deployments of the environment in the query, or a view that is not bound to an environment. */
+    /** Returns the {@link Deployments} API, bound to the environment in the query if the query names one. */
     static Deployments view(ApiRequest request) {
         return request.query()
                 .text(ENVIRONMENT)
@@ -121,7 +121,7 @@ final class DeploymentRoutes {
                         : view.deploy(file, body.name(), options).thenApply(DeploymentReport::of));
     }
 
-    /** Defers the response, because copying or verifying a large version takes longer than the request timeout. */
+    /** Runs a command and defers its response, because copying or verifying a large version takes longer than the request timeout. */
     static Route execute(LocalRequest request, Command command) {
         Deployments view = view(request);
         return request.port().deferred.start(() -> command.start(view, request));

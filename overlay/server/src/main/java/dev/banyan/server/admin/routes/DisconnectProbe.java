@@ -18,8 +18,8 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Ends the streamed response of one connection soon after its client has gone. Until then, a subscriber would count in
- * acknowledgements, and a responder would get queries.
+ * Ends the streamed response of one connection soon after its client has gone. Otherwise a departed subscriber would still
+ * count in acknowledgements, and a departed responder would still get queries.
  *
  * <p>The end of the client's input does not prove a disconnect, because a client that has half-closed its connection still reads. Only
  * writing tells a close from a half-close: the first write to a closed socket causes a reset, and the next one fails. This class

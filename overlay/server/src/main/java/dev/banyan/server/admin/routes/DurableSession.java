@@ -16,7 +16,10 @@ import org.apache.pekko.stream.KillSwitches;
 import org.apache.pekko.stream.SharedKillSwitch;
 import org.apache.pekko.stream.javadsl.Source;
 
-/** One connection of a durable subscription: the lines that it has sent and the client has not acknowledged. Thread-safe. */
+/**
+ * One client connection to a durable subscription. It gives each delivery, which is one line of the response, an {@code ack} value,
+ * and remembers the delivery until the client acknowledges that value. Thread-safe.
+ */
 final class DurableSession {
     /** The stream pauses at this many unacknowledged lines. */
     static final int UNACKNOWLEDGED_MAX = 4096;
@@ -44,7 +47,6 @@ final class DurableSession {
         return topic;
     }
 
-    /** Attaches the session to its subscription. */
     Source<SubscriptionEvent, Subscription> attach(Source<SubscriptionEvent, Subscription> events) {
         return events.mapAsync(1, this::number)
                 .via(killSwitch.<SubscriptionEvent>flow())

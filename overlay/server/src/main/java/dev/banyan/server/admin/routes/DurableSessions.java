@@ -10,11 +10,11 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.apache.pekko.http.javadsl.model.StatusCodes;
 
-/** The open connection of each durable name, and the recently ended ones, whose lines can still be acknowledged. Thread-safe. */
+/** The open {@link DurableSession} of each durable subscription, and recently ended sessions for late acknowledgements. Thread-safe. */
 final class DurableSessions {
     static final int ENDED_MAX = 128;
 
-    /** A client that reconnects in a loop must not displace the sessions of other names. */
+    /** Keeps a client that reconnects in a loop from displacing the sessions of other names. */
     static final int ENDED_PER_NAME_MAX = 4;
 
     private record Ended(String name, DurableSession session) {}

@@ -107,7 +107,7 @@ final class ErrorResponses {
                 StatusCodes.SERVICE_UNAVAILABLE, "the request failed; check the node's log, or retry later");
     }
 
-    /** Whether the cause is the end of the server's ActorSystem, which is part of every shutdown and rebuild. */
+    /** Whether the cause is the end of the server's ActorSystem, which is part of every shutdown and every rebuild of the control plane. */
     static boolean isShutdown(Throwable failure) {
         Throwable cause = cause(failure);
         return cause instanceof AbruptStreamTerminationException
@@ -121,7 +121,6 @@ final class ErrorResponses {
         return Responses.error(StatusCodes.SERVICE_UNAVAILABLE, RESTARTING);
     }
 
-    /** Unwraps a {@link CompletionException}. */
     static Throwable cause(Throwable failure) {
         return failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
     }

@@ -20,8 +20,8 @@ import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes one subscription as Server-Sent Events. The data of an event is one line of JSON, so no message can alter the framing. Events other than heartbeats have no names, so a
- * client's one handler also gets the notices of loss.
+ * Writes one subscription as Server-Sent Events. The data of an event is one line of JSON, so no message can alter the
+ * framing. Only heartbeats have an event name, so a client's default handler gets the notices of gaps as well as the messages.
  */
 final class EventStream {
     /** A comment, which clients ignore. */
@@ -29,7 +29,7 @@ final class EventStream {
 
     private static final ByteString EVENT_END = ByteString.fromString("\n\n");
 
-    /** Null for a durable subscription, whose position the node keeps. */
+    /** The position that event IDs encode. Null for a durable subscription, whose position the node keeps. */
     private final @Nullable ResumePoint point;
 
     private final CursorTracker cursors = new CursorTracker();
@@ -39,7 +39,7 @@ final class EventStream {
     private final boolean wasReplaced;
     private final boolean isEventSource;
 
-    /** Whether last values are still being sent. Events have no IDs meanwhile, because an ID cannot say which values remain. */
+    /** Whether the topic's stored last values are still being sent. Events have no IDs meanwhile, because an ID cannot say which values remain. */
     private boolean sendsLastValues;
 
     EventStream(HttpRequest request, ListenOptions requested, long run, Duration retention, Instant lastInterruption) {
@@ -74,7 +74,7 @@ final class EventStream {
         return options;
     }
 
-    /** Follows the cursor of the subscription. Apply it directly to the source. */
+    /** Adds cursor tracking, and drops an end-of-replay notice that the client did not ask for. Apply it directly to the subscription's source. */
     Source<SubscriptionEvent, Subscription> follow(Source<SubscriptionEvent, Subscription> source) {
         if (point == null) {
             return source;
@@ -95,7 +95,7 @@ final class EventStream {
                 .prepend(Source.single(head));
     }
 
-    /** Adds a second layer of keep-alives, because those of {@link #body} are late while many subscribers are busy. */
+    /** Builds the response. Adds its own keep-alives, because those of {@link #body} are late while many subscribers are busy. */
     static HttpResponse response(Source<ByteString, NotUsed> chunks, Duration keepAlive) {
         Source<ByteString, NotUsed> body = chunks.keepAlive(keepAlive.plusSeconds(1), () -> KEEP_ALIVE);
         return Responses.uncached(HttpResponse.create()

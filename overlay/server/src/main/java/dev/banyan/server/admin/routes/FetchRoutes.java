@@ -40,7 +40,8 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Streams downloads to the client. A download whose source stalls is closed like any idle connection; the client then resumes it.
+ * Handles {@code /v1/fetch}, which streams a download to the client, and {@code /v1/preload}. A download whose source stalls is
+ * closed like any idle connection; the client then resumes it.
  */
 final class FetchRoutes {
     /** Below this size, sending the bytes is as fast as having the client find them in the cache. */
@@ -50,7 +51,7 @@ final class FetchRoutes {
 
     private FetchRoutes() {}
 
-    /** Responds once the first bytes have arrived, so that an earlier failure gets a proper status. */
+    /** Responds only when the first bytes have arrived, so that a failure before then gets an error status. */
     static Route content(LocalRequest request) {
         FetchRequest body = request.body(FetchRequest.class);
         long position = body.offset();

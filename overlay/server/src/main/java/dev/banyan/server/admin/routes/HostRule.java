@@ -30,7 +30,7 @@ final class HostRule {
         return !name.isEmpty() && (name.equals("localhost") || name.equals(configured));
     }
 
-    /** Whether other machines can reach the port. They may then probe its health under any name, as they may by address. */
+    /** Whether other machines can reach the port. They may then send health probes with any host name, as they can with an IP address. */
     boolean isOpenToNetwork() {
         return !bound.isLoopbackAddress();
     }

@@ -20,7 +20,7 @@ final class HttpSettings {
 
     private HttpSettings() {}
 
-    /** @param config of the ActorSystem */
+    /** @param config the ActorSystem's configuration, which provides the defaults */
     static ServerSettings of(AdminSettings settings, Config config) {
         Config ours = ConfigFactory.parseMap(Map.of(
                         "server-header",

@@ -16,7 +16,8 @@ import org.apache.pekko.http.javadsl.model.StatusCodes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Executes a request once per key, and gives its result to every repetition. A key is never forgotten before its window has passed. Thread-safe.
+ * Executes a request once per {@code Idempotency-Key}, and gives its result to every repetition. A key is never forgotten before
+ * {@link #WINDOW} has passed. Thread-safe.
  *
  * @param <R> the result of a request
  */
@@ -43,7 +44,7 @@ final class IdempotencyKeys<R> {
     }
 
     /**
-     * Returns the result of the first request with this key.
+     * Executes the request if its key is new. Otherwise returns the result of the first request with this key.
      *
      * @param fingerprint identifies the content of the request
      * @param request may fail only if it had no effect, because a failure frees the key
@@ -77,7 +78,7 @@ final class IdempotencyKeys<R> {
                 "this Idempotency-Key was used with another topic, parameter, message or header; repeat the first request unchanged, or use a new key for a new message");
     }
 
-    /** Keeps the keys of different tokens apart. */
+    /** Prefixes the key with its token's namespace, so that the keys of different tokens cannot collide. */
     static String qualified(TopicAccess sender, String key) {
         return sender.namespace() + "\n" + key;
     }

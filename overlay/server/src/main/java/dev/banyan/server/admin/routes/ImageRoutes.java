@@ -77,7 +77,7 @@ final class ImageRoutes {
                 .mapAsync(1, parts -> pushOnOwnThread(request.port().system, parts.second(), push));
     }
 
-    /** A pipe may pause for hours, so each push has its own thread. The limit on streams bounds the number of threads. */
+    /** The client's input may be a pipe that pauses for hours, so each push has its own thread. The limit on streams bounds the number of threads. */
     private static CompletionStage<PushReport> pushOnOwnThread(
             ActorSystem<?> system, Source<ByteString, NotUsed> parts, Function<InputStream, PushReport> push) {
         CompletableFuture<PushReport> result = new CompletableFuture<>();
@@ -127,7 +127,7 @@ final class ImageRoutes {
         return request.backend().images().status(request.variable("push"), by.equals("digest"));
     }
 
-    /** @param limit as in {@link ImageBackend#remove} */
+    /** @param limit the selector that restricts the removal; see {@link ImageBackend#remove} */
     static Route remove(ApiRequest request, String limit, Consumer<CompletionStage<?>> onStart) {
         RemoveImageRequest body = request.body(RemoveImageRequest.class);
         if (body.allTags() && body.image().matches(".*:[^/]*")) {

@@ -29,8 +29,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The idempotency keys of durable topics on disk, as lines of JSON. A key is synced before its request publishes. The
- * file is rotated once per window, and its predecessor is kept, so {@link IdempotencyKeys} bounds the size of both files. Thread-safe.
+ * Stores the idempotency keys of durable topics as lines of JSON, so that they survive a restart. A key is synced before its request
+ * publishes. The file is rotated once per {@link IdempotencyKeys#WINDOW}, and only one predecessor is kept, which bounds the size. Thread-safe.
  */
 final class KeyJournal {
     private static final Logger LOG = LoggerFactory.getLogger(KeyJournal.class);
@@ -38,7 +38,7 @@ final class KeyJournal {
 
     static final String FILE = "idempotency-keys";
 
-    /** Downtime does not count towards a key's window, up to this age. A client may have reused an older key for another request. */
+    /** The greatest age, including downtime, of a key that is restored. A client may have reused an older key for another request. */
     static final Duration AGE_MAX = Duration.ofMinutes(15);
 
     /** The longest duration of a request: one hour of waiting for subscribers, and another for the acknowledgement. */
@@ -92,7 +92,6 @@ final class KeyJournal {
         this.rotatedNanos = restoredSinceNanos;
     }
 
-    /** Returns the entry that an earlier run of the node has written for a key. */
     CompletionStage<Optional<Entry>> earlier(String key) {
         return CompletableFuture.supplyAsync(
                 () -> {
@@ -169,7 +168,7 @@ final class KeyJournal {
         return synced;
     }
 
-    /** Records the end of a request that has begun. If this entry is lost, the stores still know what was published. */
+    /** Records the end of a request that has begun. If this entry is lost, the topic's stores still know what was published. */
     void end(String key, State state, @Nullable String receipt) {
         disk.execute(() -> Optional.ofNullable(running.remove(key))
                 .ifPresent(begun -> append(new Entry(

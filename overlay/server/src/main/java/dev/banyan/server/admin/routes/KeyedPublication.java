@@ -30,8 +30,9 @@ import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
 
 /**
- * One request with an idempotency key. On a durable topic, each message carries a hash of the key, and the stores decide which node publishes. The key is also
- * journalled, so that after a restart the journal has the receipt, or a replay shows what was published.
+ * Publishes the messages of one request that has an idempotency key, without duplicating an earlier attempt. On a durable topic,
+ * each message carries a hash of the key, and the stores (the nodes that record the topic) decide which node may publish. The key is
+ * also written to the {@link KeyJournal}. After a restart, either the journal has the receipt or a replay shows what was published.
  */
 final class KeyedPublication {
     /** The value of this header is a hash of the key and the content, a dot, and the index of the message in its request. */
@@ -47,7 +48,7 @@ final class KeyedPublication {
      *
      * @param key the key with its token's namespace
      * @param fingerprint a digest of the whole request
-     * @param content a digest of the messages and their recipients, so that a retry with a longer timeout is no new request
+     * @param content a digest of the messages and their recipients, so that a retry with a longer timeout does not count as a new request
      */
     record Request(
             String key, String fingerprint, String content, PublishTarget target, List<PostedMessage> messages) {}
@@ -195,7 +196,7 @@ final class KeyedPublication {
         return unlessFound(find(Instant.ofEpochMilli(entry.beganMillis()).minus(CLOCK_MARGIN)), this::publishIfClaimed);
     }
 
-    /** Returns receipts for the messages of the first request that exist, in order. */
+    /** Replays the topic, and returns receipts for the messages that the first request with this key has published, in order. */
     private CompletionStage<List<Receipt>> find(Instant since) {
         return backend.subscribe(target.topic(), ListenOptions.since(since))
                 .concatLazy(Source.lazySingle(() -> {

@@ -16,7 +16,10 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 
-/** Serves {@code GET /metrics}, {@code /health} and {@code /live} without authentication, so that the admin API can stay on loopback. Thread-safe. */
+/**
+ * Serves {@code GET /metrics}, {@code /health} and {@code /live} on its own port, without authentication, so that the admin API can
+ * stay on loopback. Thread-safe.
+ */
 public final class MetricsServer implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final HttpLimits LIMITS = new HttpLimits(32, 2, 8192, TIMEOUT, Duration.ofMinutes(2), TIMEOUT);

@@ -93,7 +93,7 @@ final class NodeRoutes {
         });
     }
 
-    /** Excludes a member whose labels have not arrived, because it would match every negated condition of the selector. */
+    /** Whether the caller's selector covers the member. Unknown labels fail, because they would match every negated condition. */
     private static boolean isWithin(Caller caller, MemberLine member) {
         return caller.limit().isEmpty() || (member.labelsKnown() && caller.reaches(member.labels()));
     }

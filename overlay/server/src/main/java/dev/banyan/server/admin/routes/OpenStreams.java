@@ -40,7 +40,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import scala.PartialFunction;
 
-/** Limits the long-lived requests of the admin API, and reads uploads and the messages of WebSockets. */
+/** Counts and limits the admin API's streams, which are its long-lived requests. Also reads uploads and WebSocket messages. */
 final class OpenStreams extends AllDirectives {
     private static final Logger LOG = LoggerFactory.getLogger(AdminServer.class);
     private static final String END = "{\"end\":true}";
@@ -81,7 +81,7 @@ final class OpenStreams extends AllDirectives {
         this.refusal = refusal;
     }
 
-    /** Returns the stream, or status 503 if the limit is reached. */
+    /** Returns the route that {@code stream} supplies, or responds with status 503 if the limit is reached. */
     Route ifBelowLimit(Supplier<Route> stream) {
         lastChangeNanos = System.nanoTime();
         return open.get() < limit

@@ -41,7 +41,7 @@ abstract class PortRoutes extends AllDirectives {
     /** Returns the complete route, which turns all rejections and exceptions into responses. */
     abstract Route sealed();
 
-    /** Adapts a response to its client. Also called for the responses that the server creates while it stops. */
+    /** Adapts a response to its client, for example with CORS headers. Also called for the responses that the server creates while it stops. */
     HttpResponse finished(HttpRequest request, HttpResponse response) {
         return response;
     }

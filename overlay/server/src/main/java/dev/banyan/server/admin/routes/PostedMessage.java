@@ -18,7 +18,7 @@ import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.util.ByteString;
 
-/** A message in the body of a POST request. */
+/** A message that a client has sent in the body of a POST request, to be published to a topic. */
 record PostedMessage(ByteString value, Headers headers) {
     private static final int BYTES_PER_HEADER = 8;
     private static final String HEADER_PREFIX = "banyan-header-";
@@ -29,12 +29,12 @@ record PostedMessage(ByteString value, Headers headers) {
     private static final Pattern VALID_TRACE_PARENT =
             Pattern.compile("(?!ff|00.{54})[0-9a-f]{2}-(?!0{32})[0-9a-f]{32}-(?!0{16})[0-9a-f]{16}-[0-9a-f]{2}(-.*)?");
 
-    /** The whole body is the message. */
+    /** Returns the whole body as one message. */
     static List<PostedMessage> single(HttpRequest request, ByteString body) {
         return List.of(new PostedMessage(body, headersWithTrace(request)));
     }
 
-    /** The body lists the messages. The headers of the request apply to each. */
+    /** Parses the body as a {@link BatchRequest}. The message headers of the request apply to each message. */
     static List<PostedMessage> batch(HttpRequest request, ByteString body) {
         List<BatchRequest.Entry> entries =
                 RequestReader.read(body.toArray(), BatchRequest.class).entries();
@@ -103,7 +103,6 @@ record PostedMessage(ByteString value, Headers headers) {
         return withUnchecked(headers, name, value);
     }
 
-    /** Returns a copy with a reserved header. */
     PostedMessage withOwnHeader(String name, String text) {
         return new PostedMessage(value, withUnchecked(headers, name, text));
     }

@@ -38,7 +38,7 @@ final class PrometheusMetrics {
 
     private static final PrometheusTextFormatWriter WRITER = PrometheusTextFormatWriter.create();
 
-    /** The documented metrics of the process. Some of the others are costly: the search for deadlocks pauses all threads. */
+    /** The process metrics that are exported. Some other metrics of these collectors are costly: the search for deadlocks pauses all threads. */
     private static final Set<String> PROCESS_NAMES = Set.of(
             "jvm_buffer_pool_used_bytes",
             "jvm_gc_collection_seconds",

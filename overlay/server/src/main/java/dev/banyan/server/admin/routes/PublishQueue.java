@@ -13,12 +13,12 @@ import java.util.concurrent.Executor;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Feeds batches to one publisher, in order and without overflowing its buffer. The number of batches is bounded by {@link PublishRoutes}. Thread-safe. */
+/** Feeds batches of messages to one publisher, in order and without overflowing its buffer. {@link PublishRoutes} bounds their number. Thread-safe. */
 final class PublishQueue {
     /**
      * The result of a batch whose publication has begun.
      *
-     * @param receipts of the messages before the first that failed
+     * @param receipts the receipts of the messages before the first that failed
      * @param failure if present, the remaining messages may or may not be delivered
      */
     record Outcome(List<Receipt> receipts, Optional<Throwable> failure) {}

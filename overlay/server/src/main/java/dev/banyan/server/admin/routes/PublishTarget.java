@@ -11,8 +11,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The topic and the parameters of a request to publish. Equal targets share a publisher.
+ * The topic and the parameters of a request to publish. Requests with equal targets share a publisher.
  *
+ * @param minMembers the number of subscribing members that must receive each message; 0 for no minimum
+ * @param copies the number of nodes that must store each message; 0 unless the request has {@code ack=stored}
  * @param awaitsStore whether a durable topic requires a stored copy, even if {@code copies} is 0
  */
 record PublishTarget(String topic, PublisherOptions options, int minMembers, int copies, boolean awaitsStore) {

@@ -12,8 +12,9 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 
 /**
- * A subscriber's position in each publisher's messages, as bounded text. Consecutive closed publishers of one node share an entry. When there is no room, the
- * entry that has been unchanged for longest is dropped. Not thread-safe.
+ * The number of the last message that a subscriber has read from each publisher, encoded as text of bounded length for an event ID.
+ * Closed publishers of one node with consecutive numbers share an entry. When there is no room, the entry that has been unchanged
+ * for longest is dropped. Not thread-safe.
  */
 final class PublisherPositions {
     private static final int LENGTH_MAX = 950;
@@ -59,7 +60,7 @@ final class PublisherPositions {
                 .map(range -> range.owner().node().substring(CURSOR.length()));
     }
 
-    /** Sets the cursor, as the entry that is dropped last. */
+    /** Sets the cursor, and makes it the most recently changed entry. */
     void cursor(String cursor) {
         ranges.removeIf(PublisherPositions::isCursor);
         ranges.add(0, new Range(new Incarnation(CURSOR + cursor, 0), 0, 0, 1));

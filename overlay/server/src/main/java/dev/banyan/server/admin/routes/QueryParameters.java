@@ -40,7 +40,7 @@ record QueryParameters(Map<String, List<String>> values) {
         return text(RequestValues.WHERE).map(RequestValues::selector);
     }
 
-    /** Returns one of the known values; the first is the default. */
+    /** Returns the parameter's value, which must be one of {@code known}; the first of them is the default. */
     String choice(String name, String... known) {
         List<String> choices = List.of(known);
         return parsed(name, "one of " + choices, text -> Optional.of(text).filter(choices::contains))

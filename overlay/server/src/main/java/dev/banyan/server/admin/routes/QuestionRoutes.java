@@ -32,9 +32,9 @@ import org.apache.pekko.stream.SharedKillSwitch;
 import org.apache.pekko.stream.javadsl.Keep;
 import org.apache.pekko.stream.javadsl.Source;
 
-/** Queries over HTTP. A responder reads one line per query and posts each response separately. */
+/** Handles queries (questions) to the members. A client that answers them, the responder, reads one line per query and posts each answer. */
 final class QuestionRoutes extends AllDirectives {
-    /** The parameter that lists the permitted askers, separated by commas. */
+    /** The parameter that lists the members whose queries the responder accepts, separated by commas. */
     static final String FROM = "from";
 
     /** The limit on pending queries per responder. A further query fails, unless it can replace an overdue query. */
@@ -51,7 +51,6 @@ final class QuestionRoutes extends AllDirectives {
     private final Duration keepAlive;
     private final Duration overdueAfter;
 
-    /** Pending queries by ID. */
     private final Map<String, CompletableFuture<byte[]>> open = new ConcurrentHashMap<>();
 
     /** Ends the streams of questions normally when the node leaves. */

@@ -18,15 +18,15 @@ import org.apache.pekko.http.javadsl.model.StatusCodes;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Controls whether a client of Server-Sent Events comes back. An {@code EventSource} reconnects after every response
+ * Controls whether a client of Server-Sent Events reconnects. An {@code EventSource} reconnects after every response
  * with status 200, and after no other. An error that occurs after the status has been sent therefore gets an event ID, by which
  * the next request is recognized.
  */
 final class Reconnection {
-    /** Clients wait between this and three times as long, so that they do not all reconnect at once. */
+    /** Clients wait a random time between this and three times this, so that they do not all reconnect at once. */
     private static final int RETRY_MILLIS = 1000;
 
-    /** A client that has saved the ID of a refusal gets another attempt after this time. */
+    /** How long the node rejects a client whose {@code Last-Event-ID} is that of a refusal. */
     static final Duration REFUSAL = Duration.ofMinutes(1);
 
     private static final Pattern REFUSED_ID = Pattern.compile("refused\\.([0-9]{1,12})");
@@ -93,7 +93,7 @@ final class Reconnection {
                 .isPresent();
     }
 
-    /** Returns the special ID that an event needs in place of a position. A refusal always precedes the first position. */
+    /** Returns the ID that marks a refusal, replacement or restoration, if any. A refusal comes first, so it overwrites no position. */
     static Optional<String> idOf(TopicLine line, boolean wasReplaced, Instant now) {
         if (TopicLine.REFUSED.equals(line.cause())) {
             return Optional.of("refused." + now.getEpochSecond());

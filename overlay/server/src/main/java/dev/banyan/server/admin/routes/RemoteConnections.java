@@ -44,7 +44,7 @@ final class RemoteConnections {
         });
     }
 
-    /** Ties a connection to the caller of its latest request. */
+    /** Records the caller of a connection's latest request, whose credentials are then checked periodically. */
     void authenticated(InetSocketAddress peer, Caller caller) {
         Connection connection = open.get(peer);
         if (connection != null) {

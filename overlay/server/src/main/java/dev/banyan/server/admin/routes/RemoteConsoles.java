@@ -18,7 +18,7 @@ import org.apache.pekko.http.javadsl.model.headers.Cookie;
 import org.apache.pekko.http.javadsl.model.headers.HttpCookie;
 import org.apache.pekko.http.javadsl.model.headers.SameSite;
 
-/** The console sessions of the remote port. Each caller has its own table of sessions, so that its logins cannot evict those of others. Thread-safe. */
+/** The web console's sessions on the remote port. Each caller has its own table, so that its logins cannot evict those of others. Thread-safe. */
 final class RemoteConsoles {
     private static final int CALLERS_MAX = 256;
 
@@ -40,7 +40,7 @@ final class RemoteConsoles {
         return sessions.newCode(Scope.ALL);
     }
 
-    /** Evicts the oldest caller of the grant with the most callers, because a client can create callers at will by stating other jobs. */
+    /** Evicts the oldest caller of the grant with the most callers, because a client can create callers at will by varying {@code Banyan-Job}. */
     private void evict() {
         Map<String, List<Caller>> byGrant = byCaller.keySet().stream()
                 .collect(Collectors.groupingBy(
@@ -49,7 +49,7 @@ final class RemoteConsoles {
                 .get(0));
     }
 
-    /** Empty if the code is unknown, used or too old. */
+    /** Exchanges a login code for a session; returns empty if the code is unknown, used or too old. */
     synchronized Optional<Login> open(String code) {
         for (Map.Entry<Caller, ConsoleSessions> entry : byCaller.entrySet()) {
             Optional<Proof> proof = entry.getValue().open(code).map(ConsoleSessions.Opened::proof);

@@ -21,7 +21,7 @@ import java.util.Map;
 import java.util.function.UnaryOperator;
 import org.apache.pekko.http.javadsl.server.Route;
 
-/** Handles the requests about deployments on the remote port. A deployment is within a grant if its name, environment and selector are. */
+/** Handles the requests about deployments on the remote port. The caller's grant must cover a deployment's name, environment and selector. */
 final class RemoteDeployments {
     private RemoteDeployments() {}
 
@@ -112,7 +112,7 @@ final class RemoteDeployments {
         return DeploymentRoutes.view(request).onBehalfOf(request.requester(UnaryOperator.identity()));
     }
 
-    /** For a command on an existing deployment, which checks the selector itself. */
+    /** Returns the API for a command on an existing deployment. The command itself checks the deployment's selector against the grant. */
     static Deployments commandView(RemoteRequest request) {
         return view(request, false).onBehalfOf(request.requester(UnaryOperator.identity()));
     }

@@ -8,7 +8,7 @@ import dev.banyan.server.access.RemoteTls;
 import dev.banyan.server.admin.registry.PushRegistry;
 import dev.banyan.server.admin.upload.UploadCommands;
 
-/** The state of the remote port that outlasts a server, which is replaced with the node's ActorSystem. Thread-safe. */
+/** The remote port's long-lived state. It outlives each {@link AdminServer}, which is replaced together with its ActorSystem. Thread-safe. */
 public final class RemoteGateway {
     private final RemoteSettings settings;
     private final RemoteTls tls;

@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.function.Function;
 import org.apache.pekko.http.javadsl.server.Route;
 
-/** Handles the requests about images on the remote port. An image is within a grant if its repository and selector are. */
+/** Handles the requests about images on the remote port. The caller's grant must cover an image's repository and selector. */
 final class RemoteImages {
     private RemoteImages() {}
 
@@ -25,7 +25,7 @@ final class RemoteImages {
         return caller.can(Verb.READ, image.repository()) && caller.covers(image.selector());
     }
 
-    /** Refuses an unknown push in the same way as a push outside the grant. */
+    /** Requires the grant to cover the push in the path. Refuses an unknown push in the same way as one outside the grant. */
     static void requireOwnPush(RemoteRequest request) {
         List<ImageLine> images = request.backend().images().list().stream()
                 .filter(image -> image.push().equals(request.variable("push")))

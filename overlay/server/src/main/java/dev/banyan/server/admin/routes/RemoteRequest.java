@@ -66,7 +66,7 @@ final class RemoteRequest extends ApiRequest {
         return port.gateway;
     }
 
-    /** Attributes the request to an authenticated client. On an open route, the handler calls this. */
+    /** Attributes the request to an authenticated client. On a route that needs no credentials, the handler calls this. */
     void loggedIn(Caller known) {
         caller = known;
     }
@@ -81,7 +81,7 @@ final class RemoteRequest extends ApiRequest {
     }
 
     /**
-     * Requires a verb for a name, and adds the name to the request's entry in the audit log.
+     * Requires the grant to allow the verb on the named resource, and adds the name to the request's entry in the audit log.
      *
      * @throws ForbiddenException if the grant does not allow it; thrown by a handler, it becomes status 403
      */
@@ -93,7 +93,7 @@ final class RemoteRequest extends ApiRequest {
     }
 
     /**
-     * Returns the client for {@link Deployments#onBehalfOf}. Throws if the request's key has been used with another body.
+     * Returns the client for {@link Deployments#onBehalfOf}. Throws if the request's {@code Idempotency-Key} has been used with another body.
      *
      * @param meaning maps the body to a text that is the same for all repetitions of the request
      */
@@ -158,7 +158,7 @@ final class RemoteRequest extends ApiRequest {
         return transfer;
     }
 
-    /** Records a failure before it becomes a response, which has less detail. */
+    /** Audits a failure before it is converted to a response, which has less detail. */
     void failed(Throwable cause) {
         if (cause instanceof UnauthenticatedException unknown && caller == null) {
             // Registry clients ask without credentials to learn how to authenticate.
@@ -177,7 +177,7 @@ final class RemoteRequest extends ApiRequest {
         }
     }
 
-    /** Records the response, unless the result is already recorded or yet to come. */
+    /** Audits the response and returns it unchanged. Does nothing if the result is already audited or yet to come. */
     synchronized HttpResponse responded(HttpResponse response) {
         if (hasLaterResult || response.status().equals(StatusCodes.SWITCHING_PROTOCOLS)) {
             return response;

@@ -41,7 +41,7 @@ import org.apache.pekko.stream.javadsl.Flow;
 import org.apache.pekko.stream.javadsl.Tcp;
 import org.apache.pekko.util.ByteString;
 
-/** Serves the remote port: authenticates a request, checks its rule, calls its handler, and audits the result. */
+/** Serves the remote port: authenticates a request, checks its {@link RemoteRule}, calls its handler, and audits the result. */
 final class RemoteRoutes extends PortRoutes {
     /** The limit on authenticated connections. Further connections count as unauthenticated, and may be closed to make room. */
     static final int CONNECTIONS_MAX = 256;
@@ -147,7 +147,7 @@ final class RemoteRoutes extends PortRoutes {
         });
     }
 
-    /** The audited routes are those that start an operation. The registry's routes are streamed, and have their own limit. */
+    /** Whether the grant may start another operation. Only audited routes start one; the registry's streamed routes have their own limit. */
     private boolean hasRoom(RemoteRequest request) {
         return request.route.action.isEmpty()
                 || gateway.operations.hasRoom(request.caller().grant().name(), 1);
@@ -229,7 +229,7 @@ final class RemoteRoutes extends PortRoutes {
                 allowed.isEmpty() ? response : response.addHeader(Allow.create(allowed.toArray(HttpMethod[]::new))));
     }
 
-    /** @param code of the OCI distribution specification, whose error format registry clients expect */
+    /** @param code an error code of the OCI distribution specification; sent only to registry clients */
     private static HttpResponse error(HttpRequest http, StatusCode status, String code, String message) {
         return isRegistry(http)
                 ? Responses.json(status, Map.of("errors", List.of(Map.of("code", code, "message", message))))

@@ -19,7 +19,7 @@ record RemoteRule(boolean isOpen, Consumer<RemoteRequest> condition) {
         return new RemoteRule(true, request -> {});
     }
 
-    /** Needs any of the verbs. The request names nothing, so the handler must confine its response to the grant. */
+    /** Needs a grant with any of the verbs. No resource name is checked, so the handler must confine its response to the grant. */
     static RemoteRule can(Verb verb, Verb... alternatives) {
         return new RemoteRule(false, request -> {
             if (List.of(alternatives).stream().noneMatch(request.caller()::can)) {
@@ -38,7 +38,7 @@ record RemoteRule(boolean isOpen, Consumer<RemoteRequest> condition) {
         return new RemoteRule(false, request -> request.require(verb, name.apply(request)));
     }
 
-    /** Needs the verb for the deployment in the path, as {@link #inNamedEnvironment} describes. */
+    /** Needs the verb for the deployment in the path, and checks the environment as {@link #inNamedEnvironment} does. */
     static RemoteRule deployment(Verb verb) {
         return named(verb).inNamedEnvironment().and(request -> {
             // Deployments also accept NAME/ENVIRONMENT, which would evade the check of the environment.
@@ -48,12 +48,12 @@ record RemoteRule(boolean isOpen, Consumer<RemoteRequest> condition) {
         });
     }
 
-    /** Also needs the environment in the query. If the query names none, the handler must choose one within the grant. */
+    /** Also requires the grant to cover the environment in the query. If the query names none, the handler must choose one within the grant. */
     RemoteRule inNamedEnvironment() {
         return and(request -> request.query().text(ENVIRONMENT).ifPresent(request.caller()::requireEnvironment));
     }
 
-    /** Also needs the environment in the query, or the default one if the query names none. */
+    /** Also requires the grant to cover the environment in the query, or the default one if the query names none. */
     RemoteRule inEnvironment() {
         return and(request -> request.caller().requireEnvironment(request.environment()));
     }

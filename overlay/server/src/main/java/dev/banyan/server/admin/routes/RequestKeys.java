@@ -7,26 +7,22 @@ import java.util.Map;
 import java.util.function.Supplier;
 import org.apache.pekko.http.javadsl.model.StatusCodes;
 
-/** Binds each idempotency key to the first command that uses it, so that no other command gets that command's result. Thread-safe. */
+/** Binds each idempotency key to the first remote command that uses it, so that no other command gets its result. Thread-safe. */
 final class RequestKeys {
     /** Beyond this many, the oldest key is forgotten. */
     private static final int KEYS_MAX = 4096;
 
-    /**
-     * The digests of the body and the meaning of a command; see {@link #bind}.
-     *
-     * @param body of the latest request, whose upload may have been deleted since
-     */
+    /** The digests of the arguments of {@link #bind}. The latest body is recognized even if its upload has been deleted since. */
     private record Use(String body, String meaning) {}
 
     private final Map<String, Use> uses = new LinkedHashMap<>();
 
     /**
-     * Returns the key under which the command takes effect once. The key includes a digest of {@code meaning}, so another command is not taken for a repetition even after a
-     * restart.
+     * Returns the key under which the command takes effect once. The key includes a digest of {@code meaning}, so that
+     * a different command is not mistaken for a repetition, even after a restart.
      *
      * @param scope the caller, the target of the request and the client's key
-     * @param meaning a text that is the same for all repetitions, even if their bodies name different uploads; must not block
+     * @param meaning the command in canonical form, the same for all repetitions even if they name different uploads; must not block
      * @throws RefusedException if the key has been used for another command
      */
     synchronized String bind(List<String> scope, byte[] body, Supplier<String> meaning) {

@@ -55,7 +55,7 @@ final class Responses {
         return respond(report, value -> json(StatusCodes.OK, value));
     }
 
-    /** As {@link #report}, but {@code form} builds the response, on Pekko's dispatcher instead of the thread that completes the stage. */
+    /** As {@link #report}, but the given function builds the response, on Pekko's dispatcher instead of the thread that completes the stage. */
     static <T> Route respond(CompletionStage<T> stage, Function<T, HttpResponse> form) {
         return extractExecutionContext(dispatcher -> completeWithFuture(stage.handleAsync(
                 (value, failure) -> failure == null ? form.apply(value) : ErrorResponses.ofFailure(failure),

@@ -15,8 +15,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The position of a subscriber, which it holds as the ID of its last event. The node stores nothing, so an ID is valid on every node and after a restart. Durable
- * topics continue from a cursor, and other topics from a time. Where the ID cannot be exact, messages are repeated, or an interruption is reported. Not thread-safe; has no clock.
+ * The position of a Server-Sent Events subscriber, encoded in the ID of each event. The node stores nothing, so an ID is valid on
+ * every node and after a restart. Durable topics continue from a cursor, and other topics from a time. Where the ID cannot be exact,
+ * messages are repeated, or an interruption is reported. Not thread-safe; has no clock.
  */
 final class ResumePoint {
     private static final String VERSION = "1";
@@ -33,7 +34,7 @@ final class ResumePoint {
     private final Instant start;
 
     private final PublisherPositions positions;
-    /** See {@link TopicGateway#run}. */
+    /** Identifies the run of the node that served the subscriber; see {@link TopicGateway#run}. */
     private long run;
 
     /** When the subscriber last had no backlog. */
@@ -42,7 +43,7 @@ final class ResumePoint {
     /** When the subscriber subscribed, or was last notified of an interruption on resuming. */
     private Instant opened;
 
-    /** Null until the subscription is ready. */
+    /** The start of the current period without late messages; null until the subscription is ready. */
     private @Nullable Instant intervalStart;
 
     private ResumePoint(long run, Instant start, Instant opened, Instant caughtUp, PublisherPositions positions) {
@@ -78,7 +79,7 @@ final class ResumePoint {
         }
     }
 
-    /** Returns at most 1,024 characters that need no escaping. */
+    /** Encodes this position as an event ID of at most 1,024 characters that need no escaping. */
     String id() {
         positions.cursor().ifPresent(positions::cursor);
         long startMicros = start.getEpochSecond() * MICROS_PER_SECOND + start.getLong(ChronoField.MICRO_OF_SECOND);
@@ -154,7 +155,7 @@ final class ResumePoint {
         }
     }
 
-    /** Call when there is nothing to deliver. */
+    /** Advances {@link #caughtUp} if no message was late for {@link #INTERVAL}. Also call it while there is nothing to deliver. */
     void tick(Instant now) {
         Instant began = intervalStart;
         if (began != null && began.isAfter(now)) {

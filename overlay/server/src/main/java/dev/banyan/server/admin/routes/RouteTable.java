@@ -86,7 +86,7 @@ final class RouteTable {
         post("/v1/leave").local(ADMIN_TOKEN, NodeRoutes::leave);
     }
 
-    /** The console's files reveal nothing about the node, and a session requires a login code. */
+    /** The console's files and its login need no token: the files reveal nothing about the node, and a login requires a code. */
     private static void logins() {
         get("/v1/access").remote(can(READ), RemoteLogins::access);
         post("/v1/sessions").remote(open(), RemoteLogins::openSession).audited("login");

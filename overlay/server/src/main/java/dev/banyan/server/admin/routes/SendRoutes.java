@@ -24,8 +24,8 @@ import org.apache.pekko.stream.javadsl.Flow;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Starts transfers. With an upload, the node needs no access to the file. Uploads have no time limit, because piped input
- * can pause for hours. A request body takes a fraction of the CPU time of a WebSocket, but browsers cannot stream a request body.
+ * Starts the transfer of a file that is on the node, or that the client uploads. Uploads have no time limit, because piped input can
+ * pause for hours. An upload is a request body, which needs much less CPU time, or a WebSocket, as browsers cannot stream a body.
  */
 final class SendRoutes {
     static final String NAME = "name";
@@ -38,8 +38,8 @@ final class SendRoutes {
     private SendRoutes() {}
 
     /**
-     * Sends a file on the node. Any send can wait for the node to attach. Scanning a large directory can take longer, so for a directory the
-     * response is deferred.
+     * Sends a file or directory that is on the node. The call may block until the node is attached to the tree. For a directory the
+     * response is deferred, because scanning it can outlast the request timeout.
      */
     static Route file(LocalRequest request) {
         SendRequest body = request.body(SendRequest.class);

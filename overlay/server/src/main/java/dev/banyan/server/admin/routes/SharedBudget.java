@@ -3,7 +3,10 @@ package dev.banyan.server.admin.routes;
 import java.util.HashMap;
 import java.util.Map;
 
-/** A limit of which one topic token can use a quarter, and all topic tokens together three quarters, so that the admin always has room. Not thread-safe. */
+/**
+ * Divides a limited resource among tokens. One topic token may use a quarter, and all topic tokens together three quarters, so that
+ * the admin token always has room. Not thread-safe.
+ */
 final class SharedBudget {
     private static final int SHARES = 4;
 
@@ -18,7 +21,7 @@ final class SharedBudget {
         this.limit = limit;
     }
 
-    /** A single amount may exceed a share, and also the limit if nothing else is in use. */
+    /** Whether the sender may take the amount. Its first amount may exceed its share, and even the limit if nothing else is in use. */
     boolean hasRoom(TopicAccess sender, long amount) {
         long share = limit / SHARES;
         long own = used.getOrDefault(sender.namespace(), 0L);

@@ -14,7 +14,10 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.TimeUnit;
 
-/** The publishers of POST requests: one per topic and set of parameters, because each publisher occupies a stream on other nodes. Thread-safe. */
+/**
+ * Shares one publisher among all POST requests with the same {@link PublishTarget}, because each publisher occupies a stream on
+ * other nodes. Thread-safe.
+ */
 final class SharedPublishers {
     /** Not below the number of concurrent requests, so that some publisher is always idle when the table is full. */
     private static final int PUBLISHERS_MAX = PublishRoutes.REQUESTS_MAX;

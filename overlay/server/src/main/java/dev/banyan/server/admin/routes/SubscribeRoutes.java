@@ -52,7 +52,7 @@ final class SubscribeRoutes extends AllDirectives {
     /** Messages wait this long for the {@code ready} line. After that, a node that is cut off sends the messages that it has. */
     private static final long READY_WAIT_MILLIS = 500;
 
-    /** The failures that need a change of the request or the configuration. A subscription reports them only as text. */
+    /** The failures that need a change of the request or the configuration. Matched by message, because they have no exception type. */
     private static final Pattern PERMANENT =
             Pattern.compile("no node stores it|includes its dead-letter topic|; choose another name");
 
@@ -94,7 +94,6 @@ final class SubscribeRoutes extends AllDirectives {
         return subscribers.drained(timeout);
     }
 
-    /** Subscribes and streams the deliveries. */
     Route messages(LocalRequest request) {
         return messages(request.http, request.topicAccess(), request.variable("topic"), request.query());
     }
@@ -211,7 +210,7 @@ final class SubscribeRoutes extends AllDirectives {
                 .map(matched -> SubscriptionEvent.of(matched.delivery(), matched.topic()));
     }
 
-    /** Ends the previous connection of a durable subscription. A client that was itself replaced waits for its turn instead. */
+    /** Ends the previous connection of a durable subscription. Refuses a client that was itself replaced, until its successor has gone. */
     private CompletionStage<Done> endPreviousSession(HttpRequest request, ListenOptions options, String topic) {
         Optional<DurableSession> previous = options.durableName().flatMap(name -> sessions.current(name, topic));
         if (previous.isPresent() && Reconnection.wasReplaced(request)) {

@@ -17,7 +17,7 @@ import org.apache.pekko.stream.SharedKillSwitch;
 import org.apache.pekko.stream.javadsl.Flow;
 import org.jspecify.annotations.Nullable;
 
-/** A client's permissions for topics. A failed check throws a {@link RefusedException}. */
+/** The topic permissions of one topic token, or of the admin token. A failed check throws a {@link RefusedException}. */
 final class TopicAccess {
     static final TopicAccess ADMIN = new TopicAccess(null);
 
@@ -37,7 +37,7 @@ final class TopicAccess {
         return token == null;
     }
 
-    /** The prefix of this sender's durable names and idempotency keys. No token's prefix begins with another's. */
+    /** The prefix of this token's durable subscription names and idempotency keys. No token's prefix begins with another's. */
     String namespace() {
         return token == null ? "" : "token." + token.name() + ".";
     }
@@ -54,7 +54,7 @@ final class TopicAccess {
         return token != null && token.origins().contains(origin);
     }
 
-    /** Both the sender and the node need the permission. */
+    /** Checks that both the token and the node may publish to the topic. */
     void checkPublish(String topic, TopicBackend node) {
         if (token != null && !token.mayPublish(topic)) {
             throw forbidden("publish", topic, token.publish());
@@ -87,7 +87,7 @@ final class TopicAccess {
         }
     }
 
-    /** Returns the failure of a request that has not begun to publish; empty while the token is valid. */
+    /** If the token is revoked, returns the error for a request that has not begun to publish; otherwise empty. */
     Optional<RefusedException> refusal() {
         return revoked
                 ? Optional.of(new RefusedException(
@@ -95,7 +95,7 @@ final class TopicAccess {
                 : Optional.empty();
     }
 
-    /** Fails a wait when the token is revoked. */
+    /** Returns a copy of the stage that fails as soon as the token is revoked. */
     @SuppressWarnings("CollectionUndefinedEquality") // by identity
     <T> CompletionStage<T> unlessRevoked(CompletionStage<T> stage) {
         CompletableFuture<T> wait = stage.toCompletableFuture().copy();

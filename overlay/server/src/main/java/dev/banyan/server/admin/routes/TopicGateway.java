@@ -18,7 +18,7 @@ public final class TopicGateway {
     final IdempotencyKeys<KeyedPublication.Result> keys =
             new IdempotencyKeys<>(IdempotencyKeys.KEYS_MAX, System::nanoTime);
 
-    /** Distinguishes the event IDs of this run of the node from all others. */
+    /** A random number that distinguishes the IDs of Server-Sent Events from those of other nodes and earlier runs. */
     final long run = ThreadLocalRandom.current().nextLong(Long.MAX_VALUE);
 
     /** Empty without a state directory. */
