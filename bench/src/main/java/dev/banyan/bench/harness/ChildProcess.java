@@ -28,7 +28,7 @@ public final class ChildProcess implements AutoCloseable {
     private final @Nullable File log;
     private final long startNanos = System.nanoTime();
 
-    /** One check of a starting process. */
+    /** A condition that {@link #await} or {@link #awaitReady} polls. */
     public interface Probe<T> {
         T check() throws IOException;
     }
@@ -62,7 +62,7 @@ public final class ChildProcess implements AutoCloseable {
         return new ProcessBuilder(words);
     }
 
-    /** Like {@link #tethered}, without the user's proxies and credentials. */
+    /** Like {@link #tethered}, but hides the user's proxies, credentials and systemd socket from the process. */
     public static ProcessBuilder isolated(List<String> command) {
         ProcessBuilder builder = tethered(command);
         builder.environment()
@@ -207,7 +207,7 @@ public final class ChildProcess implements AutoCloseable {
      * interrupt ends the wait, and the thread stays interrupted.
      */
     public static boolean killAll(List<ChildProcess> children, Duration timeout) {
-        // Parents are killed first, so that they cannot replace a killed worker.
+        // Parents are killed first, so that they cannot restart a killed descendant.
         List<ProcessHandle> descendants = children.stream()
                 .filter(ChildProcess::isAlive)
                 .flatMap(child -> child.process.descendants())

@@ -5,7 +5,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Converts between contestants' enum constants and their labels, and checks whether a contestant is built. */
+/** Helpers for the enums that list a benchmark's contestants, the systems that it measures. */
 public final class Contestants {
     private Contestants() {}
 

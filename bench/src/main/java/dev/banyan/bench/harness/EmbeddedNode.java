@@ -114,7 +114,7 @@ public final class EmbeddedNode implements NodeHandle, AutoCloseable {
                 parents);
     }
 
-    /** Subscribes to the {@link #topic}, and waits until the subscription is ready. The worker logs when the subscription ends. */
+    /** Subscribes to the {@link #topic}, and waits until the subscription is ready. Its end is reported on standard error. */
     public void listen(SubscribeOptions options, Consumer<Delivery<byte[]>> listener) {
         Subscription subscription = topic().listen(options, listener);
         subscription

@@ -68,7 +68,7 @@ public final class Harness implements AutoCloseable {
         return logs;
     }
 
-    /** Returns the directory for data. A temporary directory is on a memory file system, if the machine has one. */
+    /** Returns the directory for data. Unless the caller supplied the directory, it is in {@code /dev/shm} if possible. */
     public Path scratch() {
         return scratch;
     }
@@ -125,7 +125,7 @@ public final class Harness implements AutoCloseable {
         }
     }
 
-    /** Throws a {@link BenchException} after a signal has ended the run, so that the killed processes are not reported as faults. */
+    /** Throws a {@link BenchException} if the run has ended, as after Ctrl-C, so that killed processes are not reported as faults. */
     public synchronized void requireNotEnded() {
         if (ended) {
             throw new BenchException("interrupted");

@@ -3,7 +3,7 @@ package dev.banyan.bench.harness;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The JVM options and the runner of a worker. */
+/** How a worker's JVM is started: its options, and its runner (the command prefix that selects a host). */
 public record Jvm(List<String> options, List<String> runner) {
     /** Disables the optimizing compiler in a process that is not measured, to leave the CPUs to those that are. */
     public static final String C1_ONLY = "-XX:TieredStopAtLevel=1";

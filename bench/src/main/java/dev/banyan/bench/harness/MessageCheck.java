@@ -4,7 +4,7 @@ import java.time.Duration;
 
 /** Verifies that a subscriber receives the numbered messages of a test once each and in order. Thread-safe. */
 public final class MessageCheck {
-    /** The number of messages that are published. */
+    /** The default number of messages in a test. */
     public static final int MESSAGES = 1_000;
 
     private static final String PADDING = ".".repeat(96);

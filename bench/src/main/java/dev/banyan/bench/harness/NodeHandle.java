@@ -90,7 +90,7 @@ public interface NodeHandle {
     /** Publishes the messages of {@link MessageCheck} with these numbers, and waits until {@code copies} stores (0 or more) have each. */
     void publish(String topic, IntStream numbers, int copies, Duration timeout);
 
-    /** Publishes the messages of {@link MessageCheck}, and waits until all subscribers have acknowledged them. */
+    /** Waits for this many subscribers, publishes the messages of {@link MessageCheck}, and waits until all are acknowledged. */
     Acknowledged publish(int subscribers, Duration timeout);
 
     /** Sets this node's value in the state table. */
@@ -102,6 +102,6 @@ public interface NodeHandle {
     /** Starts a deployment named {@link #CHANNEL}. */
     void deploy(Path directory, DeployOptions options);
 
-    /** Queries all members about that deployment. */
+    /** Queries all members about the deployment that {@link #deploy} started. */
     DeploymentReport deployment();
 }

@@ -13,6 +13,7 @@ import java.util.stream.Stream;
 /**
  * Builds the command lines of one standalone node.
  *
+ * @param runner the command prefix that selects the host
  * @param directory has the layout that {@code banyan init} creates: {@code node.conf}, {@code state} and {@code received}
  */
 public record NodeLauncher(String name, Installation installation, List<String> runner, Path directory) {

@@ -1,6 +1,6 @@
 package dev.banyan.bench.harness;
 
-/** Runs an action if the JVM shuts down, for example after Ctrl-C, before {@link #close}. Thread-safe. */
+/** Runs an action when the JVM shuts down, for example after Ctrl-C, unless {@link #close} was called first. Thread-safe. */
 public final class ShutdownHook implements AutoCloseable {
     private final Thread thread;
 

@@ -56,7 +56,7 @@ public final class StandaloneNode implements NodeHandle {
         return process;
     }
 
-    /** Returns the client, which is usable once {@link #controlAddress} or {@link #treeSize} has found the node listening. */
+    /** Returns the harness's HTTP client, which is usable once {@link #controlAddress} or {@link #treeSize} has found the node listening. */
     public AdminClient admin() {
         return admin;
     }
@@ -77,7 +77,7 @@ public final class StandaloneNode implements NodeHandle {
         return admin.readCredentials() ? admin.json("/v1/tree").path("nodes").size() : 0;
     }
 
-    /** Returns a new client, because the node writes its address and token only once it has started. */
+    /** Creates the client that Banyan's commands use. It is not cached, because the node writes its address and token only once started. */
     private dev.banyan.server.cli.client.AdminClient client() {
         return new dev.banyan.server.cli.client.AdminClient(NodeAddress.find(launcher.config(), List.of()));
     }

@@ -3,7 +3,7 @@ package dev.banyan.bench.harness;
 import java.time.Duration;
 import java.util.List;
 
-/** Detects the end of JIT compilation in workers that are under load. */
+/** Detects when JIT compilation has settled in the worker JVMs of a benchmark, which must be under load. */
 public final class WarmUp {
     /** Compilation has settled when it takes at most this share of the workers' CPU time. */
     private static final double COMPILING_SHARE_MAX = 0.05;

@@ -92,12 +92,12 @@ public final class Worker<T> {
         return response.thenApply(reading -> (Reading<R>) reading);
     }
 
-    /** Returns the result of a request together with the worker's clocks. */
+    /** Returns the result of a request together with the worker's times. */
     public <R> Reading<R> measure(Query<? super T, R> query, Duration timeout) {
         return Await.result(submit(query), "a request to " + name(), timeout);
     }
 
-    /** Returns only the worker's clocks. */
+    /** Returns the worker's wall-clock, CPU and compilation times, by sending an empty request. */
     public Reading<Boolean> reading() {
         return measure(target -> true, TIMEOUT);
     }
@@ -121,7 +121,7 @@ public final class Worker<T> {
                 .toList();
     }
 
-    /** Like {@link #measureAll}, without the clocks. */
+    /** Like {@link #measureAll}, but returns only the results. */
     public static <T, R> List<R> callAll(List<? extends Worker<? extends T>> workers, Query<T, R> query) {
         return measureAll(workers, query, TIMEOUT).stream().map(Reading::value).toList();
     }

@@ -15,7 +15,7 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The main class of a worker. It reads a factory and then requests from standard input, and halts when that input ends. */
+/** The main class of a {@link Worker}. Standard input carries a {@link Worker.Factory} and then the requests; its end halts the JVM. */
 public final class WorkerMain {
     private static final OperatingSystemMXBean SYSTEM =
             (OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean();
@@ -29,7 +29,8 @@ public final class WorkerMain {
         System.setOut(System.err);
         LogLevel.warn.apply();
         BlockingQueue<String> requests = new LinkedBlockingQueue<>();
-        // A separate thread reads the input, so that the worker halts at its end even while a request blocks.
+        // A separate thread reads the input, so that the worker halts at the end of the input even while a request
+        // blocks.
         Parallel.daemon("requests", () -> {
             try {
                 new BufferedReader(new InputStreamReader(System.in, StandardCharsets.US_ASCII))

@@ -29,7 +29,7 @@ public final class FigureTable<T> {
         Stream.generate(ArrayList<String>::new).limit(rows.size() + 1L).forEach(cells::add);
     }
 
-    /** Creates a table of the values, with the keys as its first column. */
+    /** Creates a table with one row for each entry of a map. The keys form the first column. */
     public static <T> FigureTable<T> byName(String heading, Map<String, T> rows) {
         return new FigureTable<>(rows.values()).add(heading, Columns.Align.LEFT, List.copyOf(rows.keySet()));
     }

@@ -34,7 +34,7 @@ public final class Latencies {
         return Base64.getEncoder().encodeToString(Arrays.copyOf(buffer.array(), length));
     }
 
-    /** Merges {@link #encoded} histograms. */
+    /** Merges {@link #encoded} histograms, and returns the percentiles of the result. */
     public static Figures together(Collection<String> encoded) {
         Histogram all = new Histogram(NANOS_MAX, DIGITS);
         try {

@@ -7,7 +7,7 @@ import java.util.BitSet;
  * later one. Not thread-safe.
  */
 public final class SequenceCheck {
-    /** How many numbers are tracked after a missing one. Once a number beyond this window arrives, the missing number counts as lost. */
+    /** The size of the window that starts at the first missing number. That number counts as lost once one beyond the window arrives. */
     private static final int WINDOW_NUMBERS = 1 << 24;
 
     /** All smaller numbers have arrived or count as lost. */

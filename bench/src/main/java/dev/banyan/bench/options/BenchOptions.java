@@ -4,7 +4,7 @@ import java.time.Duration;
 
 /** The options of a benchmark: a record that {@link RecordOptions} can bind. */
 public interface BenchOptions {
-    /** Estimates the duration of the benchmark on two idle CPUs, with constants from measured runs. */
+    /** Estimates the duration of the benchmark on two idle CPUs, from the times of earlier runs. */
     Duration expectedTime();
 
     /** Converts seconds, rounded to milliseconds. */

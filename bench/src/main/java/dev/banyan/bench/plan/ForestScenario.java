@@ -17,7 +17,7 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Plans a forest for all members of a topology, and replans it after some have left.
+ * Plans a forest (one tree per stripe) for all members of a topology, replans it after some have left, and measures both.
  *
  * @param limit the maximum number of children per member, over all stripes; at least 1
  * @param leaveShare the fraction of the members other than the source that leave; at least 0 and below 1

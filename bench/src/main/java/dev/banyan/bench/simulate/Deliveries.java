@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Measures delivery without replay. The source sends probe packets, and each running member forwards a packet once,
- * immediately, to its current children, unless a partition separates them.
+ * Measures how many members a packet reaches if nothing is retransmitted. The source sends probe packets, and each running
+ * member forwards a packet once, immediately, to its current children, unless a partition separates them.
  */
 final class Deliveries {
     /** The time after which a packet counts as delivered or lost. */

@@ -3,7 +3,7 @@ package dev.banyan.bench.simulate;
 import java.math.BigDecimal;
 
 /**
- * The effects of the faults. The source sends two packets per second, which are forwarded once, without replay. The
+ * The effects of a {@link Scenario}'s faults. The source sends two packets per second, which are never retransmitted. The
  * delivery of a packet is the fraction of members that received it, among those that ran throughout its flight.
  *
  * @param ended members that crashed or stopped responding

@@ -148,7 +148,7 @@ final class Faults {
                 .collect(Collectors.toCollection(ArrayList::new));
     }
 
-    /** Returns null if there were no faults. */
+    /** Returns the delivery and recovery measurements; null if there were no faults. */
     @Nullable
     FaultMetrics figures() {
         List<Deliveries.Delivery> done = deliveries.done();

@@ -9,7 +9,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The invariants of Narada's mesh after the faults (Chu et al. 2000): it is connected, links are symmetric, no member
+ * Checks the invariants of Narada's mesh after the faults (Chu et al. 2000): it is connected, links are symmetric, no member
  * exceeds the maximum degree, and none has a link to a dead member. Only {@link PersistentViolations} count.
  */
 final class MeshInvariants {

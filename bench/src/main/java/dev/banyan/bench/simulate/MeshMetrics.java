@@ -3,7 +3,7 @@ package dev.banyan.bench.simulate;
 import java.math.BigDecimal;
 
 /**
- * The quality of Narada's mesh under its published forwarding, with one tree per source. Every living member is a
+ * The quality of Narada's mesh with the forwarding of Narada's paper, which has one tree per source. Every living member is a
  * source. The relative delay penalty (RDP) is the delay along a source's tree divided by the direct delay, over all
  * pairs of a source and a reached member whose direct delay is not zero.
  *

@@ -7,7 +7,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.stream.DoubleStream;
 
-/** Measures one packet from every member of Narada's mesh. */
+/** Computes the {@link MeshMetrics} of Narada's mesh, by tracing one packet from each member to all others. */
 final class MeshQuality {
     private final List<Integer> degrees;
     private final List<double[]> relativeDelays = new ArrayList<>();

@@ -9,7 +9,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The invariants of NICE's clusters after the faults (Banerjee et al. 2002). Every member is in a cluster of layer 0,
+ * Checks the invariants of NICE's clusters after the faults (Banerjee et al. 2002). Every member is in a cluster of layer 0,
  * leads its clusters below its highest layer, and agrees with its leaders on the rosters. Clusters have k to 3k-1
  * members, except that the single top cluster may have fewer. Only {@link PersistentViolations} count.
  */

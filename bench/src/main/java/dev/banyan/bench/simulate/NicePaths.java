@@ -11,7 +11,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * NICE's published forwarding, for comparison (Banerjee et al. 2002). A member forwards a packet to its peers in all
+ * Forwards as in NICE's paper (Banerjee et al. 2002), for comparison. A member forwards a packet to its peers in all
  * its clusters, except the cluster that the packet came from. The fan-out is unbounded.
  */
 final class NicePaths implements DataPaths {

@@ -8,7 +8,7 @@ import java.util.Arrays;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** Measures one packet on its {@link DataPaths}: the delay to each member, and the copies on each link. */
+/** Traces one packet along {@link DataPaths}, and records the delay to each member, and the copies on each link. */
 final class PathQuality {
     private static final long NEVER = -1;
 

@@ -7,8 +7,8 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The violations that were found in every check. Members keep changing their clusters or links, so a check usually
- * finds some violation, but no violation should persist.
+ * Keeps the violations of a protocol's invariants that every check has found. Members keep changing their clusters or links, so a check
+ * usually finds some violation, but no violation should persist.
  */
 final class PersistentViolations {
     private @Nullable Set<String> persistent;

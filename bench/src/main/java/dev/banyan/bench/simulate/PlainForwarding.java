@@ -9,10 +9,11 @@ import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The results of a protocol's published forwarding over the builders' current state; empty if the protocol has none.
+ * The quality of the paths if packets were forwarded as in the paper of NICE or Narada, instead of along Banyan's tree.
  *
  * @param nice the paths from the group's source; null unless the protocol is NICE
  * @param mesh the paths from every member; null unless the protocol is Narada
+ * @param stretches the delay of each path divided by the direct delay; empty for other protocols
  */
 @SuppressWarnings("ArrayRecordComponent") // an internal carrier that is never compared; a copy would be wasted
 record PlainForwarding(@Nullable PathMetrics nice, @Nullable MeshMetrics mesh, double[] stretches) {

@@ -5,7 +5,7 @@ import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.util.List;
 
-/** Figures for reports: three decimal places, and 0 if nothing was measured. */
+/** Rounds the values in reports to three decimal places, and computes percentiles, which are 0 if nothing was measured. */
 public final class Rounded {
     private static final int DECIMALS = 3;
 

@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
  *     members of the median of each member's last samples; 0 if none was predicted
  * @param secondsToFinalQuality from the end of the joins until the mean delay stays at most 1/0.95 times its last value
  *     before the faults, at the resolution of the samples; null if that never happens
- * @param plainNice NICE's published forwarding over the same clusters; null with another protocol
- * @param mesh Narada's published forwarding over the same mesh; null with another protocol
+ * @param plainNice the paths over the same clusters with the forwarding of NICE's paper; null with another protocol
+ * @param mesh the paths over the same mesh with the forwarding of Narada's paper; null with another protocol
  * @param faults null without faults
  */
 public record SimulationMetrics(

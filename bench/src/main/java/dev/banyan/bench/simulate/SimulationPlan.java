@@ -5,13 +5,13 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * The parameters of a run, except for the members' locations. The source joins first and is the root. The others join
+ * The parameters of a simulation, except for the members' locations. The source joins first and is the root. The others join
  * at uniformly random times in the first fifth of the duration, at most 200 s, or in the first 10 s of a join storm.
  *
  * @param members 1..{@value #MEMBERS_MAX}
  * @param fanOut the maximum number of children per member; 2..1024
  * @param duration the virtual time until the faults begin, or until the end if there are none; 10 s..24 h
- * @param heartbeat the mean interval of NICE's heartbeats or Narada's refreshes, 100 ms..60 s; empty for the default
+ * @param heartbeat the mean interval of the protocol's periodic messages, such as NICE's heartbeats, 100 ms..60 s; empty for the default
  */
 public record SimulationPlan(
         BuilderProtocol protocol,

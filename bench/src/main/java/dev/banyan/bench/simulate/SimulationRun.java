@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A finished run.
+ * The outcome of one run of {@code banyan simulate}.
  *
  * @param broken the invariant that is violated at the end, with the command that reproduces it; empty if none is
  */
@@ -16,7 +16,7 @@ public record SimulationRun(SimulationMetrics figures, Curves curves, Optional<S
      * The data for the plots.
      *
      * @param stretch the fraction of members (y) whose stretch is at most x
-     * @param plainStretch the same for the protocol's published forwarding; empty if the protocol has none
+     * @param plainStretch the same for the forwarding of NICE's or Narada's paper; empty for other protocols
      * @param meanDelayMillis the mean delay along the tree by virtual second, until the faults begin
      * @param delivery the fraction of members that received the packet sent at a virtual second; empty without faults
      */

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The locations of the members, and the choice of the source.
+ * The locations of the simulated members, and the choice of the source.
  *
  * @param source the member that joins first and is the root
  * @param filledPairs the pairs of the matrix that had no round-trip time, and use the best path through one other
@@ -33,7 +33,7 @@ public record SimulationWorld(Topology topology, int source, int filledPairs, Li
     }
 
     /**
-     * A generated transit-stub graph of routers, the same for any number of members.
+     * Places the members in a generated transit-stub graph of routers, which does not depend on the number of members.
      *
      * @param routers the number of routers; see {@link TransitStub#of}
      * @param source the router of the source; if empty, member 0 is the source

@@ -33,11 +33,11 @@ import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** One run: members join a group and form its tree, and then the faults of the {@link Scenario} occur. */
+/** One run of {@code banyan simulate}: members join a group and form its tree, and then the faults of the {@link Scenario} occur. */
 public final class TreeScenario {
     private static final long SECOND_NANOS = 1_000_000_000L;
     private static final double MILLI_NANOS = 1e6;
-    /** After the run, the invariants must hold at least once within this many builder heartbeats plus as many seconds. */
+    /** After the run, the group has this many times (heartbeat interval + 1 s) to satisfy the invariants. */
     private static final int SETTLE_BEATS = 30;
 
     private final SimulationPlan plan;
@@ -194,7 +194,7 @@ public final class TreeScenario {
                 : settings.nice().heartbeatInterval();
     }
 
-    /** Checks every second for one tree and a valid builder structure; returns the last violation on timeout. */
+    /** Runs on until the members form one tree and {@link #structureCheck} passes. Returns the last violation on timeout. */
     private Optional<String> violationAtRest() {
         Supplier<Optional<String>> structureCheck = structureCheck();
         long settleSeconds = SETTLE_BEATS * heartbeat().toSeconds() + SETTLE_BEATS;
@@ -313,7 +313,7 @@ public final class TreeScenario {
         return node.attachment().isAttached() && tree.isReached(SimNames.index(node.id()));
     }
 
-    /** Returns empty if the group is too large, a member is not in the source's tree, or all delays are zero. */
+    /** Builds the reference tree; empty if the group is too large, a member is not in the source's tree, or all delays are zero. */
     private Optional<CompactTree> compactTree(PathQuality tree) {
         if (plan.members() > SimulationPlan.COMPACT_TREE_MEMBERS_MAX || tree.reachedCount() != plan.members()) {
             return Optional.empty();

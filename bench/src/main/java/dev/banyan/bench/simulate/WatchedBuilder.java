@@ -14,7 +14,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** Wraps a member's builder, and exposes its state to the measurements. */
+/** Wraps a member's tree-building protocol, and exposes its state to the measurements. */
 final class WatchedBuilder implements TreeProtocol {
     private final NodeId self;
     private final TreeProtocol builder;

@@ -17,7 +17,7 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** A core node that publishes, or an edge node that subscribes. Banyan chooses the shape of the tree. */
+/** Banyan's {@link Peer}: a core node that publishes, or an edge node that subscribes. Banyan chooses the shape of the tree. */
 public class BanyanPeer implements Peer {
 
     private @Nullable EmbeddedNode node;
@@ -52,8 +52,8 @@ public class BanyanPeer implements Peer {
             publisher = new LoadPublisher(publisher(own.topic()));
             publisher.awaitSubscribers(all.size() - 1);
         } else {
-            // As with JGroups, the library's receiving thread calls the Receiver. That detects gaps itself, so they are
-            // ignored here.
+            // As with JGroups, the library's receiving thread calls the Receiver. The Receiver detects gaps
+            // itself, so they are ignored here.
             Await.result(
                     own.topic()
                             .onMessageInEventLoop(SubscribeOptions.latest(), this::received, gap -> {})
@@ -66,6 +66,7 @@ public class BanyanPeer implements Peer {
         return "node-" + index;
     }
 
+    /** Returns the settings that a subclass adds. */
     Map<String, Object> settings(Setup own) {
         return Map.of();
     }

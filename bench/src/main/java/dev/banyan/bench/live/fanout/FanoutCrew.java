@@ -22,9 +22,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The workers of one contestant: a publisher and its subscribers. */
+/** The worker JVMs of one measured system: a publisher and its subscribers. */
 final class FanoutCrew implements AutoCloseable {
-    /** The publisher's maximum lead in the warm-up. It prevents losses in a system that cannot sustain the warm-up rate. */
+    /** The {@link Pace#aheadMax} of the warm-up. It prevents losses in a system that cannot sustain the warm-up rate. */
     private static final int WARM_UP_AHEAD_MAX = 1000;
 
     /**
@@ -64,7 +64,7 @@ final class FanoutCrew implements AutoCloseable {
         return all.subList(1, all.size());
     }
 
-    /** Warms up and measures one window, or throws a {@link BenchException}. */
+    /** Runs one turn (a warm-up and one measurement), or throws a {@link BenchException}. */
     FanoutTurn turn() {
         if (!open) {
             open();

@@ -136,7 +136,7 @@ public record FanoutOptions(
                         "Run each process in a network namespace with this bandwidth, such as 40mbit. Requires root.")
         Optional<String> linkRateText)
         implements BenchOptions {
-    /** The time until the processes of a contestant have found each other. */
+    /** The estimated time for the processes of a contestant to start and connect. */
     private static final double START_SECONDS = 8;
 
     private static final double TURN_OVERHEAD_SECONDS = 0.5;
@@ -181,7 +181,6 @@ public record FanoutOptions(
         return new WarmUps(BenchOptions.ofSeconds(jitWaitSeconds), first, later, warmUpRate);
     }
 
-    /** Returns the duration of each measurement. */
     Duration window() {
         return BenchOptions.ofSeconds(seconds);
     }

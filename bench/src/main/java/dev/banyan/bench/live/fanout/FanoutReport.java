@@ -53,7 +53,7 @@ public record FanoutReport(
 
     /**
      * The {@linkplain FanoutTurn figures} of one contestant over all turns. Summaries are null if no turn succeeded, and
-     * latencies are also null if the pace is not {@linkplain Pace#timed timed}.
+     * latencies are also null unless {@link Pace#timed}.
      *
      * @param messagesPerSecond at the slowest subscriber
      * @param failures why turns failed, or why the contestant was skipped

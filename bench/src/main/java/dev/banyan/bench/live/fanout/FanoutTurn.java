@@ -3,7 +3,7 @@ package dev.banyan.bench.live.fanout;
 import dev.banyan.bench.live.Latencies;
 
 /**
- * The figures of one contestant in one window.
+ * The results of one turn: a single measurement of one contestant.
  *
  * @param startSeconds from the start of the processes until the first message was at every subscriber; NaN if the processes have had an earlier turn
  * @param slowestPerSecond messages per second at the slowest subscriber

@@ -52,8 +52,8 @@ public interface Peer extends AutoCloseable {
     /**
      * Starts the member.
      *
-     * @param publisher the contact details that the publisher's {@code open} returned; Jackson's missing node for the publisher and for all
-     *     members of a system whose members start together
+     * @param publisher the contact details that the publisher's {@code open} returned; a {@code MissingNode} for the publisher itself,
+     *     and if the system's members are opened concurrently
      * @return the contact details that the other members need
      */
     JsonNode open(Setup setup, JsonNode publisher, Receiver receiver) throws Exception;

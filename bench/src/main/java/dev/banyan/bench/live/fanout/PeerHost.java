@@ -9,7 +9,7 @@ import java.time.Duration;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** The target of a fan-out worker: one {@link Peer} that publishes or subscribes. */
+/** Holds the {@link Peer} of one {@link Worker} of {@code bench fanout}, and drives it as the publisher or as a subscriber. */
 final class PeerHost implements Worker.WithChildren {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(5);
 
@@ -25,7 +25,7 @@ final class PeerHost implements Worker.WithChildren {
     private volatile @Nullable Positions positions;
     private int subscriber;
 
-    /** @param publisherContact null for the publisher, and if the members start together */
+    /** @param publisherContact null for the publisher, and if the system's members are opened concurrently */
     Opened open(String peerClass, Peer.Setup setup, Path positionsFile, @Nullable JsonNode publisherContact)
             throws Exception {
         Peer opened = Peer.create(peerClass);
@@ -60,7 +60,7 @@ final class PeerHost implements Worker.WithChildren {
         return tally;
     }
 
-    /** Waits for the messages in flight, given the last published number plus one. */
+    /** Waits for the messages numbered below {@code end}, and returns the counts of lost, repeated and reordered messages. */
     Tally.Anomalies drain(long end) {
         Await.until(DRAIN_TIMEOUT, POLL_INTERVAL, () -> tally.reached(end));
         return tally.anomalies(end);

@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** Sends messages through the rival systems in this JVM, so that the class archive includes their classes. */
+/** Sends messages through JGroups and NATS in this JVM, so that the class data sharing (CDS) archive includes their classes. */
 public final class PeerWarmUp {
     private static final List<Contestant> RIVALS = List.of(Contestant.JGROUPS, Contestant.NATS);
     private static final int MESSAGES = 1000;

@@ -9,7 +9,7 @@ import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 
 /**
- * The counters of one subscriber. Thread-safe. The receiving thread yields while other threads wait for the lock,
+ * Counts the messages that one subscriber receives, and records their latencies. Thread-safe. The receiving thread yields while other threads wait for the lock,
  * because the lock is unfair and they would otherwise starve.
  */
 final class Tally implements Peer.Receiver {
@@ -77,7 +77,6 @@ final class Tally implements Peer.Receiver {
         progress.accept(sequence.next());
     }
 
-    /** Begins the measurement window. */
     State begin(boolean withLatencies) {
         return locked(() -> {
             timed = withLatencies;

@@ -6,8 +6,8 @@ import java.time.Duration;
  * The periods of load before a measurement.
  *
  * @param jitWaitMax the longest wait for JIT compilation to settle, at the start of a contestant's first round; may be 0
- * @param first the duration of the load before a contestant's first window
- * @param later the duration of the load before each later window with the same processes
+ * @param first the duration of the load before a contestant's first measurement
+ * @param later the duration of the load before each later measurement with the same processes
  * @param ratePerSecond messages per second during the first warm-up; 0 for the rate of the measurement
  */
 public record WarmUps(Duration jitWaitMax, Duration first, Duration later, long ratePerSecond) {}

@@ -100,6 +100,7 @@ final class GetCases {
         return testbed.node("node-" + index, Map.of("banyan.origin.limit", bytes + bytes / 2));
     }
 
+    /** Verifies and deletes the downloaded file, and returns the argument. */
     private double verified(double seconds) throws IOException {
         Rounds.verifyAndDelete(file, output);
         return seconds;

@@ -11,12 +11,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 
-/** Compares pulls of an image with many small layers through the mirror with direct pulls. skopeo verifies every digest. */
+/** Times pulls of an image of many small layers, directly and through Banyan's registry mirror. skopeo verifies every digest. */
 record ImageCase(Testbed testbed, Rounds rounds, int layers) {
     private static final int LAYER_BYTES = 100_000;
     private static final Duration ROUND_TRIP = Duration.ofMillis(50);
 
-    /** The ports for the nearby and the distant registry. */
+    /** Two ports that lead to the registry: {@code near} without a delay, and {@code far} through the {@link DelayingProxy}. */
     private record Endpoints(int near, int far) {}
 
     void run() throws IOException {

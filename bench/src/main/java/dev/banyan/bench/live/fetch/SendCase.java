@@ -16,7 +16,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Function;
 
-/** Compares the CPU time of {@code banyan send} to one member with a socket copy that computes SHA-256 at both ends. */
+/** Measures the CPU time of {@code banyan send} with one recipient. The baseline is a socket copy with SHA-256 at both ends. */
 record SendCase(Testbed testbed, Rounds rounds, long bytes) {
     private static final Duration TIMEOUT = Duration.ofMinutes(20);
 
@@ -42,7 +42,8 @@ record SendCase(Testbed testbed, Rounds rounds, long bytes) {
             rounds.record(name + " (CPU s)", testbed.cpuSeconds() - before, "plain socket copy with SHA-256", baseline);
             Path copy = received.resolve("file-" + round);
             Rounds.time("cmp", file, copy);
-            // Truncate the copy: the member keeps it open for late members, so deleting it would not free its memory.
+            // Truncate the copy: the member keeps it open to serve late joiners, so deleting it would not free its
+            // memory.
             Files.write(copy, new byte[0]);
         });
     }

@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** The standalone nodes, servers and files of one case. {@link #close} stops the processes and deletes the files. */
+/** The standalone nodes, servers and files of one case of {@code bench fetch}. {@link #close} stops the processes and deletes the files. */
 final class Testbed implements AutoCloseable {
     private static final Duration START_TIMEOUT = Duration.ofMinutes(2);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
@@ -36,7 +36,7 @@ final class Testbed implements AutoCloseable {
         return harness;
     }
 
-    /** Returns a path on a memory file system, if there is one. */
+    /** Returns a path in the scratch directory, which is in memory if possible. */
     Path path(String name) {
         return harness.scratch().resolve(name);
     }

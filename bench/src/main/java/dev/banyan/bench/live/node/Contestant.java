@@ -3,7 +3,7 @@ package dev.banyan.bench.live.node;
 import dev.banyan.bench.harness.Contestants;
 import java.util.Optional;
 
-/** A system whose members are measured. */
+/** A system whose processes {@code bench node} measures. */
 public enum Contestant {
     /** A core node as {@code banyan node} runs it, with its admin API. */
     BANYAN(""),

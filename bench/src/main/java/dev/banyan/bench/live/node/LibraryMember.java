@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 
-/** Support for members that run as a main class. Each takes a name and an optional seed, and prints its address after joining. */
+/** The convention by which a measured application that embeds a library, such as {@link EmbeddedMain}, reports that it has joined. */
 public final class LibraryMember {
     private static final String JOINED = "member at ";
 

@@ -22,7 +22,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Starts one contestant's members in sequence, lets them idle, and measures them. */
+/** Measures one system for {@code bench node}: starts its processes in sequence, lets them idle, and reads their resource use. */
 final class NodeTurn implements AutoCloseable {
     private static final int DIGITS = 3;
     private static final Duration POLL_INTERVAL = Duration.ofMillis(10);

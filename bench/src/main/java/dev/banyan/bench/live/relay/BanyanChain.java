@@ -17,7 +17,7 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A chain of nodes. Their fan-outs allow only one tree: the source is the root with one child, the relay,
+ * Builds a {@link Chain} of Banyan nodes. Their fan-outs allow only one tree: the source is the root with one child, the relay,
  * whose children are all the leaves. The relay does not subscribe.
  */
 final class BanyanChain {

@@ -5,7 +5,7 @@ import dev.banyan.bench.harness.Worker;
 import java.util.List;
 import java.util.function.IntConsumer;
 
-/** The workers of one contestant: a source, the measured relay, and its leaves. */
+/** The worker JVMs of one system in {@code bench relay}: a source, the measured relay, and the leaves to which it forwards. */
 final class Chain {
     /** Sends messages as fast as the relay accepts them. */
     interface Source {

@@ -14,16 +14,16 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Measures the CPU cost of a relay. The contestants alternate, and keep their processes for all rounds and cells. The turns
+ * Measures the CPU cost of a relay. The systems alternate, and keep their processes throughout. The measurements
  * that are compared therefore run at about the same time, and never on a cold JVM.
  */
 public final class RelayBench {
 
-    /** The longest wait for JIT compilation before the first cell. A Banyan node can need all of it. */
+    /** The longest wait for JIT compilation before the first cell (message size and fan-out). A Banyan node can need all of it. */
     private static final Duration FIRST_WARM_UP_MAX = Duration.ofSeconds(100);
     /** The longest wait for JIT compilation before each later cell. */
     private static final Duration NEXT_WARM_UP_MAX = Duration.ofSeconds(14);
-    /** The load before each window, during which the buffers fill and the rate settles. */
+    /** The duration of the load before each measurement, during which the buffers fill and the rate settles. */
     private static final Duration WARM_UP = Duration.ofMillis(700);
 
     private final RelayOptions options;

@@ -129,7 +129,6 @@ public record RelayOptions(
                 .toList();
     }
 
-    /** Returns the duration of each measurement. */
     Duration window() {
         return BenchOptions.ofSeconds(seconds);
     }

@@ -5,7 +5,7 @@ import dev.banyan.bench.harness.Reading;
 import java.util.List;
 
 /**
- * The figures of one contestant in one window.
+ * The results of one turn: a single measurement of one relay.
  *
  * @param cpuSecondsPerGb the CPU time of the relay's process, per GB of messages that it received
  * @param megabytesPerSecond the rate at which the relay received messages
@@ -15,8 +15,8 @@ record RelayTurn(double cpuSecondsPerGb, double megabytesPerSecond) {
     private static final double BYTES_PER_MB = 1e6;
 
     /**
-     * Computes the figures from the readings at both ends of the window. The source sends throughout, so the windows of the
-     * processes need not coincide. The relay's input rate is taken to be the mean of the rates at its leaves.
+     * Computes the figures from the readings at the start and end of the measurement. The source sends throughout, so the
+     * processes need not be read at the same instant. The relay's input rate is taken to be the mean of the rates at its leaves.
      *
      * @throws BenchException if the leaves received nothing
      */

@@ -7,7 +7,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/** A chain over plain sockets. */
+/** Builds a {@link Chain} whose source, relay and leaves use plain sockets, as a baseline for Banyan. */
 final class SocketChain {
     private static final Jvm MEASURED = Jvm.tuned("-Xmx64m");
     private static final Jvm UNMEASURED = Jvm.tuned("-Xmx64m", Jvm.C1_ONLY);

@@ -51,7 +51,6 @@ final class Arrivals {
         gaps = 0;
     }
 
-    /** Starts measuring stalls. */
     synchronized void arm(long nowNanos) {
         armed = true;
         lastNanos = nowNanos;

@@ -21,8 +21,8 @@ import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 
 /**
- * Repeatedly injects a fault into a relay while messages flow, and measures the effect on the subscribers. A lost node is
- * replaced by a new one.
+ * Repeatedly injects a fault into a relay while messages flow, and measures the effect on the subscribers. A killed or frozen
+ * node is replaced by a new one.
  */
 public final class RepairBench {
 
@@ -231,7 +231,7 @@ public final class RepairBench {
         }
     }
 
-    /** A receipt promises nothing for the members that it names as departed, such as those that were too slow. */
+    /** Checks receipts against a subscriber's arrivals, except those that name it as departed, for example because it was too slow. */
     private static ReceiptCheck check(Worker<RepairNode> subscriber, Stream<Arrivals.Confirmed> receipts) {
         List<Arrivals.Confirmed> binding = receipts.filter(
                         receipt -> !receipt.departed().contains(subscriber.name()))

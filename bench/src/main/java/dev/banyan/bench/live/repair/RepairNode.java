@@ -33,7 +33,7 @@ final class RepairNode {
         });
     }
 
-    /** Waits for the messages in flight, given the last published number plus one. */
+    /** Waits for the messages numbered below {@code end}, and returns the subscriber's counts. */
     Arrivals.State drain(long end) {
         reaches(end, DRAIN_TIMEOUT);
         return arrivals.state(end);

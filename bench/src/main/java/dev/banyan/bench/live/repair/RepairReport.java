@@ -12,7 +12,7 @@ import java.util.function.ToLongFunction;
  * The results of {@code bench repair} for one role, core or edge. Counts are summed over subscribers and runs.
  *
  * @param falseReceipts see {@link Arrivals#falselyConfirmed}; an idle time of up to 100 ms is tolerated
- * @param receiptsAheadMillis the longest time by which a receipt preceded its message at a listener; this is no defect,
+ * @param receiptsAheadMillis the longest time by which a receipt preceded its message at a listener; this is not a defect,
  *     because a receipt covers a node's log, which the listener reads later
  * @param longestStallMillis for each run, the longest time without a message at any subscriber, from just before the fault
  * @param stallMillisOf9In10 the 90th percentile of those times
@@ -40,7 +40,7 @@ public record RepairReport(
     }
 
     /**
-     * One run.
+     * One fault and its effects.
      *
      * @param orphans the number of the victim's children at the time of the fault
      * @param noticedMillis from the fault until the last orphan had detected the fault

@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** The self-contained HTML report of one run or of a sweep: plots and a table of all metrics. */
+/** The self-contained HTML report of one simulation, or of a sweep over group sizes or protocols: plots and a table of all metrics. */
 public final class HtmlReport {
     private static final String OURS = "Banyan with ";
     private static final String PLAIN = "forwarding of ";
@@ -119,7 +119,7 @@ public final class HtmlReport {
         plots.add(control);
     }
 
-    /** Plots a metric by group size, for each protocol's tree and its published forwarding. Null omits a point. */
+    /** Plots a metric by group size, for each protocol's tree and the forwarding of its paper. Null omits a point. */
     private Plot versusMembers(
             String title,
             String unit,

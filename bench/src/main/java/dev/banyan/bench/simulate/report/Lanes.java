@@ -5,7 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Intervals in named rows along a time axis, as SVG. Each interval shows its description when the pointer is on it. */
+/** A Gantt chart in SVG: intervals in named rows along a time axis. Each interval has its description as a tooltip. */
 public final class Lanes {
     private static final int WIDTH = 1_200;
     private static final int LEFT = 100;
