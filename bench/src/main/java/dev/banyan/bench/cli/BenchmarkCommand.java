@@ -17,12 +17,12 @@ import picocli.CommandLine.Model.CommandSpec;
  * @param <R> the result
  */
 final class BenchmarkCommand<O extends BenchOptions, R> implements Runnable {
-    /** The measurement of a benchmark. It throws {@link BenchException} if it cannot be completed. */
+    /** Runs a benchmark. It throws {@link BenchException} if the measurement cannot be completed. */
     interface Measurement<O, R> {
         R run(O options, Watcher watcher, String commandLine);
     }
 
-    /** The output of a benchmark. It throws {@link CommandFailedException} if the result is a failure. */
+    /** Prints the result of a benchmark. It throws {@link CommandFailedException} if the result is a failure. */
     interface Reporter<O, R> {
         void report(O options, R result, ReportOutput output);
     }

@@ -19,7 +19,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.TypeConversionException;
 
-/** {@code banyan plan}: plans a forest with all delays known. The output on stdout is deterministic. */
+/** {@code banyan plan}: plans one tree for each stripe, with all delays known in advance. The output on stdout is deterministic. */
 @Command(
         name = "plan",
         description = {

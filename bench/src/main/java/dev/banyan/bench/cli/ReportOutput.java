@@ -15,7 +15,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** The mixin of the commands that print a report: it declares {@code --json}, prints, and creates usage errors. */
+/** The picocli mixin of commands that print a report. It declares {@code --json}, prints the report, and creates usage errors. */
 final class ReportOutput {
     private final Console console;
 

@@ -31,7 +31,7 @@ final class Deadline {
         return remainingNanos() <= 0;
     }
 
-    /** Returns 0 once the deadline has passed. */
+    /** Returns the time left, or 0 once the deadline has passed. */
     long remainingNanos() {
         return Math.max(0, endNanos - System.nanoTime());
     }

@@ -20,7 +20,7 @@ import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.stream.Materializer;
 import org.apache.pekko.stream.SystemMaterializer;
 
-/** One run of the demo. Used once, by one thread. */
+/** One run of {@code banyan demo}, which sends a file to nodes in this JVM while killing some. Used once, by one thread. */
 public final class Demo {
     /** The size of the random file that is sent if the running JDK has no {@code lib/modules}. */
     private static final long GENERATED_BYTES = 64L * 1024 * 1024;

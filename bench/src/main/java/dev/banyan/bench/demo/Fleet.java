@@ -92,7 +92,7 @@ final class Fleet implements AutoCloseable {
                 starting);
     }
 
-    /** Returns false if the fleet is already closed; the caller must then stop the node. */
+    /** Adds a started node to the fleet. Returns false if the fleet is already closed; the caller must then stop the node. */
     private boolean register(Overlay overlay) {
         synchronized (overlays) {
             overlays.add(overlay);

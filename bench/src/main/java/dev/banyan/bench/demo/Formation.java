@@ -7,7 +7,7 @@ import java.util.List;
 final class Formation {
     private static final String NOT_ATTACHED = "not attached to the tree";
 
-    /** Bounds the wait for a quiet period, because some node may always be moving to a better parent. */
+    /** Bounds the wait for a stable tree, because some node may always be moving to a better parent. */
     private static final Duration SETTLE_TIMEOUT_PER_NODE = Duration.ofMillis(125);
 
     /** Long, because a poll queries every node. */

@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 
-/** Chooses the times and the victims of the kills. */
+/** Chooses which nodes the demo kills, and at which points of the transfer. */
 final class KillPlan {
     private static final double FIRST = 0.2;
     private static final double LAST = 0.8;

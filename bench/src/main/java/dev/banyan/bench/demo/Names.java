@@ -5,7 +5,7 @@ import java.util.List;
 
 /** Abbreviates lists of nodes for messages. */
 final class Names {
-    /** The most names to list in an error message or a result. That is enough to show a pattern. */
+    /** The most names to list in an error message or a result. */
     static final int IN_A_RESULT = 8;
 
     private Names() {}

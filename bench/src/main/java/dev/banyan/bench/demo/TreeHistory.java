@@ -13,8 +13,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts the tree changes in the events of all nodes, and prints a line for each orphan that finds a new parent.
- * Thread-safe.
+ * Tracks the parent and children of every demo node from its events, and counts the changes. Prints a line whenever an
+ * orphan (a node that has lost its parent) finds a new parent. Thread-safe.
  */
 final class TreeHistory {
     private final Screen screen;

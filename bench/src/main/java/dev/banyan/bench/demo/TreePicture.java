@@ -69,7 +69,7 @@ final class TreePicture {
         return drawn.size();
     }
 
-    /** Never includes the source, which would create a cycle if its snapshot named a parent. */
+    /** Returns the names of the children, except the source, which would create a cycle if its snapshot named a parent. */
     private List<String> childrenOf(String node) {
         return tree.childrenOf(node).stream()
                 .map(DemoNode::name)

@@ -7,7 +7,10 @@ import java.util.function.DoubleSupplier;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Waits that time out only if there is no progress, because a busy machine slows everything down. Not thread-safe. */
+/**
+ * Creates the demo's polling waits. A wait times out when progress stalls or the demo's deadline passes. It has no fixed
+ * timeout of its own, because a busy machine slows everything down. Not thread-safe.
+ */
 final class Waits {
     /** The default time without progress after which a wait fails. */
     static final Duration STALL_TIMEOUT = Duration.ofMinutes(2);

@@ -27,7 +27,7 @@ final class Workspace implements AutoCloseable {
     /**
      * Creates the directory.
      *
-     * @param keep whether it remains after {@link #close}
+     * @param keep whether the directory remains after {@link #close}
      * @throws DemoException if it cannot be created
      */
     static Workspace create(Path parent, boolean keep) {
@@ -67,7 +67,6 @@ final class Workspace implements AutoCloseable {
         return directory.root();
     }
 
-    /** Creates the directory of one receiver. */
     Path directoryOf(String node) {
         try {
             return Files.createDirectory(root().resolve(node));

@@ -25,7 +25,7 @@ import java.util.zip.ZipOutputStream;
  */
 record AppBuild(Path jar, OciImage image) {
     static final String JAR = "app.jar";
-    /** The share of the application's own classes in a fat jar of Banyan. */
+    /** The fraction of the jar that is the application's own classes, not libraries. It is taken from a fat jar of Banyan. */
     private static final double OWN_SHARE = 0.07;
 
     private static final int LIBRARY_BYTES = 1 << 20;

@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** Nodes with state directories, which receive successive builds. */
+/** The embedded Banyan nodes of {@code bench distribute rebuilt}, which receive successive builds of an application. */
 final class BuildCrew extends GroupCrew implements BuildGroup {
     private final RebuiltOptions.Method method;
 

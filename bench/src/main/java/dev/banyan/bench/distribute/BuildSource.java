@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Sends builds from an embedded node, and waits for all recipients. For preloads, it runs a minimal registry on loopback. */
 final class BuildSource {
-    /** The start of the name under which a patch is transferred. */
+    /** The prefix of the file name under which a patch is transferred. */
     static final String PATCH_PREFIX = "patch for ";
 
     private final EmbeddedNode node;

@@ -7,14 +7,14 @@ import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.stream.Stream;
 
-/** A system that distributes the file. */
+/** A file distribution system that {@code bench distribute} can measure. */
 @SuppressWarnings("ImmutableEnumChecker") // the factories are constructor references
 public enum Contestant {
-    /** Core nodes. */
+    /** Embedded Banyan nodes, all of them core nodes. */
     BANYAN(GroupCrew::new),
     /** Edge nodes as recipients; the source is the core node that they join through. */
     EDGE(GroupCrew::new),
-    /** The same with TLS and signed transfers, which is the recommended set-up. */
+    /** Like {@link #EDGE}, with TLS and signed transfers, which is the recommended set-up. */
     EDGE_TLS(GroupCrew::new),
     /** Standalone nodes from {@code init} and {@code join}, with TLS and default settings. They are new in each run. */
     INSTALLED(InstalledCrew::new),
@@ -22,7 +22,7 @@ public enum Contestant {
     BASELINE(InstalledCrew::new),
     /** Plain sockets. Each recipient writes to its disk and forwards to the next. */
     CHAIN(PipeCrew::new),
-    /** The same, but each recipient also computes the SHA-256, as verification would require. */
+    /** Like {@link #CHAIN}, but each recipient also computes the SHA-256, as verification would require. */
     HASHING_CHAIN(PipeCrew::new),
     /** The source sends a copy to every recipient at once. */
     STAR(PipeCrew::new),

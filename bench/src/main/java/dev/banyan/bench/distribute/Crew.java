@@ -21,7 +21,7 @@ import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
 
 /**
- * The workers of one contestant, one on each host. Host 0 is the source. Failures throw a {@link BenchException}.
+ * The worker processes of one measured system (contestant), one per host. Host 0 is the source. Failures throw a {@link BenchException}.
  *
  * @param <H> the object in each worker process on which calls run
  */
@@ -104,9 +104,9 @@ abstract class Crew<H extends Crew.Recipient> {
     }
 
     /**
-     * Runs unmeasured turns until JIT compilation has been {@linkplain WarmUp#isSettled settled} for {@code settledTurns} in a row.
+     * Repeats a transfer until JIT compilation has been {@linkplain WarmUp#isSettled settled} for {@code settledTurns} in a row.
      *
-     * @param onTurn receives the number of each turn, from 1, before it starts
+     * @param onTurn receives the number of each transfer, from 1, before it starts
      */
     void warmUp(Path file, long bytes, int turnsMax, int settledTurns, IntConsumer onTurn) {
         int settled = 0;

@@ -18,7 +18,7 @@ import java.util.stream.IntStream;
 
 /** Measures how long each contestant takes to send a file of random bytes from one host to all others. */
 public final class DistributeBench {
-    /** A turn takes seconds, so a single one is enough to show that JIT compilation has settled. */
+    /** A turn (one transfer) takes seconds, so a single one is enough to show that JIT compilation has settled. */
     private static final int SETTLED_TURNS = 1;
 
     private final DistributeOptions options;

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param boundSeconds see {@link DistributeOptions#boundSeconds}
  * @param warmUpsMax the maximum number of warm-up transfers; with 0, all of Banyan's figures are those of fresh nodes
  * @param killed the runs in which core nodes were killed; null without {@code --kill}
- * @param edgeKilled the same with edge nodes
+ * @param edgeKilled the runs in which edge nodes were killed; null if there were none
  * @param edgeToCore the time of {@code edge} divided by that of {@code banyan}; null unless both were measured
  * @param own the contestant {@code banyan}; null unless it was measured
  * @param peers the other contestants by name, in the order of measurement
@@ -58,7 +58,7 @@ public record DistributeReport(
      * @param fast the recipients with the full rate; null without {@code --slow-quarter}
      * @param slow the other recipients; null without that option
      * @param crossings the traffic between sites; null without {@code --sites}
-     * @param fresh the same figures for the first transfer, with new nodes for each run; null for other systems
+     * @param fresh the same figures for the first transfer, with new nodes for each run; null unless the contestant embeds Banyan
      */
     @JsonInclude(JsonInclude.Include.NON_NULL)
     public record Figures(

@@ -21,7 +21,7 @@ record DistributeTurn(
         double firstCpuSecondsPerGigabyte,
         boolean settled,
         List<Double> siteCopies) {
-    /** Returns the time of the slowest recipient in a range of indexes, whose end is exclusive. */
+    /** Returns the time of the slowest recipient with an index from {@code from} to {@code to}, exclusive. */
     double secondsOfLast(int from, int to) {
         return Collections.max(seconds.subList(from, to));
     }

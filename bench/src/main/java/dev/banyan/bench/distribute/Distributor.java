@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** The running processes of one tool, which distribute one file from host 0. Failures throw a {@link BenchException}. */
+/** The running processes of one measured system, which distribute one file from host 0. Failures throw a {@link BenchException}. */
 interface Distributor {
     /** Starts the transfer, and returns its start as {@link System#nanoTime}. */
     long send(Path file);
@@ -22,7 +22,7 @@ interface Distributor {
         return Optional.empty();
     }
 
-    /** Adapts a crew that has started. */
+    /** Returns a distributor that uses the processes of a started {@link Crew}. */
     static Distributor of(Crew<?> crew) {
         List<CompletableFuture<Path>> copies = new ArrayList<>();
         return new Distributor() {

@@ -15,7 +15,7 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** Embedded nodes. The source is a core node and the root. */
+/** The worker processes of a benchmark that each embed a Banyan node. The source is a core node and the root of the tree. */
 class GroupCrew extends Crew<GroupHost> {
     private static final Duration TREE_TIMEOUT = Duration.ofMinutes(3);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(200);

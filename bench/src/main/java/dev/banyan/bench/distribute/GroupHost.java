@@ -10,7 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/** An embedded node that sends or receives files. */
+/** The embedded Banyan node in one worker process of a {@link GroupCrew}. It sends or receives files. */
 final class GroupHost implements Crew.Recipient {
     /**
      * The state of one transfer at this node.

@@ -29,7 +29,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
-/** Distributes a file on networks with unequal links. Every transfer has new processes and a network of its own. */
+/** Measures file distribution on emulated networks with unequal links. Every transfer has new processes and its own network. */
 public final class NetworksBench {
     /** Banyan's time limit is this multiple of the lower bound, plus {@link Worker#TIMEOUT}. */
     private static final int BANYAN_LIMIT_FACTOR = 10;
@@ -74,7 +74,7 @@ public final class NetworksBench {
         return NetworksReport.of(options.tools(), options.concurrent(), networks);
     }
 
-    /** The first failure interrupts the other tools. */
+    /** Measures the tools concurrently. The first failure interrupts the other tools. */
     @SuppressWarnings("FutureReturnValueIgnored") // the completion service returns the futures again
     private void measureTogether(NetworkShape shape, List<Tool> tools, Map<Tool, Result> results) {
         CountDownLatch starting = new CountDownLatch(tools.size());
@@ -131,7 +131,7 @@ public final class NetworksBench {
         return new StandaloneGroup(installations, network, harness);
     }
 
-    /** A peer gets at least the time that Banyan took, so that a stopped peer is known to be slower. */
+    /** Returns a tool's time limit. Other systems get at least Banyan's time, so that one that is stopped is known to be slower. */
     private double limitSeconds(Tool tool, double boundSeconds, Map<Tool, Result> results) {
         double banyanLimit = BANYAN_LIMIT_FACTOR * boundSeconds + Worker.TIMEOUT.toSeconds();
         if (!tool.isPeer()) {

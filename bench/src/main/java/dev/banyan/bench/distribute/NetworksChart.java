@@ -143,7 +143,7 @@ public final class NetworksChart {
                 Locale.ROOT, "<line x1=\"%d\" y1=\"%d\" x2=\"%d\" y2=\"%d\" %s/>", x1, y1, x2, y2, style));
     }
 
-    /** The figures of a group, for screen readers. */
+    /** Returns one network's results as text, for screen readers. */
     private static String describe(Network network) {
         return network.results().entrySet().stream()
                 .map(entry -> series(Tool.of(entry.getKey())).name() + " " + time(entry.getValue()))

@@ -96,7 +96,8 @@ public record NetworksReport(
      * One tool on all networks. A stopped transfer counts with the time at which it was stopped.
      *
      * @param overCount the number of stopped transfers
-     * @param worstRatioTo for each tool listed after this one, the largest ratio of this tool's time to that tool's; empty for peers
+     * @param worstRatioTo for each tool listed after this one, the largest ratio of this tool's time to that tool's; empty unless
+     *     this tool is a build of Banyan
      */
     @JsonInclude(JsonInclude.Include.NON_NULL)
     public record Overall(

@@ -10,13 +10,14 @@ import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides when each packet arrives, or that it is dropped. A packet passes the sender's uplink, random loss, the delays of both hosts
- * and the receiver's downlink. Each link is a drop-tail queue, as in a router. Times are monotonic nanoseconds from 0. Not thread-safe.
+ * The model of an emulated network: decides when each packet arrives, or that it is dropped. A packet passes the sender's
+ * uplink, random loss, the delays of both hosts and the receiver's downlink. Each link is a drop-tail queue, as in a router.
+ * Times are monotonic nanoseconds from 0. Not thread-safe.
  *
  * @param <P> a packet
  */
 final class PacketScheduler<P> {
-    /** The minimum queue capacity. Otherwise a queue holds the host's longest round trip, so one TCP connection can fill the link. */
+    /** The minimum queue capacity. A queue also holds at least its host's longest round trip, so one TCP connection can fill the link. */
     private static final long QUEUE_NANOS_MIN = 50_000_000;
 
     /** Room for TCP's initial window on the slowest links. */

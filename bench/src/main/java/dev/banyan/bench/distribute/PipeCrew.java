@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/** Plain copies over sockets, in a chain or a star. */
+/** The worker processes that copy a file over plain TCP sockets, in a chain or a star, for comparison with Banyan. */
 final class PipeCrew extends Crew<SocketCopy> {
     PipeCrew(Contestant contestant, Testbed testbed) {
         super(contestant, testbed);

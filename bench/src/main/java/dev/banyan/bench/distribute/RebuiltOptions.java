@@ -83,7 +83,7 @@ public record RebuiltOptions(
     private static final String LOOPBACK = "loopback";
     private static final double OVERHEAD_SECONDS_PER_HOST = 4;
 
-    /** A way to deliver a build. */
+    /** A way to deliver a build. {@code AUTO} and {@code NEVER} are the values of {@code banyan.bulk.patch}. */
     public enum Method {
         SEND_AUTO,
         PRELOAD_AUTO,

@@ -34,7 +34,7 @@ public record ReceiveReport(
         }
     }
 
-    /** Both lists have one turn per round. */
+    /** Creates the report from two lists that each have one transfer per round. */
     static ReceiveReport of(ReceiveOptions options, List<DistributeTurn> banyan, List<DistributeTurn> nio) {
         List<Double> ratios = IntStream.range(0, banyan.size())
                 .mapToObj(round -> banyan.get(round).firstCpuSecondsPerGigabyte()

@@ -106,13 +106,13 @@ final class Router {
         return counters;
     }
 
-    /** The router has the only UDP socket of its namespace, so the last number in {@code /proc/net/udp} is its drop count. */
+    /** Returns the socket's drop count: the last number in {@code /proc/net/udp}, as the namespace has no other UDP socket. */
     private static long overrunPackets() throws IOException {
         String sockets = Files.readString(Path.of("/proc/net/udp")).strip();
         return Long.parseLong(sockets.substring(sockets.lastIndexOf(' ') + 1));
     }
 
-    /** Returns whether packets remain in flight. */
+    /** Sends the packets that are due, schedules a batch of new ones, and returns whether packets remain in flight. */
     private synchronized boolean forwardBatch(DatagramChannel channel) throws IOException {
         long nowNanos = System.nanoTime() - originNanos;
         if (!scheduler.isIdle()) {

@@ -55,8 +55,8 @@ final class ShapedNetwork implements BenchHosts {
     }
 
     /**
-     * The script disables segmentation offload, so that the router sees single packets. It selects CUBIC on the route and not as the
-     * namespace's default, because a default must be among the machine's allowed congestion control algorithms.
+     * Returns the script that creates a host's tunnel. It disables segmentation offload, so that the router sees single packets. It sets
+     * CUBIC on the route, because a namespace's default must be among the machine's allowed congestion control algorithms.
      */
     private static String tunnelScript(int host, String routerAddress) {
         return String.format(Locale.ROOT, """

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 
-/** BitTorrent peers. */
+/** The worker processes that distribute a file with a BitTorrent client, for comparison with Banyan. */
 final class SwarmCrew extends Crew<SwarmHost> {
     SwarmCrew(Contestant client, Testbed testbed) {
         super(client, testbed);
@@ -20,7 +20,7 @@ final class SwarmCrew extends Crew<SwarmHost> {
         IntStream.range(0, count).forEach(host -> hosts.add(startWorker(host, () -> new SwarmHost(client))));
     }
 
-    /** The time starts once the source is seeding, so it excludes the creation of the torrent. */
+    /** The measurement starts once the source is seeding, so it excludes the creation of the torrent. */
     @Override
     long send(Path file) {
         String address = network.address(0);

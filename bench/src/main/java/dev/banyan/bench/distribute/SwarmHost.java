@@ -14,8 +14,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs a BitTorrent client: untuned {@code aria2c}, or libtorrent with its preset for high performance. Neither looks for peers
- * outside the benchmark.
+ * Runs the BitTorrent client of one host: untuned {@code aria2c}, or libtorrent with its preset for high performance.
+ * Neither looks for peers outside the benchmark.
  */
 final class SwarmHost implements Crew.Recipient, Worker.WithChildren {
     private static final String COMMAND = "aria2c";

@@ -54,7 +54,7 @@ final class TimedTransfer {
     }
 
     /**
-     * Runs the transfer until all awaited recipients have the file, or until the limit.
+     * Runs the transfer until all recipients in {@link NetworkShape#awaited} have the file, or until the time limit.
      *
      * @param limitSeconds supplies the time limit, which may change during the transfer
      * @throws BenchException if a process fails, or a complete copy differs from the file

@@ -13,7 +13,7 @@ import java.nio.file.Path;
 import java.util.stream.Stream;
 
 /**
- * The resources of a machine, or those that a run needs.
+ * An amount of memory, disk space and open files: either what a machine has available, or what a fleet run needs.
  *
  * @param openFiles per process
  */
@@ -30,7 +30,7 @@ record Capacity(long memoryBytes, long diskBytes, long openFiles) {
     private static final int JVM_FILES = 300;
     /** File descriptors per node: its tree, bulk and mail links during a transfer, and its files. */
     private static final int NODE_FILES = 60;
-    /** The sockets of an Artery association. */
+    /** The sockets between two core nodes, which Pekko's remoting (Artery) opens. */
     private static final int CORE_PEER_FILES = 4;
     /** The pipes of a child process, and a connection to it. */
     private static final int CHILD_FILES = 4;
@@ -57,7 +57,7 @@ record Capacity(long memoryBytes, long diskBytes, long openFiles) {
         return NODE_BYTES + Math.min(fileBytes, CACHE_BYTES);
     }
 
-    /** Returns a JVM whose heap is sized for several nodes. The maximum heap size also limits direct memory. */
+    /** Returns the options of a JVM whose heap is sized for several nodes. The maximum heap size also limits direct memory. */
     static Jvm sharedJvm(int nodes, long fileBytes) {
         // Each enlargement of the heap takes a full collection, which pauses all nodes of the JVM.
         long initialBytes = 32 * MIB + nodes * NODE_BYTES / 2;

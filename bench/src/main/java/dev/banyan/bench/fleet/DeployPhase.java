@@ -12,14 +12,14 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
-/** A deployment from the source to the other running nodes, with a canary and four further waves. The benchmark verifies the copies on disk itself. */
+/** The phase that deploys from the source to all other nodes, with a canary and four further waves, and verifies the copies on disk. */
 record DeployPhase(Fleet fleet, RunDirectory directory, long bytes) {
     private static final DeployOptions OPTIONS =
             DeployOptions.defaults().withCanary(1).withBatchPercent(25);
 
     private static final String FILE = "application.bin";
 
-    /** Throws a {@link BenchException} unless all recipients become current. */
+    /** Runs the phase. Throws a {@link BenchException} unless all recipients get the deployed version. */
     void run(Findings findings) {
         Path original = directory.directory("deployed").resolve(FILE);
         RandomFile.write(original, bytes, Phase.DEPLOY.toString().hashCode());

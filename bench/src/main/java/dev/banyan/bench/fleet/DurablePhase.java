@@ -12,7 +12,10 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.ToIntFunction;
 
-/** Gives every node a durable name, and kills half of the nodes while messages are stored. A non-durable topic runs throughout. */
+/**
+ * The phase that tests durable topics. Every node subscribes under a durable name; half of the nodes are then killed, miss
+ * messages, and must catch up after their restart. Meanwhile, the source publishes "ticks" on a non-durable topic.
+ */
 final class DurablePhase {
     private final Fleet fleet;
     private final Layout layout;
@@ -56,7 +59,7 @@ final class DurablePhase {
                         findings.addLine(Format.bytes(findings.counted("residentBytes", bytes)) + " resident"));
     }
 
-    /** A node can create a durable name only once it knows a store, which it may learn some time after the tree has formed. */
+    /** Waits until all nodes know the nodes that store the topic. A durable subscription needs one, and the tree can form earlier. */
     private void awaitStores() {
         List<String> stores = layout.stores();
         fleet.await("all nodes to know the stores", snapshot -> {

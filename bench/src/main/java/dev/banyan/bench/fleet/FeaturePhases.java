@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** The phases without faults. Each throws a {@link BenchException} if the fleet does not do what it should. */
+/** The phases of {@code bench fleet} without faults. Each throws a {@link BenchException} if one of its checks fails. */
 final class FeaturePhases {
     private static final int SURVEYS_MAX = 3;
     private static final Duration SURVEY_PAUSE = Duration.ofSeconds(5);

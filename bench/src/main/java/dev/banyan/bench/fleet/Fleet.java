@@ -22,10 +22,10 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/** A running fleet, as the phases use it: requests, samples, and waits with a timeout. Not thread-safe. */
+/** The running nodes of {@code bench fleet}. Phases use it to start, kill, query and wait for the nodes. Not thread-safe. */
 final class Fleet {
     private static final Duration TICK = Duration.ofSeconds(1);
-    /** The first polling interval. It is shorter than a tick, so that short steps are timed more precisely. */
+    /** The first polling interval. It is shorter than {@link #TICK}, so that short steps are timed more precisely. */
     private static final Duration FIRST_POLL = Duration.ofMillis(125);
     /** Polling slows down as JVMs are added, because a status request is expensive for a standalone node. */
     private static final int JVMS_POLLED_PER_TICK = 10;
@@ -74,7 +74,7 @@ final class Fleet {
         processes.requireNotEnded();
     }
 
-    /** Sums a figure, which the function reads for a pid, over all JVMs; empty if the system does not provide the figure. */
+    /** Applies {@code figure} to the pid of each JVM, and returns the sum; empty if the system does not provide the figure. */
     Optional<Long> sum(Function<Long, Optional<? extends Number>> figure) {
         return pids().stream()
                 .flatMap(pid -> figure.apply(pid).stream())
@@ -96,7 +96,6 @@ final class Fleet {
         return Snapshot.without(nodes(), List.of(layout.source()));
     }
 
-    /** Returns the most recent samples. */
     Snapshot latest() {
         return latest;
     }
@@ -197,7 +196,7 @@ final class Fleet {
      * Samples the nodes about once a second until a goal is reached.
      *
      * @param lack describes what is still lacking; empty once the goal is reached
-     * @return the time at which the goal was seen to be reached
+     * @return the time, as in {@link #now}, at which the goal was seen to be reached
      * @throws BenchException on timeout, with what was lacking
      */
     double await(String goal, Function<Snapshot, Optional<String>> lack) {

@@ -61,7 +61,7 @@ public final class FleetBench {
         }
     }
 
-    /** Creates namespaces if the fleet will be partitioned. Nodes cannot change their addresses, so they start there. */
+    /** Creates two network namespaces if the fleet will be partitioned. Nodes must start in them, as they cannot change address. */
     private Optional<HostNetwork> network() {
         if (!options.phases().contains(Phase.PARTITION)) {
             return Optional.empty();

@@ -12,7 +12,6 @@ import org.jspecify.annotations.Nullable;
 
 /** A node of the fleet, with the state of its subscriptions. Not thread-safe. */
 final class FleetMember {
-    /** The durable topic. */
     static final String STORED = "fleet.stored";
 
     /** The plain (non-durable) topic, whose messages are called ticks. */
@@ -23,7 +22,9 @@ final class FleetMember {
     /**
      * The messages that the node has received in the phase {@code durable}.
      *
+     * @param stored the number of messages of the durable topic
      * @param longestPauseMillis the longest time between two ticks
+     * @param violation describes a lost, repeated or reordered message; empty if there is none
      */
     record Progress(int stored, int ticks, long longestPauseMillis, String violation) {}
 
@@ -46,7 +47,7 @@ final class FleetMember {
         this.node = node;
     }
 
-    /** Requests the node's position, unless a request is pending: requests must not pile up at an overloaded node. */
+    /** Requests the node's tree position, unless a request is pending: requests must not pile up at an overloaded node. */
     CompletableFuture<?> refreshPosition() {
         if (position.isDone()) {
             position = node.position().exceptionally(failure -> NodeHandle.Position.UNKNOWN);
@@ -63,7 +64,7 @@ final class FleetMember {
                 messages.violation());
     }
 
-    /** Creates or resumes the durable name, unless already subscribed. The result completes when the subscription is ready. */
+    /** Creates or resumes the durable subscription, unless it is open. The result completes when the subscription is ready. */
     CompletableFuture<?> subscribeDurable() {
         if (durableReady == null) {
             durableReady = node.subscribe(STORED, Optional.of(NodeHandle.CHANNEL), stored);
@@ -94,7 +95,7 @@ final class FleetMember {
                 task -> Parallel.daemon("ticks", task::run));
     }
 
-    /** Returns the number of plain messages that were published. */
+    /** Stops publishing ticks, and returns the number that were published. */
     int stopTicks() {
         stopping = true;
         return ticksPublished.join();

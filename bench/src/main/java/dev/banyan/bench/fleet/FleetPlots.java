@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
 
-/** Plots a run over time. */
+/** Plots the members, CPU use and sockets of a {@code bench fleet} run over time. */
 public final class FleetPlots {
     private static final Plot.Axis TIME = new Plot.Axis("time since the launch (s)", false);
 

@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The results of a run. Times named {@code at} are seconds since its start.
+ * The results of {@code bench fleet}. Times named {@code at} are seconds since the start of the run.
  *
  * @param socketPeak the highest number of sockets of any node except the seeds; null if none started
  * @param seedSocketPeak the same among the seeds

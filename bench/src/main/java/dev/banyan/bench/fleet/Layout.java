@@ -7,8 +7,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * The assignment of nodes to JVMs. Faults kill whole JVMs, so the seeds have separate JVMs, and so does
- * the quarter of the nodes that is killed.
+ * The assignment of nodes to JVMs. Faults kill whole JVMs, so nodes that are killed together, such as the seeds
+ * (the core nodes through which the others join), share no JVM with other nodes.
  */
 record Layout(List<Jvm> jvms) {
     private static final int STORES_MAX = 2;

@@ -17,15 +17,15 @@ public enum Phase {
     STATE,
     /** A deployment in waves, and a query for its status. */
     DEPLOY,
-    /** The fleet is left alone. */
+    /** The CPU, memory and sockets of the idle fleet are measured. */
     IDLE,
-    /** Every node has a durable name, and half of them miss all messages. */
+    /** Every node has a durable subscription. Half of the nodes are down during publishing, and must catch up. */
     DURABLE,
     /** A quarter of the nodes, including the root, is killed during a transfer. */
     KILL,
     /** All core nodes are killed. */
     CORE,
-    /** All nodes are killed and started at once. */
+    /** All nodes are killed, and then restarted together. */
     RESTART,
     /** The network is partitioned, and then healed. */
     PARTITION;

@@ -28,7 +28,7 @@ final class Processes {
     interface Running {
         ChildProcess process();
 
-        /** Returns a future that fails if the request does, or if the process has exited. */
+        /** Runs a query on the JVM's nodes. The future fails if the query does, or if the process has exited. */
         <R> CompletableFuture<R> submit(Worker.Query<NodeSet, R> query);
     }
 

@@ -11,7 +11,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** The samples of the running nodes, by node name. Nodes that have not started yet have none. */
+/** The state of the fleet at one moment: a sample of each running node, by name. Nodes that are still starting are absent. */
 record Snapshot(Map<String, NodeSample> nodes) {
     private static final int NAMES_SHOWN = 5;
 
@@ -36,7 +36,7 @@ record Snapshot(Map<String, NodeSample> nodes) {
      * Checks that the given nodes form one tree: all are attached, they agree on one of them as the root, and the root's roster
      * lists exactly the other nodes.
      *
-     * @return what is still lacking; empty if the nodes form one tree
+     * @return a description of the unmet condition; empty if the nodes form one tree
      */
     Optional<String> lackOfOneTree(List<String> members) {
         Map<String, Long> trees = trees(members);

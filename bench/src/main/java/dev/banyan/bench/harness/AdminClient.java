@@ -148,7 +148,7 @@ public final class AdminClient {
                 .buildAsync(URI.create("ws://" + address + path), listener));
     }
 
-    /** Waits at most {@link #TIMEOUT} for a step of a request. */
+    /** Returns the result of an asynchronous HTTP or WebSocket call, waiting at most {@link #TIMEOUT}. */
     public static <T> T await(CompletableFuture<T> step) throws IOException {
         try {
             return step.get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);

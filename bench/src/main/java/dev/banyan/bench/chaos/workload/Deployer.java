@@ -16,7 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** Deploys working and broken versions of one name from randomly chosen nodes, and rolls them back. */
+/** The workload that deploys working and broken versions of one directory from random nodes, and rolls them back. */
 final class Deployer extends Workload {
     static final String NAME = "shop";
 
@@ -24,7 +24,7 @@ final class Deployer extends Workload {
     private static final int SAME_SELECTOR_ONE_IN = 3;
     private static final List<Integer> BATCH_PERCENTS = List.of(50, 50, 100);
 
-    /** With the default times, a run would have room for few rollouts. */
+    /** Shortens the health checks, whose default durations would leave time for only a few rollouts in a run. */
     private static final List<String> HEALTH_GATE = List.of("--min-healthy", "1s", "--health-timeout", "2s");
 
     private final Sources sources;
@@ -53,7 +53,8 @@ final class Deployer extends Workload {
         if (stable >= 2 && !withdrawn && (!everRolledBack || clients.oneIn(2))) {
             rollBack(deployer.get());
         } else {
-            // After the faults, the run only waits for a first rollback, which needs two versions of one selector.
+            // Keep the selector after the faults: the run then awaits a rollback, which needs two versions with the
+            // same selector.
             selector += clients.faults().ended() || clients.oneIn(SAME_SELECTOR_ONE_IN) ? 0 : 1;
             if (clients.faults().ended()) {
                 prepareNextVersion(false);

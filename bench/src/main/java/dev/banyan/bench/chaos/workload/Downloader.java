@@ -137,7 +137,7 @@ final class Downloader extends Workload {
         }
     }
 
-    /** Returns whether the versions so far could have filled half of a node's cache. */
+    /** Returns whether {@link #CACHED} may have been evicted: all versions so far together exceed half of a node's cache. */
     private boolean mayBeEvicted() {
         return versions.entrySet().stream()
                         .mapToLong(entry -> (long) entry.getKey().bytes() * entry.getValue())

@@ -81,7 +81,7 @@ final class ImagePusher extends Workload {
         });
     }
 
-    /** Returns the image if all its parts arrive completely. Otherwise empty, because no promise covers a failed pull. */
+    /** Pulls and verifies the image. Returns empty if a request fails, because a failed pull violates no guarantee. */
     private Optional<Copy> pull(Node node) {
         Optional<byte[]> manifest = get(node, "manifests/latest");
         if (manifest.isEmpty()) {

@@ -12,7 +12,10 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/** Stores one message after the other, from random nodes on random topics, and replays them all with a slow consumer. */
+/**
+ * The workload that exercises the order of a replay across publishers and topics. It publishes one message at a time, from
+ * random nodes to the durable topics of {@link Published#LEDGER}, and replays all messages with a slow consumer.
+ */
 final class Ledger extends Workload {
     /** The difference between the clocks of two consecutive nodes. */
     private static final Duration SKEW = Duration.ofSeconds(10);
@@ -42,7 +45,7 @@ final class Ledger extends Workload {
         this.publishers = publishers;
     }
 
-    /** Publishes and replays with skewed clocks. Call it before the faults, which would excuse most reordering in a short run. */
+    /** Publishes and replays with skewed clocks. Call it before the faults, during which the checker tolerates most reordering. */
     void runWithSkewedClocks() throws IOException {
         List<Node> nodes = clients.nodes();
         Parallel.forEach(nodes, node -> publishers.forEach(publisher -> publisher.post(node)));

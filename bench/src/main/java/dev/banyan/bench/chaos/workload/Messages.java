@@ -4,7 +4,7 @@ import dev.banyan.bench.chaos.history.Observation;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The texts of topic messages. Each names its batch and index, which determine its other bytes. */
+/** Generates and verifies the texts of topic messages. A text begins with its batch and index, which determine the rest. */
 final class Messages {
     private static final Pattern HEAD = Pattern.compile("m (\\d{1,18}) (\\d{1,9}) ");
     private static final int LARGE_ONE_IN = 97;
@@ -13,13 +13,13 @@ final class Messages {
 
     private Messages() {}
 
-    /** Returns a message of one line. */
+    /** Returns the text of a message, which contains no line break. */
     static String text(long batch, int index) {
         boolean large = index == 0 && batch % LARGE_ONE_IN == 0;
         return ("m " + batch + " " + index + " ").repeat(large ? LARGE_REPEATS : 4) + "end";
     }
 
-    /** Identifies a message that a subscription has received. */
+    /** Returns the history event for a received message. Its batch is -1 if the text is corrupt. */
     static Observation.Delivered delivered(long subscription, String publisher, long number, String text) {
         Matcher head = HEAD.matcher(text);
         if (head.lookingAt()) {

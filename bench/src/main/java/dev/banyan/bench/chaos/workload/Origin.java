@@ -10,7 +10,7 @@ import java.util.concurrent.Executors;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** An HTTP server with strong validators and ranges. It runs until the JVM exits. Thread-safe. */
+/** The HTTP origin server for {@link Downloader}, with strong ETags and range requests. It runs until the JVM exits. Thread-safe. */
 final class Origin {
     /** Generous, because paused nodes can block several server threads. */
     private static final int THREADS = 16;
@@ -31,7 +31,7 @@ final class Origin {
         root = "http://" + address + ":" + server.getAddress().getPort() + "/";
     }
 
-    /** Replaces the content of a name. */
+    /** Adds or replaces the file that is served at {@link #url}. The version becomes part of its ETag. */
     void put(String name, int version, byte[] data) {
         entries.put("/" + name, new Entry("\"" + name + "-" + version + "\"", data));
     }

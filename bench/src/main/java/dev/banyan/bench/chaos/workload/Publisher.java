@@ -25,7 +25,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/** Publishes batches of messages from random nodes: over a WebSocket, with the command, or by POST. */
+/** Publishes batches of messages from random nodes: over a WebSocket, with {@code banyan publish}, or by POST. */
 final class Publisher extends Workload {
     private static final int COPIES = 2;
     private static final int COMMAND_ONE_IN = 30;
@@ -38,7 +38,7 @@ final class Publisher extends Workload {
      */
     record Style(Feature feature, String topic, List<Ack> acks, int countMax) {}
 
-    /** The result of a batch, with one receipt for each acknowledged message if the level has receipts. */
+    /** The result of a batch. {@code each} holds the receipts as JSON; it is empty if the node returned none, or for a POST. */
     private record Receipts(Result result, long firstNumber, int acknowledged, List<JsonNode> each) {}
 
     private final Style style;

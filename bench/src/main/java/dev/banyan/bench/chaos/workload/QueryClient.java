@@ -15,7 +15,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/** Sends queries to all members. */
+/** The workload that sends queries to all members, and answers them on each node. */
 final class QueryClient extends Workload {
     private static final String QUESTIONS = "/v1/questions/echo";
     /** Long enough for a query to be retried. */

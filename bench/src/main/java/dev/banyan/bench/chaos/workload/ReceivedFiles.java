@@ -23,7 +23,7 @@ final class ReceivedFiles {
     private static final int HOOK_FIELDS = 3;
     private static final int STEP_FIELDS = 4;
 
-    /** The read positions of one node's application. Guarded by the lock of the node's disk. */
+    /** One node's hook log, and each file's change stamp at its last read. Guarded by the lock of the node's disk. */
     private record Seen(Map<String, String> stamps, LogReader hooks) {}
 
     private final Cluster cluster;
@@ -43,7 +43,7 @@ final class ReceivedFiles {
         watched.add(content);
     }
 
-    /** Remembers the version's digest, which identifies its hook runs. The hook itself may already find a newer file. */
+    /** Remembers a file version's digest, to attribute hook runs to it: the file that a hook reads may already be newer. */
     void sent(Content content, int version) {
         if (!content.directory()) {
             versionsByDigest.put(Digests.of(content.file(version)), version);

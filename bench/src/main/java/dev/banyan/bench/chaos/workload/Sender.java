@@ -107,7 +107,7 @@ abstract class Sender extends Workload {
         }
     }
 
-    /** Sends two files, a directory, and single files that the recipients delete. */
+    /** Sends two files, a directory, and "inbox" files, which are sent only once and which the recipients delete. */
     static final class Mixed extends Sender {
         private static final Content SMALL = new Content("config", 4 << 10, false);
         private static final Content DIRECTORY = new Content("site", Content.PATCHED_BYTES / 3, true);
@@ -129,7 +129,7 @@ abstract class Sender extends Workload {
 
         @Override
         void sendFrom(Node source) throws IOException {
-            // After the faults, the run only waits for a first patch.
+            // After the faults, the run may still await its first patch, so keep sending the large file.
             switch (clients.faults().ended() && clients.recorder().hasProgressed(Feature.SEND) ? 0 : version % 4) {
                 case 0 -> send(source, LARGE);
                 case 1 -> send(source, DIRECTORY);

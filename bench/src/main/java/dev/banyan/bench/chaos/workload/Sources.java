@@ -5,9 +5,9 @@ import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
 
-/** The files and directories that a workload has given to nodes. Not thread-safe. */
+/** Keeps the latest files and directories that a workload has sent or deployed, and deletes older ones. Not thread-safe. */
 final class Sources {
-    /** A node reads a source throughout its offer. At the workloads' pace, the oldest of this many is no longer offered. */
+    /** A node reads a source for as long as it offers the transfer. After this many later sources, that offer has ended. */
     private static final int KEPT_MAX = 300;
 
     /** The limit for large files. A later version ends the offer of such a file, so fewer are needed. */

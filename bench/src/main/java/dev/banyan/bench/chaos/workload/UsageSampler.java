@@ -16,9 +16,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** Records the resources of the nodes that are never restarted. */
+/** Records the memory, thread, file descriptor and disk usage of the nodes that are never restarted. */
 final class UsageSampler extends Workload {
-    /** The larger of these metrics counts: depending on the JDK, the JVM's pool includes the node's buffers or lacks them. */
+    /** The larger of these two metrics is recorded: depending on the JDK, the JVM's pool includes the node's buffers or lacks them. */
     private static final List<String> DIRECT_MEMORY =
             List.of("banyan_buffer_memory_bytes", "jvm_buffer_pool_used_bytes{pool=\"direct\"");
 

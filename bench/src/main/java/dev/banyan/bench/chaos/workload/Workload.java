@@ -6,7 +6,7 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * A client that repeats one kind of operation. Its methods are called by one thread at a time. They record the failures
+ * A client of a chaos run that repeats one kind of operation. Its methods are called by one thread at a time. They record the failures
  * of nodes in the history, and throw {@link IOException} only if the run's own files fail.
  */
 abstract class Workload {

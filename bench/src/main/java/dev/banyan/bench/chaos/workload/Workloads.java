@@ -162,7 +162,7 @@ public final class Workloads {
     }
 
     /**
-     * Checks the clients' threads.
+     * Rethrows the failure of any client thread that has ended.
      *
      * @throws dev.banyan.bench.harness.BenchException if a thread has failed because of the run itself, not a node
      */
@@ -189,7 +189,7 @@ public final class Workloads {
         files.poll();
     }
 
-    /** Performs the last operations. */
+    /** Performs the last operation of each workload, in parallel. */
     public void finish() {
         Parallel.forEach(workloads, Workload::finish);
     }
