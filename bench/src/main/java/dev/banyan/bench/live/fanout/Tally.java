@@ -9,8 +9,8 @@ import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 
 /**
- * Counts the messages that one subscriber receives, and records their latencies. Thread-safe. The receiving thread yields while other threads wait for the lock,
- * because the lock is unfair and they would otherwise starve.
+ * Counts the messages that one subscriber receives, and records their latencies. Thread-safe. The receiving thread
+ * yields while other threads wait for the lock, because the lock is unfair and they would otherwise starve.
  */
 final class Tally implements Peer.Receiver {
     private final Latencies latencies = new Latencies();
