@@ -53,8 +53,7 @@ final class Deployer extends Workload {
         if (stable >= 2 && !withdrawn && (!everRolledBack || clients.oneIn(2))) {
             rollBack(deployer.get());
         } else {
-            // Keep the selector after the faults: the run then awaits a rollback, which needs two versions with the
-            // same selector.
+            // After the faults, keep the selector: the run awaits a rollback, which needs two versions with it.
             selector += clients.faults().ended() || clients.oneIn(SAME_SELECTOR_ONE_IN) ? 0 : 1;
             if (clients.faults().ended()) {
                 prepareNextVersion(false);
