@@ -7,7 +7,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The input of the worker that performs a run.
+ * The input of a {@link ChaosRun}, which {@link ChaosBench} passes to the worker process.
  *
  * @param unavailable the faults that the machine cannot provide, with the reasons
  * @param build the build with which the nodes start

@@ -18,7 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Prepares the machine for a run, follows the run's process, and removes everything afterwards. */
+/** Runs {@code bench chaos}: prepares the machine, starts a {@link ChaosRun} in a worker process, awaits it, and cleans up. */
 public final class ChaosBench {
     private static final Duration POLL = Duration.ofSeconds(1);
     private static final Duration STATUS_TIMEOUT = Duration.ofMinutes(5);

@@ -122,7 +122,7 @@ public record ChaosOptions(
         implements BenchOptions {
     /** In a shorter time, not every workload can make progress. */
     private static final Duration DURATION_MIN = Duration.ofSeconds(30);
-    /** The history is held in memory. */
+    /** Limited because all events of a run are held in memory. */
     private static final Duration DURATION_MAX = Duration.ofHours(6);
 
     private static final Duration SETUP_AND_CHECK = Duration.ofSeconds(45);

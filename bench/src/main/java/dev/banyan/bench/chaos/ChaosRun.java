@@ -36,7 +36,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The phases of a run: set-up, faults under load, convergence, last operations, and the verdict. */
+/** Performs a chaos run: sets up the nodes, injects faults under load, awaits convergence, runs final operations, and checks the history. */
 final class ChaosRun {
     private static final Duration FORM_TIMEOUT = Duration.ofMinutes(5);
     private static final Duration TICK = Duration.ofSeconds(1);

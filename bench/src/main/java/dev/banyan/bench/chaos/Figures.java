@@ -19,7 +19,7 @@ import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Summarizes a history for the report. */
+/** Computes the statistics and the diagnosis of a {@link ChaosReport} from the events of a run. */
 final class Figures {
     private static final int USAGE_PARTS = 6;
     private static final int FAULTS_SHOWN_MAX = 40;

@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** Lists the states in which a deployment may leave a member. Each state but {@code CURRENT} needs a cause in the history. */
+/** Decides in which states a deployment may leave a member. Each state but {@code CURRENT} needs a cause, such as a fault. */
 final class AllowedStates {
     private final History history;
     private final Outages outages;
@@ -78,7 +78,7 @@ final class AllowedStates {
         };
     }
 
-    /** Returns whether the deployment may wait for an operator. Losing its driver is no reason: another deployer takes over. */
+    /** Returns whether the deployment may wait for an operator. Losing the node that drives it is no reason: another takes over. */
     boolean mayStayUnfinished(Event<Rollout> view) {
         return view.fact().state().equals("FAILED")
                 && view.fact().members().keySet().stream().noneMatch(member -> hasStableVersion(member, view));
@@ -124,7 +124,7 @@ final class AllowedStates {
                                 outages.separated(deploy.node(), other.node(), command.start(), command.end()));
     }
 
-    /** Whether the run corrupted at least one copy, and the copies of all current members that are targeted like {@code member}. */
+    /** Whether some copy was corrupted, and no {@code CURRENT} member that got the same deployments as {@code member} has an intact one. */
     private boolean hasNoIntactHolder(Event<Rollout> view, String member) {
         Predicate<String> damaged = node -> history.corrupted(node, view.fact().name(), 0, view.end());
         return history.nodes().stream().anyMatch(damaged)

@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** Checks membership and progress: M1 to M4, and L1. */
+/** Checks the {@link Promise}s about membership (M1 to M4) and about the progress of each feature (L1). */
 final class ClusterChecks {
     /** A node learns of a lost member, or of its return, up to this long after the tree's repair. */
     private static final long REPORT_DELAY_MILLIS = 15_000;

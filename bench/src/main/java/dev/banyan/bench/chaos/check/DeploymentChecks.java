@@ -18,9 +18,9 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** Checks the one deployment of a run: D1 to D3, and X1 for its commands. */
+/** Checks the {@link Promise}s about the run's single deployment (D1 to D3), and about the exit codes of its commands (X1). */
 final class DeploymentChecks {
-    /** In these states of a deployment, the members reach their versions without a driver. */
+    /** In these states, a rollout has ended, and each member obtains its version on its own. */
     private static final Set<String> DRIVERLESS = Set.of("SUCCEEDED", "ROLLED_BACK");
 
     private final History history;
@@ -118,7 +118,7 @@ final class DeploymentChecks {
         }
     }
 
-    /** Checks D2. The member need not keep the version: a command from beyond a partition can replace it at once. */
+    /** Checks that a member reported as current had the version (D2). A command from across a partition may replace it at once. */
     private void checkCurrent(Event<?> command, String name, String member, int version) {
         Optional<Event<Read>> before =
                 reads(name, member).filter(read -> read.end() < command.start()).reduce((a, b) -> b);

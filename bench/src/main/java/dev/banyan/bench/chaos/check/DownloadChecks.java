@@ -8,7 +8,7 @@ import dev.banyan.bench.chaos.history.Operation.Downloaded;
 import dev.banyan.bench.chaos.history.Result;
 import java.util.stream.Stream;
 
-/** Checks downloads: G1, G2, and X1 for {@code get}. */
+/** Checks the {@link Promise}s about downloads (G1, G2), and that a failed download leaves no output (X1). */
 final class DownloadChecks {
     private final History history;
     private final Findings findings;

@@ -16,7 +16,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Counts the checks of each promise, and keeps the violations with the shortest histories. Not thread-safe. */
+/** Collects the results of all checks. Of each promise, reports the violations that span the shortest time. Not thread-safe. */
 final class Findings {
     /** One defect usually violates a promise many times. */
     private static final int KEPT_PER_PROMISE = 3;

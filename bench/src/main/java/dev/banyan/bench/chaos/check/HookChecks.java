@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Checks the hook runs of sent files and directories: H1 and H2. */
+/** Checks that the hook of a sent file or directory runs for the newest version ({@link Promise#H1}), and in order (H2). */
 final class HookChecks {
     private final History history;
     private final Findings findings;
@@ -36,7 +36,7 @@ final class HookChecks {
         }
     }
 
-    /** Checks H2 for one node's runs, and returns the last run of each name. */
+    /** Checks the order of one node's hook runs (H2), and returns the last run for each file or directory name. */
     private Map<String, Event<HookRan>> checkOrder(List<Event<HookRan>> runs) {
         Map<String, Event<HookRan>> last = new HashMap<>();
         for (Event<HookRan> run : runs) {

@@ -8,8 +8,8 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Checks R1. The first third of the samples is ignored, because caches and bounded tables are still filling. Of the
- * rest, the median of the last quarter may exceed the median of the first quarter by a tenth, or by a small fixed amount.
+ * Checks for resource leaks ({@link Promise#R1}). The first third of the samples is ignored, because caches and tables are filling. Of
+ * the rest, the median of the last quarter may exceed the median of the first quarter by a tenth, or by a small fixed amount.
  */
 final class LeakChecks {
     /** Shorter runs are not checked: nodes keep versions and offers for 10 minutes, so usage still grows after the first third. */

@@ -17,7 +17,10 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** Checks the order of replays: T6. Each pair of messages that no fault excuses counts as one check. */
+/**
+ * Checks that a replay of a durable topic delivers each message before those published after its acknowledgement ({@link Promise#T6}).
+ * Each pair of messages that no fault excuses counts as one check.
+ */
 final class OrderChecks {
     /** A publisher stops waiting for a store that is silent for this long. On a busy machine, that happens without a fault. */
     private static final long STORE_TIMEOUT_MILLIS = 1_000;
@@ -26,7 +29,7 @@ final class OrderChecks {
     private static final long LAG_MILLIS = 3_000;
 
     /**
-     * A summary of the messages that were acknowledged by some time.
+     * A summary of all messages that had been acknowledged at a given time.
      *
      * @param position the highest of their positions in the replay; {@link Integer#MAX_VALUE} if one is missing
      * @param batch the batch of the message at that position
@@ -65,7 +68,7 @@ final class OrderChecks {
                 .forEach(this::check);
     }
 
-    /** Whether the batch may have skipped a store after the clocks first differed. A store's clock can then stay ahead forever. */
+    /** Whether the batch's order is undefined: it may have missed a store after the clocks first differed. Clock skew can be permanent. */
     private boolean dependsOnClocks(Event<Published> batch) {
         long until = batch.end() + LAG_MILLIS;
         return skewedAt <= until

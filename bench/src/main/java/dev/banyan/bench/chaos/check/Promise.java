@@ -1,6 +1,6 @@
 package dev.banyan.bench.chaos.check;
 
-/** The promises of the manual's page on delivery guarantees, by their IDs on that page. */
+/** The guarantees that a chaos run checks, named by their IDs on the manual's page about delivery guarantees. */
 public enum Promise {
     F1("A received file or directory is never partial or corrupt"),
     F2("A member that is reported as verified has the version, also after a crash or power loss"),

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Checks state tables and queries: S1, S2 and Q1. */
+/** Checks the {@link Promise}s about replicated state tables (S1, S2) and queries (Q1). */
 final class StateChecks {
     private final History history;
     private final Findings findings;

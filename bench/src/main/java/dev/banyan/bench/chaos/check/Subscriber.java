@@ -15,9 +15,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/** The events of one subscription. */
+/** The recorded events of one topic subscription: its start, and the messages, gaps and notices that it received. */
 final class Subscriber {
-    /** Identifies a message by its content. */
+    /** Identifies a message by the batch number and the index that its payload contains. */
     record Message(long batch, int index) {}
 
     private final Event<Opened> opened;
@@ -30,7 +30,6 @@ final class Subscriber {
         this.opened = opened;
     }
 
-    /** Returns the subscriptions of a history. */
     static List<Subscriber> of(History history) {
         Map<Long, Subscriber> byId = new LinkedHashMap<>();
         history.all(Opened.class).forEach(event -> byId.put(event.fact().id(), new Subscriber(event)));

@@ -22,12 +22,12 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 
-/** Checks plain and durable topics: T1 to T5. */
+/** Checks the {@link Promise}s about the delivery and acknowledgement of messages on plain and durable topics (T1 to T5). */
 final class TopicChecks {
     /** The time, apart from outages, in which a message must arrive. */
     private static final Duration IN_TRANSIT_MAX = Duration.ofSeconds(30);
 
-    /** An outage this long may lose messages. Nodes recover them for a minute, but a second fault can prolong the outage. */
+    /** An outage this long may lose messages. Nodes repair losses for a minute, but a second fault can prolong the outage. */
     private static final Duration LONG_OUTAGE = Duration.ofSeconds(45);
 
     /** The longest fault, plus the two minutes after which a member counts as lost, with a margin. */
@@ -167,7 +167,7 @@ final class TopicChecks {
                 outages.deadline(batch.node(), subscriber.node(), batch.end(), IN_TRANSIT_MAX));
     }
 
-    /** While the publisher's node runs, only a long outage can lose its messages. */
+    /** Whether a fault explains the loss of the batch: the publisher's node stopped, or there was a long outage. */
     private boolean mayBeLost(Event<Published> batch, Subscriber subscriber, long until) {
         return history.stopped(batch.node(), batch.start(), until)
                 || outages.separatedFor(
@@ -192,7 +192,7 @@ final class TopicChecks {
         return gap.fact().cause().equals("SLOW");
     }
 
-    /** Checks T3. A message can reach a node without reaching its subscription, if that subscription is slow, new or closing. */
+    /** Checks that the acknowledgement counts only nodes that were reached (T3). A slow, new or closing subscription may miss the message. */
     private void checkReceipt(Event<Published> batch, int index, List<Subscriber> all) {
         Message message = new Message(batch.fact().batch(), index);
         long number = batch.fact().firstNumber() + index;
@@ -241,8 +241,8 @@ final class TopicChecks {
     }
 
     /**
-     * Matches the ID of a batch's publisher. If none of its messages was delivered, the ID is unknown, so any publisher on its node
-     * can match; for a batch that starts at number 1, only a publisher none of whose messages was delivered.
+     * Returns a test for the ID of a batch's publisher. Only deliveries reveal IDs, so for an undelivered batch, any publisher on
+     * the batch's node matches. If such a batch starts at number 1, its publisher was new, so only unknown IDs match.
      */
     private Predicate<String> publisherOf(Event<Published> batch) {
         String known = publishers.get(batch.fact().batch());

@@ -23,9 +23,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** Checks the versions of files, directories and images that members hold: F1 to F5, I1 to I3, and X1 for their commands. */
+/** Checks the {@link Promise}s about sent files and directories (F1 to F5), pushed images (I1 to I3), and their exit codes (X1). */
 final class VersionChecks {
-    /** An offer lasts 10 minutes. An offer older than this may expire before a member recovers, so it need not arrive. */
+    /** A sender offers a file for 10 minutes. An offer older than this may expire before a member recovers, so the file need not arrive. */
     private static final Duration OFFER_AGE_MAX = Duration.ofMinutes(5);
 
     /** The time, apart from outages, in which a send must reach a member. */
@@ -96,7 +96,7 @@ final class VersionChecks {
         }
     }
 
-    /** A power loss can undo a version that was visible but not yet synced. F2 covers the versions that were reported as verified. */
+    /** Checks that a replica never returns to an earlier version, unless a power loss undid a version that was not yet synced. */
     private void checkMonotonic(Replica replica, List<Event<Held>> events) {
         for (int i = 1; i < events.size() && !consumed.containsKey(replica); i++) {
             Event<Held> before = events.get(i - 1);

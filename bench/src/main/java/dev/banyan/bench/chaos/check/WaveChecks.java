@@ -16,7 +16,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** Checks D4 by the order in which the members' hooks ran. */
+/** Checks that rollouts obey their canaries, batch limit and health gate ({@link Promise#D4}), by the order of the members' hook runs. */
 final class WaveChecks {
     private final History history;
     private final Findings findings;
@@ -84,7 +84,7 @@ final class WaveChecks {
         }
     }
 
-    /** Each side of a partition has its own limit, and a member that is already out of service switches at once. */
+    /** Checks how many members switch at once. Each side of a partition has its own limit; members already out of service are exempt. */
     private void checkBatchLimit(Event<?> event, Switched step) {
         active.remove(event.node());
         Optional<Event<Operation>> cause = history.last(

@@ -9,7 +9,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/** The partial order in which sends and pushes of one name must take effect. */
+/** The partial order in which the writes (file sends and image pushes) of one name must take effect. */
 final class WriteOrder {
     private record Key(String name, int version) {}
 

@@ -40,18 +40,18 @@ public final class Cluster {
     /** A run with clock faults mounts a private tmpfs on this directory. */
     public static final String SHARED_MEMORY = "/dev/shm";
 
-    /** The address of the {@link #branch}. It is on the hosts' subnet, so that the other hosts have a route for their responses. */
+    /** The public address of the site behind NAT. It is on the hosts' subnet, so that the other hosts have a route to it. */
     public static final String PUBLIC_ADDRESS = "10.213.254.1";
 
     private static final Duration SETUP_TIMEOUT = Duration.ofMinutes(3);
 
-    /** Two clocks can jump by an hour in opposite directions. */
+    /** The skew that restricted topics tolerate. Two clocks can jump by an hour in opposite directions. */
     private static final String CLOCK_SKEW = "3h";
 
     private static final int NODES_FOR_THREE_CORES = 6;
     private static final int NODES_FOR_THREE_BEHIND_NAT = 8;
 
-    /** With their defaults, these tables fill for hours, which would look like a leak. */
+    /** With their default limits, a node's tables of ended work grow for hours, which would look like a leak. */
     private static final List<String> SMALL_TABLES = List.of(
             "banyan.live.tombstone-limit = 1000", "banyan.bulk.max-ended = 128", "banyan.bulk.resume-keep = 10m");
 
@@ -102,7 +102,7 @@ public final class Cluster {
                 : Optional.of("the nodes run on loopback; it requires root and a network, disk or clock fault");
     }
 
-    /** Returns the edge nodes that are behind NAT throughout the run; empty if there is a {@link #natObstacle}. */
+    /** Returns the edge nodes that are behind NAT throughout the run; empty if {@link #natObstacle} gives a reason. */
     public List<Node> branch() {
         return branch;
     }
@@ -116,7 +116,6 @@ public final class Cluster {
         return List.copyOf(nodes);
     }
 
-    /** Returns the permanent nodes and the current guest. */
     public List<Node> withGuest() {
         return Stream.concat(nodes.stream(), guest.stream()).toList();
     }
@@ -125,11 +124,12 @@ public final class Cluster {
         return testbed.hosts();
     }
 
+    /** Returns the node that runs {@code init} and issues the join tokens. */
     public Node issuer() {
         return nodes.get(0);
     }
 
-    /** Returns the nodes that send, deploy, push and store the durable topic: two core nodes and an edge node. */
+    /** Returns the nodes that send files, deploy, push images, and store the durable topics: two core nodes and an edge node. */
     public List<Node> writers() {
         return List.of(nodes.get(0), nodes.get(1), nodes.get(nodes.size() - 1));
     }
@@ -283,7 +283,7 @@ public final class Cluster {
         return JsonTrees.tree(text).toString();
     }
 
-    /** Creates a machine on the spare host. The previous guest must have been dismissed. */
+    /** Creates a guest node on the spare host, without enrolling it. The previous guest must have been killed. */
     public Node newGuest(String name) throws IOException {
         Node node = createNode(name, hosts().get(nodes.size()), false);
         guest = Optional.of(node);
@@ -306,7 +306,6 @@ public final class Cluster {
         return joined;
     }
 
-    /** Kills a guest. */
     public void dismiss(Node node) {
         node.kill();
         guest = Optional.empty();

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Runs the commands of one machine. The commands are killed when the run ends, and when the machine loses power. Thread-safe. */
+/** Runs one node's CLI commands as child processes. They are killed when the run ends, and when the node loses power. Thread-safe. */
 final class Commands {
     private static final int KILLED = 128 + 9;
 

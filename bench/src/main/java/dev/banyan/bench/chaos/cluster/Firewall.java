@@ -4,11 +4,11 @@ import dev.banyan.bench.harness.Shell;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** The nftables rules and queues inside a host's own network namespace. The run's own connections are never dropped or slowed. */
+/** Injects network faults with nftables and tc in a host's namespace. The benchmark's client connections are never dropped or slowed. */
 public final class Firewall {
     private Firewall() {}
 
-    /** Forwards the run's connections to the host's loopback address, where the admin API and the mirror listen. */
+    /** Creates the chain for faults, and forwards client connections to the host's loopback address, for the admin API and the mirror. */
     public static void install(Host host, String clientAddress) {
         run(host, "sh", "-c", "echo 1 >/proc/sys/net/ipv4/conf/eth0/route_localnet");
         run(

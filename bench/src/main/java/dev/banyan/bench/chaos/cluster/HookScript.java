@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The one program behind the nodes' hooks and health checks. The first line of the received file decides the result: a version
- * marked {@code broken} fails the hook, and one marked {@code unhealthy} fails the health check.
+ * The shell script that all nodes run as their hooks and health check. The first line of the received file (its label) decides the
+ * result: a version marked {@code broken} fails the hook, and one marked {@code unhealthy} fails the health check.
  *
  * @param stepLog receives the hook runs of all nodes, in their true order, as {@code NODE PROGRAM ROLLBACK LABEL}
  */

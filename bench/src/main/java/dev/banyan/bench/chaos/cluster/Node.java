@@ -25,8 +25,8 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One machine with its {@code banyan node} process. Thread-safe, but a thread that starts, stops or signals the process
- * must hold {@link #control()}.
+ * A node under test: its host, disk and {@code banyan node} process. Thread-safe, but a thread that starts, stops or signals
+ * the process must hold {@link #control()}.
  */
 public final class Node {
     private static final Duration START_TIMEOUT = Duration.ofMinutes(4);

@@ -6,8 +6,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The hosts, disks and clocks of a run.
  *
- * @param hosts one for each permanent node, and a last one for the nodes that join and are revoked
- * @param clientAddress the address from which the run reaches the hosts, and at which the hosts reach the run
+ * @param hosts one for each permanent node, and a last one for the guests, which join and are then revoked
+ * @param clientAddress the address of the benchmark's own clients and servers, as the hosts see it
  * @param isolated whether the hosts are network namespaces, and the run has its own mount namespace
  * @param disks whether each node gets a file system of its own
  * @param clockLibrary the path of libfaketime; null if the nodes use the real clock

@@ -30,7 +30,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** Flips bits of stored content, partial copies, metadata and durable messages. */
+/** Injects {@link FaultKind#CORRUPT}: flips bits in the nodes' stored content, partial copies, metadata and durable messages. */
 final class Corruption {
     /** Smaller files count as metadata. */
     static final int CONTENT_BYTES_MIN = 64 << 10;
@@ -155,7 +155,7 @@ final class Corruption {
         return count;
     }
 
-    /** The inode's change time, because received files keep the modification time of their source, and images have a fixed one. */
+    /** Returns the inode's change time, because received files keep their source's modification time, and images have a fixed one. */
     private static long changedMillis(Path file) throws IOException {
         try {
             return ((FileTime) Files.getAttribute(file, "unix:ctime")).toMillis();

@@ -27,7 +27,7 @@ public final class FaultInjector {
     /** How long a corruption or a power loss waits for a transfer to be in progress. */
     private static final Duration TRANSFER_WAIT_MAX = Duration.ofSeconds(10);
 
-    /** Recipients write the bytes beyond 16 MiB with direct I/O. */
+    /** A power loss waits for a partial copy of this size, because recipients write the bytes beyond 16 MiB with direct I/O. */
     private static final long DIRECT_COPY_BYTES = 18 << 20;
 
     private static final Duration POLL = Duration.ofMillis(100);
@@ -38,7 +38,7 @@ public final class FaultInjector {
     private final Set<FaultKind> kinds;
 
     /**
-     * @param period when it ends, the faults in progress are repaired at once
+     * @param period the phase of fault injection; when it ends, the faults in progress are repaired at once
      * @param kinds all kinds of fault that the run injects
      */
     public FaultInjector(Cluster cluster, Recorder recorder, Period period, Set<FaultKind> kinds) {

@@ -16,15 +16,15 @@ import java.util.stream.Stream;
  * Derives the faults of a run from its seed: one sequence that affects processes, and a concurrent one that affects
  * networks, disks and clocks. A sequence consists of rounds, each of which uses every kind of fault once.
  *
- * <p>A notice of lost messages can take minutes, and reaches only subscriptions that stay open. A restart of all nodes thus occurs only in the
- * first round or the first third of a run, and two nodes are spared from other restarts.
+ * <p>A notice of lost messages can take minutes, and reaches only subscriptions that stay open. A restart of all nodes thus
+ * occurs only in the first round or the first third of a run, and two nodes are spared from other restarts.
  */
 public final class FaultPlan {
     private static final Set<FaultKind> PROCESS_FAULTS = EnumSet.range(FaultKind.KILL, FaultKind.CORRUPT);
     private static final int SPARED_COUNT = 2;
     private static final int FAULTS_BEFORE_CORRUPTION = 3;
 
-    /** Exceeds the timeouts of links, which are a few seconds. */
+    /** The scale of the lengths of ordinary faults. It exceeds the timeouts of links, which are a few seconds. */
     private static final int SHORT_SECONDS_MAX = 14;
 
     /** On average, one in this many pauses and partitions outlasts the minute after which the cluster removes a node. */
@@ -33,7 +33,7 @@ public final class FaultPlan {
     private static final Duration LONG = Duration.ofSeconds(75);
     private static final int DELAY_SECONDS_MAX = 10;
 
-    /** A shorter run may not complete its first round, so an essential fault is moved forward. */
+    /** A shorter run may not complete its first round, so its first power loss or network fault is moved forward. */
     private static final Duration FULL_ROUND = Duration.ofMinutes(3);
 
     private final Random random;

@@ -9,6 +9,6 @@ import java.util.List;
  *
  * @param delay the pause after the repair of the previous fault of its sequence
  * @param nodes the indexes of the affected nodes; for a partition, those on one side
- * @param seed decides the remaining details
+ * @param seed the seed for the random choices during the injection, such as a loss rate
  */
 public record PlannedFault(FaultKind kind, Duration delay, Duration length, List<Integer> nodes, long seed) {}

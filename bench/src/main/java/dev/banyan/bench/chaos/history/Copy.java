@@ -16,7 +16,7 @@ public record Copy(int version, List<Defect> defects) {
     /**
      * A file that is missing, unexpected or different.
      *
-     * @param file equals {@link Incident.Corrupted#file} if the run itself has changed this file; otherwise any text
+     * @param file the file's identity, which equals an {@link Incident.Corrupted#file} if an injected fault caused the defect; may be empty
      */
     public record Defect(String description, String file) {}
 

@@ -1,7 +1,7 @@
 package dev.banyan.bench.chaos.history;
 
 /**
- * A fact with its time and place. Times are milliseconds since the start of the run, by the clock of the run itself.
+ * A {@link Fact} with its time and node. Times are milliseconds since the start of the run, by the benchmark's clock, not a node's.
  *
  * @param start when the operation or fault began; for an observation, when the client began to read
  * @param end when it ended; not before {@code start}

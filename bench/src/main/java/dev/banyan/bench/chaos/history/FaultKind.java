@@ -7,7 +7,7 @@ public enum FaultKind {
     /** SIGKILL or SIGTERM, followed by a restart. */
     KILL,
     PAUSE,
-    /** The process runs for a twentieth of the time. */
+    /** CPU starvation: the process runs for a twentieth of the time. */
     STARVE,
     /** The process is killed, and its disk loses what was not synced. */
     POWER_LOSS,
@@ -24,7 +24,7 @@ public enum FaultKind {
     DISK_FULL,
     CLOCK_JUMP;
 
-    /** Returns whether the fault can disconnect nodes by dropping packets. */
+    /** Returns whether this is a network fault, which can disconnect nodes. A slow link does not count. */
     public boolean isNetwork() {
         return this == PARTITION || this == ONE_WAY || this == PACKET_LOSS;
     }

@@ -109,7 +109,7 @@ public final class History {
                         fault.fact().kind() == kind && fault.fact().nodes().contains(node) && fault.overlaps(from, to));
     }
 
-    /** Returns whether, in an interval, the run damaged a file of a node whose path contains {@code pathPart}. */
+    /** Returns whether, in an interval, the run damaged, on {@code node}, a file whose path contains {@code pathPart}. */
     public boolean corrupted(String node, String pathPart, long from, long to) {
         return any(
                 Incident.Corrupted.class,

@@ -2,7 +2,7 @@ package dev.banyan.bench.chaos.history;
 
 import java.util.List;
 
-/** Something that happened to the nodes. */
+/** An event in the nodes' environment or lifecycle: a fault, a stop, an upgrade, or a phase of the run. */
 public sealed interface Incident extends Fact {
     /** A fault, from its injection to its repair. */
     record Fault(FaultKind kind, List<String> nodes, String detail) implements Incident {
@@ -44,7 +44,7 @@ public sealed interface Incident extends Fact {
     /**
      * A file that the run has damaged.
      *
-     * @param file identifies the file and its damaged content, under any of its names
+     * @param file a key made of the file's inode and its damaged content, which survives renames
      */
     record Corrupted(String path, String file) implements Incident {
         @Override

@@ -14,7 +14,7 @@ public sealed interface Observation extends Fact {
         Copy copy();
     }
 
-    /** The content of a name in the receive directory. It is recorded when it changes, and after each command. */
+    /** The content of a file or directory that the node has received. It is recorded when it changes, and after each command. */
     record Read(String name, Copy copy) implements Held {
         @Override
         public String text() {
@@ -117,7 +117,7 @@ public sealed interface Observation extends Fact {
     }
 
     /**
-     * A message.
+     * A message that the subscription received.
      *
      * @param batch the batch of the message; -1 if its content is not that of any message
      * @param index its position in the batch
@@ -157,7 +157,7 @@ public sealed interface Observation extends Fact {
     /**
      * The node's view of its cluster.
      *
-     * @param problem why its health check fails, which core nodes its cluster lacks, or how it misreports the site behind NAT; empty if there is no problem
+     * @param problem a failing health check, missing core nodes, or a wrong report of the site behind NAT; empty if there is none
      */
     record View(String problem, String root, Set<String> members, Set<String> revoked) implements Observation {
         @Override

@@ -12,7 +12,7 @@ public sealed interface Operation extends Fact {
 
     Result result();
 
-    /** An operation that replaces the version of a name on other members. */
+    /** A send or an image push, which gives other members a new version of a named file, directory or image. */
     sealed interface Write extends Operation {
         String name();
 
@@ -74,7 +74,7 @@ public sealed interface Operation extends Fact {
     /**
      * The limits of a rollout.
      *
-     * @param canaries the members that must pass their health gate before any other switches; 0 or more
+     * @param canaries how many members must pass their health gate before any other member switches; 0 or more
      * @param batch the most members that may switch at once; positive
      */
     record Waves(int canaries, int batch) {}
@@ -128,7 +128,7 @@ public sealed interface Operation extends Fact {
     }
 
     /**
-     * {@code banyan get}, or the request behind it.
+     * {@code banyan get}, or the equivalent request to the admin API.
      *
      * @param version the only correct version
      * @param output what the client was left with
@@ -157,7 +157,7 @@ public sealed interface Operation extends Fact {
      * Consecutive messages of one publisher.
      *
      * @param batch unique in the run; each message carries it with its index
-     * @param firstNumber the number of the first message
+     * @param firstNumber the publisher's sequence number of the first message
      * @param acknowledged how many of the first messages were acknowledged
      * @param members for {@link Ack#ALL}, the number of members in each receipt
      */
@@ -175,7 +175,7 @@ public sealed interface Operation extends Fact {
         /** The topics on which each batch is one request, so that a batch's duration is the latency of its acknowledgement. */
         public static final List<String> LEDGER = List.of("ledger.debit", "ledger.credit");
 
-        /** Matches the {@link #LEDGER}. */
+        /** The topic pattern that matches the {@link #LEDGER} topics. */
         public static final String LEDGER_PATTERN = "ledger.*";
 
         @Override

@@ -39,7 +39,6 @@ public final class Recorder {
         }
     }
 
-    /** Returns whether an operation of a feature has succeeded. */
     public synchronized boolean hasProgressed(Feature feature) {
         return progressed.contains(feature);
     }

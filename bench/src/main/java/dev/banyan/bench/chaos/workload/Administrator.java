@@ -16,13 +16,13 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/** Joins a new machine, lets it run, revokes it, and watches it for a while longer. Also observes the membership. */
+/** The workload that enrols a guest node, revokes it, and lets it run a while longer. Also records each node's view of the cluster. */
 final class Administrator extends Workload {
     private static final Duration OBSERVATION_TIME = Duration.ofSeconds(10);
     private static final Duration RETRY = Duration.ofSeconds(5);
     private static final Duration BETWEEN_GUESTS = Duration.ofSeconds(60);
 
-    /** The retries of a revocation after the faults have ended. They leave the issuer enough time to restart. */
+    /** The retries of a revocation after the faults have ended, which leave the issuer enough time to restart. */
     private static final int LATE_RETRIES_MAX = 48;
 
     private int guests;

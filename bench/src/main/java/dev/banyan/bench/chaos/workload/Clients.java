@@ -15,8 +15,9 @@ import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
 /**
- * The collaborators of a workload.
+ * The context of one workload, with helpers for running commands, recording events and making random choices.
  *
+ * @param faults the phase in which faults are injected
  * @param random belongs to this workload alone
  */
 record Clients(Cluster cluster, Recorder recorder, ReceivedFiles files, Period faults, Random random) {
@@ -43,7 +44,6 @@ record Clients(Cluster cluster, Recorder recorder, ReceivedFiles files, Period f
         recorder.add(start, node.name(), fact);
     }
 
-    /** Runs a command that talks to a node. */
     Reply command(Node node, String... arguments) {
         return node.command(faults.ended() ? CALM_COMMAND_TIMEOUT : COMMAND_TIMEOUT, arguments);
     }
@@ -66,7 +66,6 @@ record Clients(Cluster cluster, Recorder recorder, ReceivedFiles files, Period f
         return StreamSupport.stream(array.spliterator(), false);
     }
 
-    /** Returns the members of a report that are in a state. */
     static Stream<JsonNode> members(Reply report, String state) {
         return elements(report.json().path("members"))
                 .filter(member -> member.path("state").asText().equals(state));

@@ -19,7 +19,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The versions of a file or directory, which are computed and not stored. The first line of a file, or of a directory's
+ * Generates and verifies the versions of a test file or directory. The first line of a file, or of a directory's
  * {@code VERSION}, names the version. Successive versions share most of their bytes, so deltas and patches apply.
  *
  * @param bytes the size of the file, or of each large file of the directory; at least 1 KiB
@@ -28,7 +28,7 @@ record Content(String name, int bytes, boolean directory) {
     /** Deployed versions whose number is a multiple of this are broken: alternately their health check and their hook fails. */
     private static final int BROKEN_EVERY = 3;
 
-    /** Smaller content gets no patch. */
+    /** A size just above the minimum for which nodes make patches. */
     static final int PATCHED_BYTES = 1_050 << 10;
 
     /** Recipients write a file of this size with direct I/O. Its versions share nothing, so that every byte is sent. */

@@ -66,7 +66,8 @@ public final class ServiceFiles {
     }
 
     /**
-     * Makes a file or directory that root has just created usable for the node, whatever the umask. In another user's directory, it is given to that user.
+     * Makes a file or directory that root has just created usable for the node, whatever the umask. If another user owns the parent
+     * directory, that user becomes the owner.
      *
      * @param permissions the permissions to set if root owns the parent directory, as {@code ls -l} shows them
      */

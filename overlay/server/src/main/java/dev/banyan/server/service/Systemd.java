@@ -25,7 +25,7 @@ public final class Systemd {
     }
 
     /**
-     * Sends assignments such as {@code READY=1}. This needs an external program, because Java has no Unix datagram
+     * Notifies systemd of the node's state, such as {@code READY=1}. Runs {@code systemd-notify}, because Java has no Unix datagram
      * sockets. A failure is only logged.
      */
     public static void send(List<String> assignments) {
@@ -36,7 +36,7 @@ public final class Systemd {
         }
     }
 
-    /** Returns the output, which must fit into a pipe. */
+    /** Runs a command and returns its output, which must fit into a pipe's buffer. */
     static String run(List<String> command) throws IOException {
         Process process = Programs.builder(command).redirectErrorStream(true).start();
         try {

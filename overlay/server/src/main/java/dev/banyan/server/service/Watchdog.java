@@ -18,8 +18,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends systemd's keep-alive notifications while all event loops of the node run tasks, so that systemd replaces a frozen or deadlocked process. Container
- * runtimes wait indefinitely for a mirror that is open but silent. Thread-safe.
+ * Sends systemd's keep-alive notifications while all event loops of the node run tasks, so that systemd replaces a frozen or
+ * deadlocked process. Otherwise container runtimes would wait indefinitely for its mirror. Thread-safe.
  */
 public final class Watchdog implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Watchdog.class);
@@ -38,7 +38,7 @@ public final class Watchdog implements AutoCloseable {
     /** The probes of the previous check. Only the checking thread uses it. */
     private List<CompletableFuture<Void>> probes = List.of();
 
-    /** Does nothing unless the unit has {@code WatchdogSec}. */
+    /** Starts the periodic checks if the systemd unit sets {@code WatchdogSec}. */
     public Watchdog(Map<String, String> environment) {
         this(() -> Systemd.send(List.of("WATCHDOG=1")));
         String timeoutMicros = environment.getOrDefault("WATCHDOG_USEC", "");

@@ -28,10 +28,10 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Serves one request from the pushed images of its repository.
+ * Serves one registry request (for a manifest, a blob, tags or referrers) from the images that were pushed to the group.
  *
- * @param images the repository's images, newest first
- * @param group supplies the content that the node has not stored; empty on the remote port
+ * @param images the images of the requested repository, newest first
+ * @param group supplies the content that the node has not stored; empty to serve only stored content, as on the remote port
  */
 public record PushedPull(Exchange exchange, RegistryPath path, List<ServedImage> images, Optional<Group> group) {
     private static final Comparator<String> TAG_ORDER =
@@ -45,7 +45,7 @@ public record PushedPull(Exchange exchange, RegistryPath path, List<ServedImage>
         this(exchange, path, images, Optional.empty());
     }
 
-    /** Returns false if nothing was sent, because no image has the requested content. */
+    /** Sends the response and returns true; returns false, and sends nothing, if no image has the requested content. */
     public boolean serve() throws IOException {
         return switch (path.kind()) {
             case RegistryPath.MANIFESTS -> serveContent();
@@ -68,7 +68,7 @@ public record PushedPull(Exchange exchange, RegistryPath path, List<ServedImage>
     }
 
     private boolean serveContent() throws IOException {
-        // A tag never resolves to an earlier image.
+        // A tag resolves only to its newest image.
         List<ServedImage> candidates = path.hasDigest()
                 ? images
                 : images.stream().filter(this::isRequested).limit(1).toList();

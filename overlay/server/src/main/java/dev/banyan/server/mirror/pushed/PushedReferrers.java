@@ -26,7 +26,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Serves one request of the referrers API from the pushed images of its repository. */
+/** Serves one request of the OCI referrers API: lists the pushed manifests, such as signatures, whose subject is the requested digest. */
 record PushedReferrers(
         Exchange exchange, RegistryPath path, List<ServedImage> images, Optional<PushedPull.Group> group) {
     private static final String ARTIFACT_TYPE = "artifactType";
@@ -38,7 +38,6 @@ record PushedReferrers(
         this(pull.exchange(), pull.path(), pull.images(), pull.group());
     }
 
-    /** Whether any referrer of the subject has been pushed. */
     boolean exist() {
         return images.stream().anyMatch(this::describesSubject);
     }
@@ -93,7 +92,7 @@ record PushedReferrers(
         exchange.responseHeaders().set("Link", "<" + path + "?last=" + digest + query + ">; rel=\"next\"");
     }
 
-    /** By digest, the referrers and the entries of the fallback tag, each with the image that holds it. */
+    /** Maps the digest of each possible referrer to its image. Includes the entries of the index under the OCI referrers fallback tag. */
     private SortedMap<String, ServedImage> candidates() throws IOException {
         SortedMap<String, ServedImage> candidates = new TreeMap<>();
         for (ServedImage image : images) {
@@ -138,7 +137,7 @@ record PushedReferrers(
         return Optional.of(descriptor);
     }
 
-    /** Empty if the manifest is absent or damaged; a damaged manifest also starts a repair of the image. */
+    /** Returns the bytes of a manifest; empty if it is absent or damaged. A wrong digest also starts a repair of the image. */
     private Optional<byte[]> read(ServedImage image, String digest) throws IOException {
         if (image.layout().isEmpty() && group.isPresent()) {
             return Optional.of(group.get().images().manifest(image.digest(), digest));

@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
 public record PushedRegistry(MirrorSettings settings, PendingImages pending) {
     private static final Logger LOG = LoggerFactory.getLogger(PushedRegistry.class);
 
-    /** Returns false if nothing was sent, because the request is for a mirrored registry. */
+    /** Responds and returns true if the request is for a pushed image. Otherwise sends nothing, and returns false. */
     public boolean serve(HttpExchange exchange, int port) throws IOException {
         Optional<String> registry = Optional.ofNullable(settings.ports().get(port))
                 .map(Registry::name)
@@ -105,13 +105,13 @@ public record PushedRegistry(MirrorSettings settings, PendingImages pending) {
         return refusal.isPresent();
     }
 
-    /** Leaves a request for referrers to the mirrored registry if none was pushed, because an empty list would hide the registry's. */
+    /** Serves pushed content in place of a registry's. Declines to send an empty list of referrers, which would hide the registry's list. */
     private static boolean serveOverride(PushedPull pull) throws IOException {
         return (!pull.path().kind().equals(RegistryPath.REFERRERS) || new PushedReferrers(pull).exist())
                 && pull.serve();
     }
 
-    /** Docker sends the same request to a mirror of Docker Hub as to a registry, so only the name or Docker's configuration distinguishes them. */
+    /** Guesses from the image name and Docker's configuration, because Docker's requests to a Hub mirror and to a registry look the same. */
     private boolean mayMeanDockerHub(HttpExchange exchange, RegistryPath path) {
         if (!exchange.header("User-Agent").orElse("").startsWith("docker/")
                 || !path.name().matches("[^./]+/.+")) {

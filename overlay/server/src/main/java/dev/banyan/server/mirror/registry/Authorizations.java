@@ -9,8 +9,8 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The recent authorization checks of blob requests at one registry. A check is valid for only one blob of one repository,
- * because the cache is shared by all repositories, and a manifest can name any digest.
+ * Caches one registry's recent decisions on whether a client may read a blob. Each is valid for only one blob of one repository,
+ * because all repositories share the group's content, and a manifest can name any digest.
  * Only hashes of the credentials are kept. Thread-safe.
  */
 final class Authorizations {

@@ -16,7 +16,7 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** A layer or a configuration with a SHA-256 digest. */
+/** Serves a request for a blob (a layer or an image configuration) that is named by its SHA-256 digest. */
 record Blob(Pull pull, RegistryPath path) implements Resource {
     /** The statuses of servers that do not support HEAD, or whose signed URLs are valid for GET only. */
     private static final Set<Integer> HEAD_REFUSED = Set.of(
@@ -57,7 +57,7 @@ record Blob(Pull pull, RegistryPath path) implements Resource {
         Relay.send(exchange(), answer);
     }
 
-    /** @return whether a GET of the first byte succeeded, and the HEAD request was answered from it */
+    /** Answers a HEAD request with the result of a GET of the first byte. Returns false, and sends nothing, if that GET is refused. */
     private boolean headByGet() throws IOException {
         try (OriginAnswer first = pull.get(uri(), new ByteRange(0, 1))) {
             Matcher total = TOTAL.matcher(first.header("Content-Range").orElse(""));

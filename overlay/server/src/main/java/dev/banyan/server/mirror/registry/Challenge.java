@@ -39,7 +39,7 @@ record Challenge(String scheme, Map<String, String> parameters) {
         return challenges;
     }
 
-    /** Sets the error {@code insufficient_scope} in a Bearer challenge that has a scope. Other fields are returned unchanged. */
+    /** Sets the error {@code insufficient_scope} in a Bearer challenge that has a scope. Returns any other header value as it is. */
     static String withInsufficientScope(String field) {
         List<Challenge> all = parse(List.of(field));
         boolean hasScope = all.size() == 1

@@ -26,8 +26,8 @@ import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
 /**
- * Delivers content only after the registry has granted this client a GET of its first byte. Proxies and download policies in front of a
- * registry may allow HEAD to clients that must not read.
+ * Fetches content through the group, but only after an access check: a GET of its first byte from the registry, with the client's
+ * credentials. HEAD is not enough, because proxies and download policies may allow it to clients that must not read.
  */
 record CheckedDownloads(Supplier<FetchRequests> group, FetchResources origins, PublicImages publicImages)
         implements GroupDownloads {
@@ -110,8 +110,8 @@ record CheckedDownloads(Supplier<FetchRequests> group, FetchResources origins, P
     }
 
     /**
-     * Checks this client's access, and returns the closed response. If this node holds the lease to download the blob for a
-     * bundle, one GET of the whole blob is both the check and the download.
+     * Checks this client's access, and returns the closed response. If this node has been assigned to download the blob for
+     * the group as part of a bundle, one GET of the whole blob is both the check and the download.
      */
     private OriginAnswer checkOrDownload(OriginRequest request) throws IOException {
         Optional<Bundles> bundles = bundles();
@@ -131,7 +131,7 @@ record CheckedDownloads(Supplier<FetchRequests> group, FetchResources origins, P
         }
     }
 
-    /** Completes with empty if the response grants access, but does not describe the content. */
+    /** Checks access, and completes with the content's description; empty if access is granted without a usable description. */
     private CompletionStage<Optional<OriginContent>> checked(URI uri, FetchOptions options) {
         return CompletableFuture.completedFuture(Origin.request(uri, options))
                 .thenApplyAsync(

@@ -167,7 +167,7 @@ final class Failover {
         }
     }
 
-    /** Responds and returns true if the registry has asked for a delay. Otherwise the caller forwards the client's own request. */
+    /** Responds and returns true if the registry has sent {@code Retry-After}. Otherwise the caller forwards the client's own request. */
     private boolean honourDelay(CheckedDownloads.RefusedException refusal) throws IOException {
         boolean asksToWait = Status.isOutage(refusal.status) && !refusal.retryAfter.isEmpty();
         String message = String.valueOf(refusal.getMessage());
@@ -180,8 +180,8 @@ final class Failover {
     }
 
     /**
-     * The failed request was not the client's own (often a HEAD), so the client's request may still succeed. But forwarding it must not
-     * ignore a delay that the registry asked for, or double a timeout that the user set.
+     * Whether to forward the client's request after the mirror's own request (often a HEAD) has failed. It may still succeed, but
+     * must not ignore a delay that the registry asked for, or double a timeout that the user set.
      */
     private static boolean isWorthRepeating(OriginException failure) {
         boolean isTimeout = failure.getCause() instanceof InterruptedIOException;
@@ -200,7 +200,7 @@ final class Failover {
         }
     }
 
-    /** Returns whether a response was sent. The status is the registry's, or 0 if it has sent none. */
+    /** Serves from the cache during an outage, if allowed, and returns whether it did. {@code status} is the registry's; 0 if none. */
     private boolean serveCached(String outage, int status) throws IOException {
         // A rate limit is no outage: it affects only this client, which may get the current tag from another host.
         boolean isAllowed =

@@ -18,7 +18,10 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
-/** The layers of the manifests that one registry has served recently. They guide bundles and read-ahead, and authorize nothing. Thread-safe. */
+/**
+ * Predicts which layers a client requests next, from the manifests that one registry has served recently. Starts bundles (jobs that fetch
+ * small layers together), and chooses the layers to read ahead. It authorizes nothing. Thread-safe.
+ */
 final class ImageLayers {
     private static final int IMAGES_MAX = 64;
     private static final int LAYERS_MAX = 1024;
@@ -29,7 +32,7 @@ final class ImageLayers {
 
     private static final long READ_AHEAD_LAYER_BYTES = 1 << 20;
 
-    /** A client that has requested fewer consecutive layers may already have the others. */
+    /** Without read-ahead, bundles start after this many consecutive layers. A client that requests fewer may already have the others. */
     private static final int RUN_MIN = 4;
 
     /** Without read-ahead, a bundle starts when the client is at most this many layers before it. */
@@ -128,7 +131,7 @@ final class ImageLayers {
         return path.hasDigest() && !isForeign && bytes > 0 ? Optional.of(new Layer(path, bytes)) : Optional.empty();
     }
 
-    /** Records a request that the registry has yet to authorize. If the same credentials have read the manifest, it acts like {@link #granted}. */
+    /** Records a request that is not yet authorized. Returns the result of {@link #granted} if these credentials read the manifest. */
     synchronized List<Layer> requested(RegistryPath blob, String credentials) {
         Image image = imageOf(blob).orElse(null);
         if (image == null) {

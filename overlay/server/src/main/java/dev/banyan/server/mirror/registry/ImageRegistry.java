@@ -33,7 +33,6 @@ public final class ImageRegistry {
     /** The limit of indexes nested in an image's index. */
     private static final int NESTED_MAX = 64;
 
-    /** The platform of attestations. */
     private static final String UNKNOWN = "unknown";
 
     /**
@@ -67,7 +66,7 @@ public final class ImageRegistry {
     }
 
     /**
-     * The registry of an image: at the URL in the mirror's settings, or else at its name over HTTPS.
+     * Creates a client for the registry of an image: at the URL in the mirror's settings, or else at its name over HTTPS.
      *
      * @param headers for the registry, such as credentials
      * @param stored consulted if the registry asks for credentials and the headers have no password

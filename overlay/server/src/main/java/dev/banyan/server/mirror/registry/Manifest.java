@@ -16,7 +16,7 @@ import java.io.InputStream;
 import java.net.URI;
 import java.util.Optional;
 
-/** A manifest. One request both authorizes the client and resolves the tag to a digest; the group delivers the bytes. */
+/** Serves a request for a manifest. One request to the registry authorizes the client and resolves the tag; the group delivers the bytes. */
 record Manifest(Pull pull, RegistryPath path, Tags tags) implements Resource {
     @Override
     public URI uri() {
@@ -69,7 +69,7 @@ record Manifest(Pull pull, RegistryPath path, Tags tags) implements Resource {
                 && send(resolution.get(), true);
     }
 
-    /** Unlike containerd, podman does not try its other mirrors once it has the manifest. */
+    /** Whether all blobs of the manifest are known to be public. Unlike containerd, podman tries no other mirror once it has the manifest. */
     private boolean hasOnlyPublicBlobs(Tags.Resolution resolution) throws IOException {
         JsonNode manifest;
         try (InputStream stream = pull.fetch(byDigest(resolution.digest()), true).stream(0)) {
@@ -147,7 +147,7 @@ record Manifest(Pull pull, RegistryPath path, Tags tags) implements Resource {
         }
     }
 
-    /** The media type of a manifest that no member has seen a response for, as after a preload. Only OCI manifests may omit the field. */
+    /** Reads the media type from the body, for when no {@code Content-Type} is known, as after a preload. Only OCI manifests may omit it. */
     private static String declaredType(byte[] body) throws IOException {
         JsonNode manifest = JSON.readTree(body);
         String declared = manifest.path("mediaType").asText();

@@ -17,9 +17,9 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The result of a version check through a running node's mirror, which tests the node's own proxy and certificates.
+ * The result of an API version check ({@code GET /v2/}) through a running node's mirror, which tests the node's proxy and certificates.
  *
- * @param failure why clients would fall back to the registry
+ * @param failure why clients would fall back to the registry; empty if the mirror works
  * @param isUnused whether the node reports that no client has requested an image of this registry
  */
 public record MirrorProbe(String registry, Optional<String> failure, boolean isUnused) {

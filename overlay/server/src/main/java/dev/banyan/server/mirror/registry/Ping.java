@@ -4,7 +4,7 @@ import dev.banyan.server.mirror.common.Status;
 import java.io.IOException;
 import java.net.URI;
 
-/** The version check at {@code /v2/}, from which clients learn how to authenticate. */
+/** Serves a registry's API version check at {@code /v2/}, from which clients learn how to authenticate. */
 record Ping(Pull pull) implements Resource {
     /** The response header that counts the other requests for this registry since the node started. */
     static final String REQUEST_COUNT = "Banyan-Request-Count";

@@ -37,10 +37,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Records the tags, manifests and blobs that one registry has served without credentials, so that they may be served during an outage. A
- * record is valid for only one URL, because the cache is shared by all repositories. A client's token does not show whether it is anonymous, so the
- * node repeats such requests in the background with an anonymous token. A refusal of an anonymous request withdraws all records of
- * the repository, because a client stops at its first refusal. Blocking; any thread.
+ * Records the tags, manifests and blobs that one registry has served without credentials, so that they may be served during an outage.
+ * A record is valid for only one URL, because the cache is shared by all repositories. Blocking; any thread.
+ *
+ * <p>A bearer token does not show whether the client has logged in, so the node repeats a request that has one in the background, with
+ * an anonymous token. If that is refused, all records of the repository are withdrawn, because a client stops at its first refusal.
  */
 final class PublicImages {
 
@@ -72,13 +73,13 @@ final class PublicImages {
             new DefaultThreadFactory("banyan-mirror-public", true),
             new ThreadPoolExecutor.DiscardPolicy());
 
-    /** By the URL of the repository; only the checker uses it. */
+    /** The last result of an anonymous check, by the URL of the repository. Used only on the thread of {@link #checker}. */
     private final Map<String, Access> access = new LinkedHashMap<>();
 
     /** @param token the headers of an anonymous client; empty if the registry has refused anonymous access */
     private record Access(long sinceMillis, Optional<Map<String, String>> token) {}
 
-    /** @param length the length that the content must have; empty if the registry has confirmed the digest */
+    /** Content to which the registry has granted access. {@code length} is its required size; empty if the digest was confirmed. */
     private record Grant(String digest, String type, String length) {}
 
     /**
@@ -159,7 +160,7 @@ final class PublicImages {
         return cache.apply(key).toCompletableFuture().join();
     }
 
-    /** Clients use 'latest' to get what is current, so an earlier digest would be a wrong result. */
+    /** The tag 'latest' is never recorded: clients use it to get the current image, so an earlier digest would be a wrong result. */
     private static boolean isLatest(OriginRequest request) {
         return request.url().lastSegment().equals("latest");
     }
@@ -191,7 +192,7 @@ final class PublicImages {
         return isYounger(sinceMillis, lifetimeMillis / REFRESH_DIVISOR);
     }
 
-    /** Returns empty if the record has expired or was withdrawn. */
+    /** Returns the grant in a stored record; empty if the record has expired or was withdrawn. */
     private Optional<Grant> grantOf(HttpUrl url, StoredResponse known) {
         boolean isValid = known.freshness().isUsableAt(System.currentTimeMillis())
                 && isYounger(known.receivedMillis(), lifetimeMillis)
@@ -234,7 +235,7 @@ final class PublicImages {
                 || response.elements("Cache-Control").contains(TlsFiles.AUTHENTICATED);
     }
 
-    /** Returns this node's record if it is recent and matches the grant. */
+    /** Returns this node's record if it is recent and matches the grant. An empty grant matches an expired or withdrawn record. */
     private Optional<StoredResponse> current(OriginRequest request, Optional<Grant> granted) {
         return stored.local(key(request.url()))
                 .filter(known -> isRecent(known.receivedMillis())
@@ -311,7 +312,7 @@ final class PublicImages {
         }
     }
 
-    /** Renews the token in the headers if the registry refuses it. */
+    /** Checks access. If the registry refuses, puts a new anonymous token into {@code headers}, and checks again. */
     private OriginAnswer checkWithToken(OriginRequest request, Map<String, String> headers) throws OriginException {
         OriginAnswer answer = check(request, headers);
         // A registry may answer an expired token with 403 and no challenge, so retry without the token.

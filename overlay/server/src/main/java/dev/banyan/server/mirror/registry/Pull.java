@@ -26,8 +26,8 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * One request for a mirrored registry, and the blocking calls to the registry and the group on its behalf. The calls carry the client's credentials and no
- * others, and end when the client disconnects. Used by the handler's thread only.
+ * One HTTP request of a container client to the mirror, and the blocking calls to the registry and the group on its behalf. The calls
+ * carry the client's credentials and no others, and end when the client disconnects. Used by the handler's thread only.
  */
 final class Pull {
     /** The registry has not responded within the limit that {@link #limitWait} set. */
@@ -48,6 +48,7 @@ final class Pull {
         return exchange;
     }
 
+    /** Returns the mirror's own client for the registry, not the requesting client. */
     RegistryClient client() {
         return client;
     }
@@ -112,9 +113,7 @@ final class Pull {
         return awaitShared(client.fetch(uri(path), onlyCached ? options(path).withoutOrigin() : options(path)));
     }
 
-    /**
-     * Gets a blob through the group, and reads ahead the small layers that follow it. Each layer is authorized separately.
-     */
+    /** Gets a blob through the group, and reads ahead the small layers that follow it. Each layer is authorized separately. */
     FetchedContent fetchBlob(RegistryPath path) throws IOException {
         boolean isWhole = exchange.header("Range").isEmpty();
         if (isWhole) {

@@ -54,7 +54,7 @@ final class RegistryClient {
     private final AtomicLong requestCount = new AtomicLong();
     private long nextWarningNanos = System.nanoTime();
 
-    /** @param reuse how long an authorization is reused */
+    /** @param reuse how long the registry's permission to read a blob is reused */
     RegistryClient(
             Registry registry,
             FetchResources origins,

@@ -12,7 +12,7 @@ import java.util.function.Supplier;
  * first response closes it. Thread-safe.
  */
 final class RegistryHealth {
-    /** A failure that takes this long opens the breaker, and requests wait for a probe until it is this old. */
+    /** A failure that takes this long opens the breaker. It is also the longest time after its start for which a probe is awaited. */
     static final Duration SLOW = Duration.ofSeconds(2);
     /** A probe that hangs is replaced after this time, so that a recovery is noticed. */
     static final Duration PROBE_INTERVAL = Duration.ofSeconds(10);

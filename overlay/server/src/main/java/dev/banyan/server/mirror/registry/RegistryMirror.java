@@ -27,7 +27,7 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Checks the requests on all ports of the registry mirror, and routes them by the OCI distribution specification. Thread-safe. */
+/** The registry mirror's HTTP handler. Validates each request, and serves it from the pushed images or a mirrored registry. Thread-safe. */
 public final class RegistryMirror {
     private static final Logger LOG = LoggerFactory.getLogger(RegistryMirror.class);
 

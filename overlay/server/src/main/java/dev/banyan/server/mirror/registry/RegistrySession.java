@@ -41,7 +41,7 @@ final class RegistrySession {
     private final Optional<String> given;
 
     private Optional<String> password = Optional.empty();
-    /** The lookup waits until the registry asks, since a credential helper may be slow or interactive. */
+    /** The password is looked up only when the registry asks for it, since a credential helper may be slow or interactive. */
     private boolean isPasswordLookedUp;
 
     /**
@@ -184,7 +184,7 @@ final class RegistrySession {
         }
     }
 
-    /** @return empty if the server refuses these credentials */
+    /** Requests a token, and returns it as an {@code Authorization} header; empty if the server refuses these credentials. */
     private Optional<String> token(OriginAnswer refusal, URI uri, Optional<String> login) throws OriginException {
         FetchOptions options = FetchOptions.defaults()
                 .withHeaders(login.map(value -> Map.of(AUTHORIZATION, value)).orElse(Map.of()));

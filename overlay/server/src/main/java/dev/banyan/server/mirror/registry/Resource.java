@@ -5,7 +5,7 @@ import dev.banyan.server.mirror.common.Relay;
 import java.io.IOException;
 import java.net.URI;
 
-/** The target of one request, and the ways to serve it. {@link Failover} chooses among them. */
+/** The manifest, blob or other target of a mirrored request, and the ways to serve it. {@link Failover} chooses among them. */
 interface Resource {
     Pull pull();
 

@@ -112,7 +112,7 @@ public final class StoredCredentials {
                 .findFirst();
     }
 
-    /** Older clients store a URL. A key with a path but no scheme is podman's login for one namespace, and keeps its path. */
+    /** Reduces a URL, which older clients store, to its host. A key without a scheme keeps its path: it is podman's login for a namespace. */
     private static String canonical(String key) {
         String host = key.toLowerCase(Locale.ROOT).replaceFirst("^https?://([^/]*).*", "$1");
         return DOCKER_HUB_HOSTS.contains(host) ? Registry.DOCKER_HUB : host;

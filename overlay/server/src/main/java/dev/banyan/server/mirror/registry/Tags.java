@@ -18,7 +18,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The last known digests of tags, kept for registry outages. Blocking; any thread.
+ * The last known digests of image tags, kept in the node's cache for registry outages. Blocking; any thread.
  *
  * @param isEnabled whether {@code serve-without-origin} is on
  */
@@ -30,8 +30,7 @@ record Tags(boolean isEnabled, Function<String, CompletionStage<FetchedContent>>
     /**
      * The manifest that a tag resolves to.
      *
-     * @param digest the manifest's digest
-     * @param type its media type; empty if the registry sent none
+     * @param type the manifest's media type; empty if the registry sent none
      */
     record Resolution(String digest, String type) {}
 

@@ -11,10 +11,10 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/** Generates the configuration files that make a container client pull through the mirror. */
+/** Generates, as text to print, the configuration that makes a container runtime or a package manager use the mirrors. */
 public final class ClientSetup {
     public enum Client {
-        /** Also under Kubernetes. */
+        /** On its own, or as the runtime of Kubernetes. */
         CONTAINERD,
         DOCKER,
         /** Also CRI-O, buildah and skopeo. */

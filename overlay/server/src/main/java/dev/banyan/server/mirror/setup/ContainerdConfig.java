@@ -14,6 +14,7 @@ import java.util.TreeSet;
 /**
  * The settings for Kubernetes' image pulls in containerd's {@code config.toml} and its imports.
  *
+ * @param hasCri whether the CRI plugin, through which Kubernetes pulls images, is enabled
  * @param configPath the CRI plugin's {@code config_path}; empty if the plugin reads no hosts.toml
  * @param discardsLayers whether layers leave the content store once they are unpacked
  */

@@ -23,7 +23,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/** Adds the mirror to containerd's {@code config_path}, or removes it. Both are idempotent. Blocking; use an instance once. */
+/** Adds the mirror to containerd's {@code hosts.toml} files, or removes it. Both are idempotent. Blocking; use an instance once. */
 public final class ContainerdSetup {
     private static final Base64.Encoder PEM = Base64.getMimeEncoder(64, new byte[] {'\n'});
 
@@ -33,7 +33,7 @@ public final class ContainerdSetup {
     private final Consumer<String> warnings;
     private final List<String> failures = new ArrayList<>();
 
-    /** The consumers receive lines for the operator. */
+    /** Creates a set-up for the hosts directory {@code root}. The consumers receive lines for the operator. */
     public ContainerdSetup(Path root, Consumer<String> changes, Consumer<String> warnings) {
         this(root, FileChannel::open, changes, warnings);
     }
@@ -196,7 +196,7 @@ public final class ContainerdSetup {
         }
     }
 
-    /** Re-encodes the certificates, because the file may also hold a key, or have a form that containerd rejects. */
+    /** Returns the certificates as new PEM blocks, because the file may also hold a key, or have a form that containerd rejects. */
     private List<String> certificates(Path file) {
         List<String> blocks = new ArrayList<>();
         try {

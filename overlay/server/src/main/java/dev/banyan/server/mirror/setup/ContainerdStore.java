@@ -25,7 +25,7 @@ public record ContainerdStore(Path directory) implements StorageArea {
         });
     }
 
-    /** The files are containerd's, so they are neither counted nor evicted. */
+    /** Returns no items: the files are containerd's, so they are neither counted nor evicted. */
     @Override
     public List<StoredItem> items() {
         return List.of();
@@ -40,7 +40,7 @@ public record ContainerdStore(Path directory) implements StorageArea {
         return directory.resolve("blobs/sha256");
     }
 
-    /** Returns why this process finds nothing to share. */
+    /** Returns why this process finds nothing to share; empty if it can read a blob. */
     Optional<String> problem() {
         return ContentIndex.list(blobs(), 1).stream().anyMatch(Files::isReadable)
                 ? Optional.empty()

@@ -8,7 +8,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** containerd's {@code config_path}. Only the first existing folder of a registry applies, even if it is empty. Blocking. */
+/**
+ * containerd's {@code config_path}: a directory with a folder of settings for each registry. containerd looks for {@code HOST_PORT_},
+ * {@code HOST:PORT} and {@code _default}, and uses only the first folder that exists, even if it is empty. Blocking.
+ */
 record HostsDirectory(Path root) {
     private static final String DEFAULT = "_default";
 

@@ -5,11 +5,11 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Finds the mirror's table in a {@code hosts.toml}, also after an editor or a formatter has changed it. */
+/** Finds and removes the mirror's table in a {@code hosts.toml}, even after an editor or a formatter has changed it. */
 final class HostsEntry {
     private static final String COMMENT = "# added by 'banyan mirror setup' (format 1)";
 
-    /** Follows the header of the table. */
+    /** The comment that follows the table's header, and marks the table as Banyan's. */
     static final String MARK = " " + COMMENT;
 
     private static final Pattern HEADER = Pattern.compile("\\s*(\\[host\\.[^]]*)]\\s*" + Pattern.quote(COMMENT));

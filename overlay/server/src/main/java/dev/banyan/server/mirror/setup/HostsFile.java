@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The content of a {@code hosts.toml}, as containerd interprets it.
+ * A parsed {@code hosts.toml}, the file that tells containerd which servers to try for a registry.
  *
  * @param folder the folder against which relative paths are resolved
  */
@@ -114,12 +114,12 @@ record HostsFile(Path folder, String text, ObjectNode root) {
         return "[host." + Toml.quoted(url) + "]";
     }
 
-    /** Without a host table, containerd 1 ignores the file and finds certificates by their extension. */
+    /** Whether the file has a {@code host} table. If not, containerd 1 ignores the file and finds certificates by their extension. */
     boolean hasHostTable() {
         return root.has(HOST);
     }
 
-    /** The routes in the order in which containerd tries them. The last one is the server. */
+    /** The routes in the order in which containerd tries them. The last one is the file's top-level {@code server}. */
     List<Route> routes(Registry registry) {
         String server = root.path("server").asText();
         Route last = new Route(server.isEmpty() ? registry.name() : server, absolute(root));
@@ -139,7 +139,7 @@ record HostsFile(Path folder, String text, ObjectNode root) {
                 .toList();
     }
 
-    /** Returns a text that has the same meaning in another folder. */
+    /** Returns the file's text with absolute paths, so that it has the same meaning in another folder. */
     String relocated() {
         return Toml.keys(absolute(root), "")
                 + hosts().stream()

@@ -18,7 +18,7 @@ import java.util.stream.Stream;
  * the file counts as the operator's.
  *
  * @param text the content of {@code hosts.toml}; empty if there is no such file
- * @param original the content without Banyan's changes
+ * @param original the content without Banyan's changes; empty if the file would not exist
  * @param isCreated whether the folder exists only because of Banyan
  */
 record HostsFolder(Path path, Optional<String> text, Optional<String> original, boolean isCreated) {
@@ -102,7 +102,7 @@ record HostsFolder(Path path, Optional<String> text, Optional<String> original, 
         return original.orElse("").isEmpty();
     }
 
-    /** A link may be shared by several registries, or belong to a configuration tool. */
+    /** Whether the folder or file is a symbolic link. Banyan leaves those alone: they may be shared, or belong to a configuration tool. */
     boolean isLinked() {
         return Files.isSymbolicLink(path) || Files.isSymbolicLink(file());
     }

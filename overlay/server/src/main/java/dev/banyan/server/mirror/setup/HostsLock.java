@@ -9,7 +9,7 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
-/** Serializes the processes that change containerd's {@code config_path}, and leaves no file behind. Blocking. */
+/** A file lock that serializes the processes that change containerd's {@code config_path}. It leaves no file behind. Blocking. */
 final class HostsLock {
     private static final String NAME = ".banyan-lock";
 
@@ -22,7 +22,7 @@ final class HostsLock {
 
     private HostsLock() {}
 
-    /** Synchronized, because a file lock belongs to the whole process. */
+    /** Applies a change while holding the lock. Synchronized, because a file lock belongs to the whole process. */
     static synchronized void run(Path root, Change change) throws IOException {
         if (!Files.isWritable(root)) {
             // The change may have nothing to write, and otherwise reports its own failure.

@@ -105,7 +105,7 @@ record HostsPlan(Registry registry, int port, HostsFolder target, HostsFolder so
                 : configured.routeTo(registry).map(HostsFile.Route::tls).orElse(TlsFiles.NONE);
     }
 
-    /** Whether the routes of a generated file still match the operator's settings. */
+    /** Whether the routes in a file that Banyan generated earlier still match the operator's settings. */
     boolean isRepeatedBy(HostsFolder generated) throws IOException {
         String text = generated.text().orElse("");
         List<HostsFile.Route> all = HostsFile.parse(generated.path(), text).routes(registry);

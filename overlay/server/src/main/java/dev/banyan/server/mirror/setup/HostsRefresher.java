@@ -14,8 +14,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the files that the set-up has generated in {@code banyan.mirror.hosts-directory} current. Those files hide the operator's
- * certificates and defaults, and containerd fails every pull if they name a missing file.
+ * Periodically updates the {@code hosts.toml} files that {@link ContainerdSetup} has generated in {@code banyan.mirror.hosts-directory}.
+ * Those files hide the operator's certificates and defaults, and containerd fails every pull if they name a missing file.
  */
 public final class HostsRefresher implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(HostsRefresher.class);
@@ -27,7 +27,7 @@ public final class HostsRefresher implements AutoCloseable {
             Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("banyan-hosts-refresher", true));
     private List<String> loggedWarnings = List.of();
 
-    /** Does nothing without a hosts directory. */
+    /** Starts the periodic updates, if a hosts directory is configured. */
     public void start(MirrorSettings settings, Optional<Path> caFile) {
         settings.hostsDirectory().ifPresent(root -> {
             var unused = timer.scheduleWithFixedDelay(

@@ -21,7 +21,7 @@ record HostsWriter(Path root, AtomicFile.Opener opener) {
     /** The directory in which a folder is prepared or deleted. No registry can have this name. */
     private static final String STAGING = ".banyan-staging";
 
-    /** An empty file in the root, and in each of its parents, if Banyan has created that directory. */
+    /** The name of an empty file that marks the root, or one of its parents, as created by Banyan. */
     private static final String CREATED = ".banyan-created";
 
     /**

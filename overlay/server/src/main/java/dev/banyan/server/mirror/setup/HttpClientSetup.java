@@ -6,12 +6,12 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** The configuration that points a client at one port of the HTTP mirror. */
+/** Generates the snippets that point a client, such as apt or pip, at one port of the HTTP mirror. */
 record HttpClientSetup(int port, MirroredOrigin origin) {
     private static final String PYPI = "https://pypi.org";
     private static final String PYPI_FILES = "https://files.pythonhosted.org";
 
-    /** A proxy on another machine cannot reach the mirror. */
+    /** Exempts the mirror from the client's proxy, which cannot reach the mirror from another machine. */
     private static final String NO_PROXY = "export no_proxy=\"127.0.0.1,${no_proxy:-${NO_PROXY:-localhost}}\"";
 
     /** The kind of an origin, guessed from the words in its URL. */
@@ -70,7 +70,7 @@ record HttpClientSetup(int port, MirroredOrigin origin) {
                 "# For a login, add to /etc/apt/auth.conf: machine " + mirror() + " login USER password PASSWORD");
     }
 
-    /** Matches whole path segments, so that a mirror of /debian leaves /debian-security alone. */
+    /** Returns a command that replaces a URL in apt's sources. It matches whole path segments, so /debian does not match /debian-security. */
     private static String replaceInSources(String from, String to) {
         String script = "s#(^|\\s|URIs:)" + from.replaceAll("[.\\[$()*+]", "\\\\$0") + "(/|\\s|$)#\\1"
                 + to.replace("&", "\\&") + "\\2#g";

@@ -30,7 +30,7 @@ public final class RuntimeSurvey {
     /**
      * One result of the survey.
      *
-     * @param text one line with the next step; for {@link Kind#USES}, the runtime
+     * @param text one line with the problem and its remedy; for {@link Kind#USES}, the name of the runtime
      */
     public record Observation(Kind kind, String text) {}
 
