@@ -15,7 +15,6 @@ import dev.banyan.overlay.engine.live.PublisherListener;
 import dev.banyan.overlay.engine.live.core.LiveEffect;
 import dev.banyan.overlay.topic.DeliveryCheck.Verdict;
 import dev.banyan.overlay.topic.store.StoredAcks;
-import dev.banyan.overlay.topic.store.StreamKey;
 import dev.banyan.tree.config.Durations;
 import io.netty.buffer.ByteBuf;
 import java.time.Duration;
@@ -124,7 +123,7 @@ final class LivePublisher<T> implements Publisher<T> {
                 wiring.settings().publishBufferBytes(), wiring.settings().batchBytes());
         synchronized (lock) {
             this.stream = wiring.streams().publish(wiring.topic(), new Listener());
-            this.id = StreamKey.of(stream.stream()).publisher();
+            this.id = Reception.publisherOf(stream.stream());
             this.check = new DeliveryCheck(
                     wiring,
                     id,

@@ -10,7 +10,6 @@ import dev.banyan.overlay.engine.live.core.GapReason;
 import dev.banyan.overlay.engine.live.core.LiveEffect;
 import dev.banyan.overlay.engine.live.core.StreamId;
 import dev.banyan.overlay.engine.live.core.StreamPosition;
-import dev.banyan.overlay.topic.store.StreamKey;
 import io.netty.buffer.ByteBuf;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -47,7 +46,7 @@ final class Reception<T> {
 
         StreamState(StreamId stream, MessageReader reader) {
             this.stream = stream;
-            this.publisher = StreamKey.of(stream).publisher();
+            this.publisher = publisherOf(stream);
             this.reader = reader;
         }
     }
@@ -351,5 +350,9 @@ final class Reception<T> {
     void closed(String reason, boolean failed) {
         closed = true;
         failure = failed ? Optional.of(reason) : Optional.empty();
+    }
+
+    static PublisherId publisherOf(StreamId stream) {
+        return new PublisherId(stream.publisher().name(), stream.publisher().incarnation(), stream.number());
     }
 }

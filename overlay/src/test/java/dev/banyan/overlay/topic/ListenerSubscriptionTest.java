@@ -12,7 +12,6 @@ import dev.banyan.overlay.TopicCodec;
 import dev.banyan.overlay.engine.live.SubscriberListener;
 import dev.banyan.overlay.engine.live.core.StreamId;
 import dev.banyan.overlay.engine.live.core.StreamPosition;
-import dev.banyan.overlay.topic.store.StreamKey;
 import io.netty.buffer.Unpooled;
 import java.time.Duration;
 import java.util.List;
@@ -155,9 +154,7 @@ class ListenerSubscriptionTest {
         await().until(() -> told.size() == 3);
         assertThat(told)
                 .containsExactly(
-                        1,
-                        new Delivery.Gap<>(StreamKey.of(stream).publisher(), 2, 2, Delivery.Gap.Reason.UNDECODABLE),
-                        3);
+                        1, new Delivery.Gap<>(Reception.publisherOf(stream), 2, 2, Delivery.Gap.Reason.UNDECODABLE), 3);
     }
 
     @Test

@@ -237,7 +237,7 @@ public final class DurableTopics implements PacketListener {
         StoreContext context = service.get().context;
         StoreMessage.ClaimKey request = new StoreMessage.ClaimKey(topic, key, count, wiring.node(), false);
         KeyClaimant claimant = new KeyClaimant(context, request, timeout, ended);
-        context.start(claimant);
+        claimant.start();
         return claimant.result()
                 .thenApply(found -> found.stream()
                         .flatMap(earlier -> IntStream.range(0, Math.min(count, earlier.count()))
@@ -288,7 +288,7 @@ public final class DurableTopics implements PacketListener {
     public CompletionStage<PurgeResult> purge(String key) {
         StoreContext context = service.get().context;
         CompletableFuture<PurgeResult> result = new CompletableFuture<>();
-        context.start(new PurgeCoordinator(context, key, result));
+        new PurgeCoordinator(context, key, result).start();
         return result;
     }
 

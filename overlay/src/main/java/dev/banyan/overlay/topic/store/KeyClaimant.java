@@ -50,6 +50,11 @@ final class KeyClaimant implements StoreContext.Activity {
         this.beganNanos = context.host.nanos();
     }
 
+    /** Any thread. */
+    void start() {
+        context.start(this);
+    }
+
     /** The earlier messages; empty if the claim is granted. Fails if the stores cannot tell in time. Any thread. */
     CompletableFuture<Optional<MessageKeys.Publication>> result() {
         return result;

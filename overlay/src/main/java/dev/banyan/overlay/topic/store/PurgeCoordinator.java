@@ -50,6 +50,11 @@ final class PurgeCoordinator implements StoreContext.Activity {
         this.startedNanos = context.host.nanos();
     }
 
+    /** Any thread. */
+    void start() {
+        context.start(this);
+    }
+
     /** The stores that can record a purge now, whatever their topics. */
     static List<KnownStore> reachable(StoreContext context) {
         return context.catalog.all().stream()

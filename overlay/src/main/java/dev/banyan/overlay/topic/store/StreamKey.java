@@ -5,8 +5,8 @@ import dev.banyan.overlay.engine.live.core.StreamId;
 import dev.banyan.tree.protocol.NodeId;
 
 /** Identifies a stream in stores, without the address of its node. */
-public record StreamKey(String topic, PublisherId publisher) {
-    public static StreamKey of(StreamId id) {
+record StreamKey(String topic, PublisherId publisher) {
+    static StreamKey of(StreamId id) {
         return new StreamKey(
                 id.topic(),
                 new PublisherId(id.publisher().name(), id.publisher().incarnation(), id.number()));
